@@ -23,6 +23,14 @@ class LayeringTest {
   private static final JavaClasses PRODUCT = Repository.productClasses();
 
   @Test
+  void productClassesContainNoTestClasses() {
+    assertThat(PRODUCT.stream().map(JavaClass::getName))
+        .contains("io.raftlessons.core.RaftCore", "io.raftlessons.replication.LogStore")
+        .allMatch(name -> name.startsWith("io.raftlessons."))
+        .noneMatch(name -> name.startsWith("io.raftlessons.guards."));
+  }
+
+  @Test
   void packagesOfLesson1UseOnlyTheLayersBelow() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()

@@ -1,5 +1,6 @@
 package io.raftlessons.guards;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -47,7 +48,12 @@ final class Repository {
       String uri = path.toUri().toString();
       locations.add(Location.of(URI.create(uri.endsWith(".jar") ? "jar:" + uri + "!/" : uri)));
     }
-    return new ClassFileImporter().importLocations(locations);
+    // The rules need only the names of library classes. Reading these classes would take seconds.
+    return ArchConfiguration.withThreadLocalScope(
+        configuration -> {
+          configuration.setResolveMissingDependenciesFromClassPath(false);
+          return new ClassFileImporter().importLocations(locations);
+        });
   }
 
   static List<Path> productLocations() {

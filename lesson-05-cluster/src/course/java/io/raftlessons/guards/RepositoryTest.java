@@ -2,11 +2,9 @@ package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -25,16 +23,6 @@ class RepositoryTest {
       found.add(Repository.lessonOf(location.toUri().toString()));
     }
     assertThat(found).isEqualTo(directories).hasSizeGreaterThanOrEqualTo(3);
-  }
-
-  @Test
-  void productClassesContainNoTestClasses() {
-    List<String> names =
-        Repository.productClasses().stream().map(JavaClass::getName).sorted().toList();
-    assertThat(names)
-        .contains("io.raftlessons.core.RaftCore", "io.raftlessons.replication.LogStore")
-        .allMatch(name -> name.startsWith("io.raftlessons."))
-        .noneMatch(name -> name.startsWith("io.raftlessons.guards."));
   }
 
   @Test
