@@ -9,9 +9,13 @@ import java.util.Map;
  * Loads all classes of the project itself: the classes of a mutant from memory, and all others,
  * including the tests, from the class path. If this loader defined only the classes of the mutant,
  * the classes that use them would still use the original ones.
+ *
+ * <p>The generated message classes come from the parent. They use no other class of the project and
+ * have no state, and they are large.
  */
 public final class MutantLoader extends ClassLoader {
   private static final String OURS = "io.raftlessons.";
+  private static final String GENERATED = ".wire.";
 
   private final Map<String, byte[]> mutant;
 
@@ -27,7 +31,7 @@ public final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(OURS)) {
+    if (!name.startsWith(OURS) || (name.contains(GENERATED) && !mutant.containsKey(name))) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
