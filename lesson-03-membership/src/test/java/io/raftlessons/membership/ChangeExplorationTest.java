@@ -3,6 +3,7 @@ package io.raftlessons.membership;
 import static io.raftlessons.membership.MembershipFixture.group;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.core.Role;
@@ -18,8 +19,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,18 +62,22 @@ class ChangeExplorationTest {
     private final Map<String, Long> durable = new TreeMap<>(Map.of("s1", 1L, "s2", 1L, "s3", 1L));
     private int changes;
 
-    void happen(String event, Consumer<MembershipFixture> what) {
+    void happen(String event) {
       events.add(event);
-      List<Configuration> before = configurations(f.log.lastIndex());
-      long commitBefore = f.replication.commitIndex();
-      boolean leadsBefore = f.core.role() == Role.LEADER;
-      if (event.endsWith("acknowledges all entries") && leadsBefore) {
+      if (event.endsWith("acknowledges all entries") && f.core.role() == Role.LEADER) {
         durable.put(event.substring(0, 2), f.log.lastIndex());
       }
-      what.accept(f);
+      requireNonNull(EVENTS.get(event)).accept(f);
       if (event.equals("s1 has written its log")) {
         durable.put("s1", f.log.lastIndex()); // s1 also has the entries of this event
       }
+    }
+
+    void happenAndCheck(String event) {
+      List<Configuration> before = configurations(f.log.lastIndex());
+      long commitBefore = f.replication.commitIndex();
+      boolean leadsBefore = f.core.role() == Role.LEADER;
+      happen(event);
       check(before, commitBefore, leadsBefore);
     }
 
@@ -129,23 +138,40 @@ class ChangeExplorationTest {
   @Rule("MC-1")
   @Bugs({"M01", "M02", "M03", "M04"})
   @Test
-  void everyOrderOfChangesIsSafe() {
-    int changes = explore(new ArrayList<>());
-    assertThat(changes).isPositive();
+  void everyOrderOfChangesIsSafe() throws Throwable {
+    LongAdder changes = new LongAdder();
+    // The processors share the runs. The test always reports the first failing run, whichever
+    // processor finishes first.
+    Optional<Throwable> failure =
+        IntStream.range(0, (int) Math.pow(EVENTS.size(), DEPTH))
+            .parallel()
+            .mapToObj(number -> catchThrowable(() -> changes.add(explore(number))))
+            .filter(Objects::nonNull)
+            .findFirst();
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    assertThat(changes.sum()).isPositive();
   }
 
-  private static int explore(List<String> events) {
-    if (events.size() == DEPTH) {
-      Run run = new Run();
-      events.forEach(event -> run.happen(event, requireNonNull(EVENTS.get(event))));
-      return run.changes;
+  /**
+   * Runs the sequence whose events are the digits of a number. Many sequences begin with the same
+   * events, and only the first of these sequences checks them.
+   *
+   * @return how many of the checked events have changed the configuration
+   */
+  private static int explore(int number) {
+    List<String> events = List.copyOf(EVENTS.keySet());
+    Run run = new Run();
+    for (int left = DEPTH - 1; left >= 0; left--) {
+      int place = (int) Math.pow(events.size(), left);
+      String event = events.get(number / place % events.size());
+      if (number % place == 0) {
+        run.happenAndCheck(event);
+      } else {
+        run.happen(event);
+      }
     }
-    int changes = 0;
-    for (String event : EVENTS.keySet()) {
-      events.add(event);
-      changes += explore(events);
-      events.remove(events.size() - 1);
-    }
-    return changes;
+    return run.changes;
   }
 }

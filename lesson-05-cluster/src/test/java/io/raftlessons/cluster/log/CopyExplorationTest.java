@@ -70,7 +70,6 @@ class CopyExplorationTest {
     void happen(String event) {
       events.add(event);
       requireNonNull(EVENTS.get(event)).accept(this);
-      check();
     }
 
     private void receive(String from, SegmentMessage message) {
@@ -155,6 +154,7 @@ class CopyExplorationTest {
     if (events.size() == length) {
       Run run = new Run();
       events.forEach(run::happen);
+      run.check(); // the shorter runs have checked the states before the last one
       return run.sealedAt > 0 ? 1 : 0;
     }
     int sealed = 0;
