@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.Diagnostic;
@@ -39,6 +40,11 @@ public final class MutantCompiler implements AutoCloseable {
   private final StandardJavaFileManager files;
 
   public MutantCompiler() throws IOException {
+    this(entry -> true);
+  }
+
+  /** Creates a compiler that sees only the matching entries of the class path. */
+  MutantCompiler(Predicate<String> visible) throws IOException {
     compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
       throw new IllegalStateException(
@@ -47,7 +53,7 @@ public final class MutantCompiler implements AutoCloseable {
     files = compiler.getStandardFileManager(null, null, null);
     files.setLocationFromPaths(
         StandardLocation.CLASS_PATH,
-        Stream.of(classPath().split(File.pathSeparator)).map(Path::of).toList());
+        Stream.of(classPath().split(File.pathSeparator)).filter(visible).map(Path::of).toList());
   }
 
   /**

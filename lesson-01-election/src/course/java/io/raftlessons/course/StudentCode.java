@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -35,6 +36,13 @@ import org.objectweb.asm.Type;
 final class StudentCode {
   /** The start of the message about files that do not compile. */
   static final String BROKEN = "your files do not compile:";
+
+  /**
+   * The entries of the class path that a solution normally needs. The compiler opens every jar that
+   * it sees, which takes half a second for all libraries of lesson 5.
+   */
+  private static final Pattern USUAL_LIBRARIES =
+      Pattern.compile("lesson-0|protobuf-java|jspecify|slf4j-api");
 
   /** The last texts that were compiled, and their classes: a command needs them several times. */
   private record Compiled(Map<String, String> texts, Map<String, byte[]> classes) {}
@@ -98,15 +106,22 @@ final class StudentCode {
   private static synchronized Map<String, byte[]> compile(Map<String, String> texts)
       throws IOException {
     if (!last.texts().equals(texts)) {
-      try (MutantCompiler compiler = new MutantCompiler()) {
-        last =
-            new Compiled(
-                texts,
-                compiler.compile(
-                    texts, errors -> new IllegalStateException(BROKEN + "\n" + errors)));
+      try {
+        last = compile(texts, USUAL_LIBRARIES.asPredicate());
+      } catch (IllegalStateException mayNeedAnotherLibrary) {
+        last = compile(texts, entry -> true);
       }
     }
     return last.classes();
+  }
+
+  private static Compiled compile(Map<String, String> texts, Predicate<String> libraries)
+      throws IOException {
+    try (MutantCompiler compiler = new MutantCompiler(libraries)) {
+      return new Compiled(
+          texts,
+          compiler.compile(texts, errors -> new IllegalStateException(BROKEN + "\n" + errors)));
+    }
   }
 
   /** Returns the class files by the names of the classes. */
