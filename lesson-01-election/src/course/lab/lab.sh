@@ -125,6 +125,8 @@ build() {
   fi
   printf '%s' "$lesson/target/test-classes:$lesson/target/classes:" |
     cat - "$state/dependencies" | pack > "$state/classpath"
+  # Java archives the classes that a grading loads, so that later calls need not load and verify them.
+  (start_java "-XX:ArchiveClassesAtExit=$state/classes.jsa" "" rehearse) > "$state/rehearsal.log" 2>&1
 }
 
 # Replaces the directories of a class path by jars, because Java's archives contain only classes from jars.
@@ -168,18 +170,21 @@ progress() {
 }
 
 # Replaces this shell by Java, so that signals for the shell reach Java.
+start_java() { # option for the archive of classes, other options, arguments
+  archive=$1 others=$2
+  shift 2
+  cd "$lesson" || exit 1
+  # shellcheck disable=SC2086 # options are words without spaces
+  exec "$java" "$archive" -Xlog:disable -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8 \
+    -Dtest.seconds=12 -Dsim.log=WARN $others \
+    -cp "$(cat "$state/classpath")" io.raftlessons.course.Lab "$@"
+}
+
 run() {
   find_java
   state=$lesson/target/lab
   is_built || build >&2
-  cd "$lesson" || exit 1
-  # The first grading archives the classes that it has loaded. Later calls start a second faster.
-  archive=-XX:SharedArchiveFile
-  [ -n "${1:-}" ] || [ -f "$state/classes.jsa" ] || archive=-XX:ArchiveClassesAtExit
-  # shellcheck disable=SC2086 # options are words without spaces
-  exec "$java" "$archive=$state/classes.jsa" -Xlog:disable -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8 \
-    -Dtest.seconds=12 -Dsim.log=WARN $options \
-    -cp "$(cat "$state/classpath")" io.raftlessons.course.Lab "$@"
+  start_java "-XX:SharedArchiveFile=$state/classes.jsa" "$options" "$@"
 }
 
 # Java keeps running and grades whenever an exercise is saved. It ends with status 3 if it must be

@@ -17,7 +17,7 @@ class CompilerErrorsTest {
     for (StudentPart part : StudentPart.of(lesson)) {
       Path file = directory.resolve(part.file());
       Files.createDirectories(file.resolveSibling(""));
-      Files.writeString(file, StarterSuite.solved(part, exercise -> true).replace(before, after));
+      Files.writeString(file, Starter.solved(part, exercise -> true).replace(before, after));
     }
     return StudentImplementation.whileTesting(
         directory,

@@ -40,7 +40,7 @@ class EqualCodeTest {
   }
 
   private static String solved(String... exercises) throws IOException {
-    return StarterSuite.solved(
+    return Starter.solved(
         StudentPart.of(Lesson.current()).get(0),
         exercise -> exercises.length == 0 || List.of(exercises).contains(exercise));
   }

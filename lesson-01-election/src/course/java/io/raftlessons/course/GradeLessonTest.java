@@ -30,7 +30,7 @@ class GradeLessonTest {
 
   /** Writes the solution with one mistake in it. */
   private void write(String right, String wrong) throws IOException {
-    String solved = StarterSuite.solved(StudentPart.of(LESSON).get(0), exercise -> true);
+    String solved = Starter.solved(StudentPart.of(LESSON).get(0), exercise -> true);
     assertThat(solved).containsOnlyOnce(right);
     Files.createDirectories(file().resolveSibling(""));
     Files.writeString(file(), solved.replace(right, wrong));
@@ -111,6 +111,13 @@ class GradeLessonTest {
     Score.Line red = new Score.Line(test, Grade.failed(test.id(), 15_000, why));
     assertThat(StudentImplementation.whileTesting(directory, () -> atFault(red)))
         .contains(ExerciseId.of("1.5"));
+  }
+
+  @Test
+  void solutionMayUseEveryLibraryOfTheLesson() throws IOException {
+    String right = "step.becomeLeader();";
+    String other = "com.google.common.base.Verify.verify(true); " + right;
+    assertThat(report("splitVote", right, other).get(0)).contains("1 of 1 tests green");
   }
 
   @Test

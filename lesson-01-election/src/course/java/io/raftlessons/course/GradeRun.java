@@ -9,17 +9,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs graded tests one after the other in this JVM, with the student's files as they are on the
  * disk. Each run loads all classes again, so it is independent of the files and the state of an
- * earlier run.
+ * earlier run. Only the first run of {@code ./lab} differs: see {@link #useLoadedClassesOnce}.
  */
 final class GradeRun {
   /**
    * The system property for the number of seconds after which {@link TestTimeLimit} stops a test.
    */
   private static final String SECONDS = "test.seconds";
+
+  /** Whether the next run may use the class loader of this class. */
+  private static final AtomicBoolean MAY_USE_LOADED = new AtomicBoolean();
 
   private final List<Grade> grades = new ArrayList<>();
   private final Map<String, List<String>> printed = new TreeMap<>();
@@ -41,6 +45,11 @@ final class GradeRun {
       tests.forEach(test -> grades.add(Grade.notRun(test.id(), why)));
       return;
     }
+    ClassLoader own = GradeRun.class.getClassLoader();
+    ClassLoader loader =
+        MAY_USE_LOADED.getAndSet(false) && StudentClasses.addTo(own, Lesson.current(), classes)
+            ? own
+            : new MutantLoader(classes, own);
     StudentImplementation.with(
         Map.of(
             StudentClasses.LOADER_HAS_THEM,
@@ -48,9 +57,18 @@ final class GradeRun {
             StudentImplementation.OPEN,
             String.join(",", open) + ","),
         () -> {
-          run(tests, new MutantLoader(classes, GradeRun.class.getClassLoader()));
+          run(tests, loader);
           return true;
         });
+  }
+
+  /**
+   * Lets the next run use the classes that this JVM has already, instead of loading them again.
+   * These classes come from Java's archive, which saves more than a second. No test may have run in
+   * this JVM, because tests keep the tested implementation in static fields.
+   */
+  static void useLoadedClassesOnce() {
+    MAY_USE_LOADED.set(true);
   }
 
   private void run(List<GradedTest> tests, ClassLoader loader) {

@@ -256,11 +256,11 @@ class GraderTest {
   }
 
   private static String starter() throws IOException {
-    return StarterSuite.solved(part(), exercise -> false);
+    return Starter.solved(part(), exercise -> false);
   }
 
   private static String solved() throws IOException {
-    return StarterSuite.solved(part(), exercise -> true);
+    return Starter.solved(part(), exercise -> true);
   }
 
   /** Returns the solution with statements added at the start of the up-to-date check. */

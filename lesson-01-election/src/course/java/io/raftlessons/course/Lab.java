@@ -27,7 +27,7 @@ public final class Lab {
         watch(List.of(args).subList(1, args.length));
         status = START_AGAIN;
       } else {
-        status = run(new ArrayList<>(List.of(args))) ? 0 : FAILED;
+        status = run(List.of(args)) ? 0 : FAILED;
       }
     } catch (CompilerErrors e) {
       System.out.println(e.getMessage());
@@ -63,9 +63,24 @@ public final class Lab {
         return true;
       case "reference":
         return LabTests.named(args.subList(1, args.size()));
+      case "rehearse":
+        return rehearse();
       default:
-        return grade(args);
+        return gradeOnce(args);
     }
+  }
+
+  /**
+   * Runs all graded tests on a complete solution, without a score. The script lets Java archive the
+   * classes that this run loads. The student's files would load too few, because the tests of an
+   * exercise only run when it is written.
+   */
+  private static boolean rehearse() throws IOException {
+    Path solution = Path.of("target/lab/rehearsal");
+    Starter.write(Lesson.current(), solution, exercise -> true);
+    System.setProperty("raft.exercises", solution.toString());
+    System.setProperty("grade.seeds", "4");
+    return gradeOnce(List.of("*"));
   }
 
   /** Adds the methods of an exercise, or of all exercises, to the student's files. */
@@ -90,7 +105,7 @@ public final class Lab {
   /** Prints the reference's methods of an exercise if the student's ones are right. */
   private static boolean solution(String id, boolean now) throws IOException {
     Assignment exercise = exercise(id);
-    if (!now && !grade(new ArrayList<>(List.of(id)))) {
+    if (!now && !gradeOnce(List.of(id))) {
       System.out.printf("./lab solution %s --now prints the solution anyway.%n", id);
       return false;
     }
@@ -116,6 +131,12 @@ public final class Lab {
       }
       System.out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
     } while (files.await() && !TestTimeLimit.isExceeded());
+  }
+
+  /** Grades the student's files in a JVM that does nothing else. */
+  private static boolean gradeOnce(List<String> args) throws IOException {
+    GradeRun.useLoadedClassesOnce();
+    return grade(new ArrayList<>(args));
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -103,6 +104,32 @@ final class Starter {
 
   private static String arguments(String declaration) {
     return PARAMETER.matcher(declaration).results().map(r -> r.group()).collect(joining(", "));
+  }
+
+  /** Writes all classes of a lesson below a source root, as {@link #solved} returns them. */
+  static void write(Lesson lesson, Path root, Predicate<String> solved) throws IOException {
+    for (StudentPart part : StudentPart.of(lesson)) {
+      Path file = root.resolve(part.file());
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, solved(part, solved));
+    }
+  }
+
+  /**
+   * Returns a class with the reference's methods in some exercises.
+   *
+   * @param solved selects the exercises by their ids
+   */
+  static String solved(StudentPart part, Predicate<String> solved) throws IOException {
+    String text = of(part);
+    for (Assignment exercise : Assignment.of(part.lesson())) {
+      for (ExerciseMethod method : exercise.methods()) {
+        if (method.part().equals(part) && solved.test(exercise.id())) {
+          text = withSolution(text, method);
+        }
+      }
+    }
+    return text;
   }
 
   /** Returns the class with a method of the reference at its end. */

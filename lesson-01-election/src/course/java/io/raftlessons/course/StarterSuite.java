@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,31 +20,6 @@ public abstract class StarterSuite {
 
   @TempDir Path directory;
   private final Lesson lesson = Lesson.current();
-
-  private void write(Predicate<String> solved) throws IOException {
-    for (StudentPart part : StudentPart.of(lesson)) {
-      Path file = directory.resolve(part.file());
-      Files.createDirectories(file.getParent());
-      Files.writeString(file, solved(part, solved));
-    }
-  }
-
-  /**
-   * Returns a class with the reference's methods in some exercises.
-   *
-   * @param solved selects the exercises by their ids
-   */
-  static String solved(StudentPart part, Predicate<String> solved) throws IOException {
-    String text = Starter.of(part);
-    for (Assignment exercise : Assignment.of(part.lesson())) {
-      for (ExerciseMethod method : exercise.methods()) {
-        if (method.part().equals(part) && solved.test(exercise.id())) {
-          text = Starter.withSolution(text, method);
-        }
-      }
-    }
-    return text;
-  }
 
   private List<Outcome> outcomes() {
     return StudentImplementation.whileTesting(
@@ -70,7 +44,7 @@ public abstract class StarterSuite {
   /** A student can write each method with what the class inherits. */
   @Test
   void testsPassWithTheReferencesMethods() throws IOException {
-    write(exercise -> true);
+    Starter.write(lesson, directory, exercise -> true);
     assertThat(StudentImplementation.whileTesting(directory, SubmittedParts::check).why())
         .isEmpty();
     assertThat(outcomes()).allMatch(o -> o.colour() == Colour.GREEN);
@@ -88,7 +62,7 @@ public abstract class StarterSuite {
 
   @Test
   void nothingIsWrittenInTheStarters() throws IOException {
-    write(exercise -> false);
+    Starter.write(lesson, directory, exercise -> false);
     assertThat(outcomes())
         .extracting(Outcome::colour)
         .contains(Colour.BROKEN)
@@ -98,7 +72,7 @@ public abstract class StarterSuite {
   /** The methods that {@code ./lab start} adds compile, but call the reference. */
   @Test
   void startedExercisesRunButAreNotWritten() throws IOException {
-    write(exercise -> false);
+    Starter.write(lesson, directory, exercise -> false);
     List<Assignment> exercises = Assignment.of(lesson);
     StudentImplementation.whileTesting(
         directory,

@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandles;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -51,39 +52,62 @@ final class StudentClasses {
     return classes.containsKey(name) ? defined(name, neighbour.getClassLoader()) : Optional.empty();
   }
 
+  /**
+   * Defines the student's classes in a loader, if the loader can take all of them. It cannot take a
+   * class of another package than those of the lesson's parts. Nor can it take a class that is on
+   * the class path too, for example because an editor has compiled an older version.
+   *
+   * @return whether the classes were defined
+   */
+  static boolean addTo(ClassLoader loader, Lesson lesson, Map<String, byte[]> classes) {
+    Set<String> packages = packages(lesson, loader).keySet();
+    for (String name : classes.keySet()) {
+      if (!packages.contains(packageOf(name))
+          || loader.getResource(name.replace('.', '/') + ".class") != null) {
+        return false;
+      }
+    }
+    define(lesson, classes, loader);
+    return true;
+  }
+
   private static void define(Lesson lesson, Map<String, byte[]> classes, ClassLoader loader) {
     ArrayDeque<String> left = new ArrayDeque<>(classes.keySet());
-    try {
-      Map<String, MethodHandles.Lookup> packages = packages(lesson, loader);
-      for (int failures = 0; !left.isEmpty() && failures < 2 * classes.size(); ) {
-        String name = left.remove();
-        try {
-          requireNonNull(packages.get(name.substring(0, name.lastIndexOf('.'))), name)
-              .defineClass(classes.get(name));
-          failures = 0;
-        } catch (NoClassDefFoundError needsAnother) {
-          failures++;
-          if (defined(name, loader).isEmpty()) {
-            left.add(name);
-          }
+    Map<String, MethodHandles.Lookup> packages = packages(lesson, loader);
+    for (int failures = 0; !left.isEmpty() && failures < 2 * classes.size(); ) {
+      String name = left.remove();
+      try {
+        requireNonNull(packages.get(packageOf(name)), name).defineClass(classes.get(name));
+        failures = 0;
+      } catch (NoClassDefFoundError needsAnother) {
+        failures++;
+        if (defined(name, loader).isEmpty()) {
+          left.add(name);
         }
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  private static String packageOf(String name) {
+    return name.substring(0, Math.max(0, name.lastIndexOf('.')));
+  }
+
+  /** Returns for each package of the student's classes a lookup that can define them. */
+  private static Map<String, MethodHandles.Lookup> packages(Lesson lesson, ClassLoader loader) {
+    Map<String, MethodHandles.Lookup> packages = new TreeMap<>();
+    try {
+      for (StudentPart part : StudentPart.of(lesson)) {
+        Class<?> reference = Class.forName(part.solution(), false, loader);
+        packages.put(
+            reference.getPackageName(),
+            MethodHandles.privateLookupIn(reference, MethodHandles.lookup()));
       }
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Returns for each package of the student's classes a lookup that can define them. */
-  private static Map<String, MethodHandles.Lookup> packages(Lesson lesson, ClassLoader loader)
-      throws IOException, ReflectiveOperationException {
-    Map<String, MethodHandles.Lookup> packages = new TreeMap<>();
-    for (StudentPart part : StudentPart.of(lesson)) {
-      Class<?> reference = Class.forName(part.solution(), false, loader);
-      packages.put(
-          reference.getPackageName(),
-          MethodHandles.privateLookupIn(reference, MethodHandles.lookup()));
     }
     return packages;
   }
