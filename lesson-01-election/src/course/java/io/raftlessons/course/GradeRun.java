@@ -25,6 +25,12 @@ final class GradeRun {
   /** Whether the next run may use the class loader of this class. */
   private static final AtomicBoolean MAY_USE_LOADED = new AtomicBoolean();
 
+  /**
+   * Whether a run has stopped a test. {@link TestTimeLimit} cannot tell, because a run has its own
+   * copy of that class.
+   */
+  private static final AtomicBoolean HAS_STOPPED = new AtomicBoolean();
+
   private final List<Grade> grades = new ArrayList<>();
   private final Map<String, List<String>> printed = new TreeMap<>();
 
@@ -86,7 +92,14 @@ final class GradeRun {
     // only if no test was stopped.
     if (grades.stream().noneMatch(grade -> grade.why().contains(TestTimeLimit.GIVEN_UP))) {
       prints.end();
+    } else {
+      HAS_STOPPED.set(true);
     }
+  }
+
+  /** Returns whether a test was stopped in this JVM. Its thread may still be running. */
+  static boolean hasStoppedATest() {
+    return HAS_STOPPED.get();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.raftlessons.course;
 
 import io.raftlessons.script.ScriptException;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,14 +124,15 @@ public final class Lab {
    */
   private static void watch(List<String> args) throws IOException, InterruptedException {
     SavedFiles files = new SavedFiles(Lesson.current());
+    PrintStream out = System.out; // after an endless test, System.out stays captured
     do {
       try {
         grade(new ArrayList<>(args));
       } catch (CompilerErrors e) {
         System.out.println(e.getMessage());
       }
-      System.out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
-    } while (files.await() && !TestTimeLimit.isExceeded());
+      out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
+    } while (files.await() && !GradeRun.hasStoppedATest());
   }
 
   /** Grades the student's files in a JVM that does nothing else. */

@@ -48,11 +48,6 @@ public final class TestTimeLimit implements BeforeEachCallback, InvocationInterc
     }
   }
 
-  /** Returns whether a test was stopped in this JVM. Its thread may still be running. */
-  static boolean isExceeded() {
-    return endless != null;
-  }
-
   @Override
   public void beforeEach(ExtensionContext context) {
     String before = endless;
