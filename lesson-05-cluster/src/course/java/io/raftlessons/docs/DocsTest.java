@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,7 +25,9 @@ class DocsTest {
 
   private final Path root = ScriptSuite.root();
 
+  /** This test is slow because it compiles and runs the known bugs that the pages show. */
   @Test
+  @Tag("slow")
   void generatedBlocksMatchTheCode() throws IOException {
     List<String> problems = new ArrayList<>();
     try (GeneratedPage generated = new GeneratedPage(root)) {
