@@ -35,8 +35,8 @@
     <surefire.timeout>1200</surefire.timeout>
     <!-- Without this line, -Dtest=NAME fails in each module that has no such test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- Number of JVMs that run the test classes of a module at the same time. -->
-    <test.forks>2</test.forks>
+    <!-- Number of JVMs that run the test classes of a module at the same time. Many tests wait for timeouts, so two JVMs would leave two processors idle a third of the time. -->
+    <test.forks>3</test.forks>
     <test.heap>768m</test.heap>
     <!-- Most test JVMs run only briefly. Without the second JIT compiler they need half the processor time. The profiles long and bench use both compilers. -->
     <test.jit>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jit>
