@@ -201,10 +201,11 @@ public final class OperatorClient {
 
   /**
    * Reads a snapshot from the node that answered the last request. After {@link #takeSnapshot},
-   * that node has the new snapshot.
+   * that node has the new snapshot. If it has already deleted it for newer ones, as under load, it
+   * sends the newest one.
    *
    * @param receiver receives the pieces in order; the first one contains the metadata
-   * @throws OperatorException if the node does not have the snapshot, or fails while it sends it
+   * @throws OperatorException if the node has no snapshot, or fails while it sends it
    */
   public void readSnapshot(String id, PieceReceiver receiver) throws IOException {
     ReadSnapshotRequest request =
@@ -219,6 +220,10 @@ public final class OperatorClient {
         receiver.take(pieces.next());
       }
     } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.NOT_FOUND && !id.equals(NEWEST)) {
+        readSnapshot(NEWEST, receiver);
+        return;
+      }
       throw new OperatorException(
           true,
           "%s did not send snapshot %s: %s %s"

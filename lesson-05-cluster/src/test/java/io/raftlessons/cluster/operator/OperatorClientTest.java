@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -46,10 +47,14 @@ class OperatorClientTest {
     node.shutdownNow();
   }
 
-  /** Sends one piece, and waits for the caller to ask for more. */
+  /** Has only the newest snapshot. Sends one piece, and waits for the caller to ask for more. */
   private final class EndlessSnapshot extends OperatorGrpc.OperatorImplBase {
     @Override
     public void readSnapshot(ReadSnapshotRequest request, StreamObserver<SnapshotPiece> caller) {
+      if (!request.getId().equals(OperatorClient.NEWEST)) {
+        caller.onError(Status.NOT_FOUND.asRuntimeException());
+        return;
+      }
       ((ServerCallStreamObserver<SnapshotPiece>) caller).setOnCancelHandler(cancelled::countDown);
       caller.onNext(PIECE);
     }
@@ -72,6 +77,19 @@ class OperatorClientTest {
     } finally {
       ProxySelector.setDefault(before);
     }
+  }
+
+  @Test
+  void newestSnapshotIsReadIfTheNodeHasDeletedTheRequestedOne() {
+    OperatorClient client = new OperatorClient(0, List.of(address()), calls);
+    assertThatThrownBy(
+            () ->
+                client.readSnapshot(
+                    "3-25-1",
+                    piece -> {
+                      throw new IOException("a piece has arrived");
+                    }))
+        .hasMessage("a piece has arrived");
   }
 
   /** A node sends only two snapshots at once, so an open call would block later backups. */
