@@ -363,6 +363,9 @@ final class PeerLink {
     Connection open = connection;
     while (open != null && open.isReady() && !queue.isEmpty()) {
       Frame frame = queue.nextFrame();
+      if (refuseVersion(open)) {
+        return; // The frame may have an entry that was appended because such peers are refused.
+      }
       sent.addAndGet(frame.getEnvelopesCount());
       open.send(frame);
     }

@@ -50,7 +50,7 @@ record StreamHeader(
    * The version of the log's content. It rises when servers of earlier versions would interpret
    * entries in another way. Such servers send no such header, or a lower number.
    */
-  private static final int CONTENT = 2;
+  private static final int CONTENT = 3;
 
   private static final int MAX_ID_LENGTH = 128;
 

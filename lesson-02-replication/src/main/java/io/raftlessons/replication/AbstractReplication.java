@@ -14,6 +14,7 @@ import io.raftlessons.wire.Envelope.BodyCase;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.LongSupplier;
@@ -413,5 +414,10 @@ public abstract class AbstractReplication implements Replication {
     text.append(" commitIndex=" + commitIndex + " lastApplied=" + machine.lastApplied());
     log.describe(text);
     followers.describe(text);
+  }
+
+  @Override
+  public OptionalLong logTimeAhead() {
+    return clock.ahead();
   }
 }

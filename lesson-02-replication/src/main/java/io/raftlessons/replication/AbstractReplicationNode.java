@@ -5,6 +5,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Standing;
 import io.raftlessons.wire.Entry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -191,6 +192,18 @@ public abstract class AbstractReplicationNode {
     return heardAt.isEmpty()
         ? Optional.empty()
         : Optional.of(Duration.ofNanos(Math.max(0, replica.raft.now() - heardAt.getAsLong())));
+  }
+
+  /**
+   * Returns about the time that the leader writes into a new entry. A minority of wrong clocks
+   * cannot falsify it. Empty until this server has learned it from a leader or, as the leader, from
+   * its followers.
+   */
+  public Optional<Instant> logTime() {
+    OptionalLong ahead = replica.published.logTimeAhead();
+    return ahead.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochMilli(ahead.getAsLong() + replica.raft.now() / 1_000_000));
   }
 
   /** Returns the indexes of the log at one moment. */

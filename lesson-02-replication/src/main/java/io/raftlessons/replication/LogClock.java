@@ -64,6 +64,12 @@ final class LogClock {
    */
   private long target;
 
+  /**
+   * {@link #time} minus {@link #timeAt} in milliseconds; empty while log time is not known. Other
+   * threads may read it.
+   */
+  private volatile OptionalLong ahead = OptionalLong.empty();
+
   /** Whether the last message of a leader contained log time. */
   private boolean leaderKnows;
 
@@ -189,6 +195,11 @@ final class LogClock {
     known = true;
     time = logTime;
     timeAt = step.now();
+    ahead = OptionalLong.of(time - timeAt / 1_000_000);
+  }
+
+  OptionalLong ahead() {
+    return ahead;
   }
 
   /**

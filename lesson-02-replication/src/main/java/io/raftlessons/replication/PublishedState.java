@@ -55,6 +55,10 @@ final class PublishedState implements StepObserver {
     next.failed(cause);
   }
 
+  OptionalLong logTimeAhead() {
+    return replication.logTimeAhead();
+  }
+
   Indexes indexes() {
     return indexes;
   }

@@ -8,6 +8,7 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
 import io.raftlessons.wire.Entry;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.LongSupplier;
 
@@ -79,6 +80,14 @@ public interface Replication extends Part {
   long commitIndex();
 
   long lastApplied();
+
+  /**
+   * Returns how many milliseconds log time is ahead of the raft loop's clock; empty if this server
+   * does not know log time. May be called on any thread.
+   */
+  default OptionalLong logTimeAhead() {
+    return OptionalLong.empty();
+  }
 
   /**
    * Returns whether this server is the leader and has committed an entry of its own term. Until

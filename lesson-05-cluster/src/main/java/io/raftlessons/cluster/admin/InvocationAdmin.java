@@ -4,8 +4,10 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.InvocationIds;
+import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.InputCommand;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
 import io.raftlessons.cluster.services.protocol.wire.Void;
@@ -18,12 +20,15 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -84,7 +89,7 @@ final class InvocationAdmin {
    *
    * @param ended whether calls that have ended are meant if the query has no status
    */
-  private List<Invocation> find(Context ctx, boolean ended) {
+  private Answers<Invocation> find(Context ctx, boolean ended) {
     String target = ctx.queryParam("target");
     String status = ctx.queryParam("status");
     String search = ctx.queryParam("search");
@@ -96,37 +101,45 @@ final class InvocationAdmin {
           400, "the status must be one of " + String.join(", ", Invocation.ACTIVITIES));
     }
     boolean past = status == null ? ended : status.equals("ended");
-    return ServiceAdmin.await(
-            calls.read(
-                machine ->
-                    past ? machine.endedInvocations() : machine.invocations(Integer.MAX_VALUE)))
-        .stream()
-        .filter(call -> target == null || (call.target() + "/").startsWith(target + "/"))
-        .filter(call -> status == null || call.activity().equals(status))
-        .toList();
+    return select(
+        machine -> past ? machine.endedInvocations() : machine.invocations(Integer.MAX_VALUE),
+        call ->
+            (target == null || (call.target() + "/").startsWith(target + "/"))
+                && (status == null || call.activity().equals(status)),
+        Integer.MAX_VALUE);
   }
 
   /** Returns the first calls with this text in their description, also those that have ended. */
-  private List<Invocation> search(String text) {
-    return ServiceAdmin.await(
-            calls.read(
-                machine ->
-                    Stream.concat(
-                        machine.invocations(Integer.MAX_VALUE).stream(),
-                        machine.endedInvocations().stream())))
-        .filter(
-            call ->
-                String.join(
-                        " ", call.id(), call.target(), call.activity(), call.state().getLastError())
-                    .toLowerCase(Locale.ROOT)
-                    .contains(text))
-        .limit(MAX_FOUND)
-        .toList();
+  private Answers<Invocation> search(String text) {
+    return select(
+        machine ->
+            Stream.concat(
+                    machine.invocations(Integer.MAX_VALUE).stream(),
+                    machine.endedInvocations().stream())
+                .toList(),
+        call ->
+            String.join(" ", call.id(), call.target(), call.activity(), call.state().getLastError())
+                .toLowerCase(Locale.ROOT)
+                .contains(text),
+        MAX_FOUND);
+  }
+
+  /**
+   * Returns calls of all partitions that answer: the running ones first, in the order of their ids.
+   */
+  private Answers<Invocation> select(
+      Function<ServiceMachine, List<Invocation>> query, Predicate<Invocation> wanted, int max) {
+    Answers<Invocation> all = ServiceAdmin.await(calls.readAll(query));
+    Comparator<Invocation> order =
+        Comparator.comparing(Invocation::hasEnded).thenComparing(Invocation::id);
+    return new Answers<>(
+        all.found().stream().filter(wanted).sorted(order).limit(max).toList(), all.silent());
   }
 
   private void show(Context ctx) {
     String id = ctx.pathParam("id");
-    Optional<Invocation> found = ServiceAdmin.await(calls.read(machine -> machine.invocation(id)));
+    Optional<Invocation> found =
+        ServiceAdmin.await(calls.read(id, machine -> machine.invocation(id)));
     AdminServer.json(ctx, ServiceJson.invocation(found.orElseThrow(() -> unknown(id))));
   }
 
@@ -158,7 +171,7 @@ final class InvocationAdmin {
     }
     String action = ctx.pathParam("action");
     List<CompletableFuture<String>> problems = new ArrayList<>();
-    for (Invocation call : find(ctx, action.equals("purge") || action.equals(RESTART))) {
+    for (Invocation call : find(ctx, action.equals("purge") || action.equals(RESTART)).complete()) {
       problems.add(
           change(ctx, call.id())
               .handle((reply, failure) -> failure == null ? "" : reason(failure)));
@@ -216,7 +229,7 @@ final class InvocationAdmin {
       throw new ServiceCallException(400, "an invocation can only restart from its beginning");
     }
     return calls
-        .read(machine -> machine.invocation(id))
+        .read(id, machine -> machine.invocation(id))
         .thenCompose(
             found ->
                 calls.append(

@@ -164,9 +164,22 @@ public final class NodeMetrics implements AutoCloseable {
         "opening.seconds",
         "how long this node has been trying to lead the partition",
         p -> p.waitingMillis() / 1_000.0);
+    counter(node, id, "openings", "segments that this node has opened", PartitionStatus::openings);
+    counter(
+        node,
+        id,
+        "attempts",
+        "runs of handlers that this node has started",
+        PartitionStatus::attempts);
+  }
+
+  private void counter(
+      NodeView node, int id, String name, String what, ToDoubleFunction<PartitionStatus> value) {
     FunctionCounter.builder(
-            "raft.partition.openings", node, n -> n.cluster().partitions().get(id).openings())
-        .description("segments that this node has opened")
+            "raft.partition." + name,
+            node,
+            n -> value.applyAsDouble(n.cluster().partitions().get(id)))
+        .description(what)
         .tag("partition", Integer.toString(id))
         .register(registry);
   }

@@ -8,7 +8,6 @@ import io.javalin.http.Context;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Invocation;
-import io.raftlessons.cluster.services.machine.ServiceMachine;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,11 +62,9 @@ final class RestateTool {
     if (selection.matches()) {
       boolean ended = sql.contains("status = 'completed'");
       String wanted = selection.group(1) == null ? selection.group(2) : selection.group(1);
-      rows = selected(ServiceAdmin.await(calls.read(machine -> select(machine, ended))), wanted);
+      rows = selected(select(ended), wanted);
     } else if (count.matches()) {
-      rows =
-          counted(
-              ServiceAdmin.await(calls.read(machine -> select(machine, false))), count.group(1));
+      rows = counted(select(false), count.group(1));
     } else {
       throw new ServiceCallException(
           501,
@@ -102,8 +99,12 @@ final class RestateTool {
     return rows;
   }
 
-  private static List<Invocation> select(ServiceMachine machine, boolean ended) {
-    return ended ? machine.endedInvocations() : machine.invocations(Integer.MAX_VALUE);
+  private List<Invocation> select(boolean ended) {
+    return ServiceAdmin.await(
+            calls.readAll(
+                machine ->
+                    ended ? machine.endedInvocations() : machine.invocations(Integer.MAX_VALUE)))
+        .complete();
   }
 
   /** Removes the version of the API, with which the tool begins each path: {@code /v3/services}. */

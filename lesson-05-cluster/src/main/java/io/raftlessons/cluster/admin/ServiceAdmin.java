@@ -4,8 +4,10 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.invoker.Discovery;
+import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.PutDeployment;
@@ -84,14 +86,26 @@ public final class ServiceAdmin implements AdminRoutes {
   public CompletableFuture<JsonNode> overview() {
     return calls.directory().services().isEmpty()
         ? CompletableFuture.completedFuture(
-            ServiceJson.overview(ServiceDirectory.EMPTY, 0, List.of()))
-        : calls.read(
-            machine ->
-                ServiceJson.overview(
-                    machine.directory(),
-                    machine.invocationCount(),
-                    machine.invocations(MAX_SHOWN)));
+            ServiceJson.overview(ServiceDirectory.EMPTY, 0, new Answers<>(List.of(), List.of())))
+        : calls
+            .readAll(
+                machine ->
+                    List.of(new Sample(machine.invocationCount(), machine.invocations(MAX_SHOWN))))
+            .thenApply(
+                all ->
+                    ServiceJson.overview(
+                        calls.directory(),
+                        all.found().stream().mapToInt(Sample::running).sum(),
+                        new Answers<>(
+                            all.found().stream()
+                                .flatMap(one -> one.shown().stream())
+                                .limit(MAX_SHOWN)
+                                .toList(),
+                            all.silent())));
   }
+
+  /** The number of running invocations in a partition, and some of them. */
+  private record Sample(int running, List<Invocation> shown) {}
 
   private void register(Context ctx) {
     checkOrigin(ctx);
@@ -100,7 +114,7 @@ public final class ServiceAdmin implements AdminRoutes {
     PutDeployment put = request.command(discover(request.address()));
     ServiceReply reply =
         request.dryRun()
-            ? ServiceCalls.requireOk(await(calls.read(machine -> machine.plan(put))))
+            ? ServiceCalls.requireOk(await(calls.readDeployments(machine -> machine.plan(put))))
             : append(ServiceCommand.newBuilder().setPutDeployment(put));
     Deployment stored = reply.getDeployment();
     LOG.info(
@@ -127,7 +141,7 @@ public final class ServiceAdmin implements AdminRoutes {
    * that do not, so a registration works even if a node is down.
    */
   private void checkVersions() {
-    if (await(calls.read(ServiceMachine::isEmpty))) {
+    if (await(calls.readDeployments(ServiceMachine::isEmpty))) {
       obstacle
           .get()
           .ifPresent(

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.admin;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.services.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -17,7 +18,6 @@ import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -111,7 +111,7 @@ final class ServiceJson {
   }
 
   static JsonNode overview(
-      ServiceDirectory directory, int running, List<Invocation> someInvocations) {
+      ServiceDirectory directory, int running, Answers<Invocation> someInvocations) {
     ObjectNode body = invocations(someInvocations).put("running", running);
     ArrayNode services = body.putArray("services");
     for (ServiceDirectory.Entry entry : directory.services().values()) {
@@ -124,8 +124,16 @@ final class ServiceJson {
     return body;
   }
 
-  static ObjectNode invocations(List<Invocation> invocations) {
-    return list("invocations", invocations, ServiceJson::status);
+  static ObjectNode invocations(Answers<Invocation> invocations) {
+    return withSilent(list("invocations", invocations.found(), ServiceJson::status), invocations);
+  }
+
+  /** Adds which partitions are missing in an answer, if any are. */
+  static ObjectNode withSilent(ObjectNode json, Answers<?> answers) {
+    if (!answers.silent().isEmpty()) {
+      answers.silent().forEach(json.putArray("silent_partitions")::add);
+    }
+    return json;
   }
 
   static ObjectNode invocation(Invocation invocation) {

@@ -5,13 +5,16 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.machine.ObjectId;
-import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.VirtualObject;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
 import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.replication.keyvalue.PersistentMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -43,23 +46,26 @@ final class StateAdmin {
     String key = ctx.queryParam("key");
     ObjectNode answer = JSON.createObjectNode();
     ArrayNode objects = answer.putArray("objects");
-    for (PersistentMap.Entry<ObjectId, VirtualObject> entry :
-        ServiceAdmin.await(calls.read(ServiceMachine::objects))) {
-      ObjectId id = entry.key();
-      if ((service == null || id.service().equals(service))
-          && (key == null || id.key().equals(key))) {
-        ObjectNode one =
-            objects
-                .addObject()
-                .put("service", id.service())
-                .put("key", id.key())
-                .put("bytes", entry.value().weight());
-        if (key != null) {
-          addValues(entry.value(), one);
-        }
-      }
-    }
-    AdminServer.json(ctx, answer);
+    Answers<PersistentMap<ObjectId, VirtualObject>> all =
+        ServiceAdmin.await(calls.readAll(machine -> List.of(machine.objects())));
+    SortedMap<ObjectId, VirtualObject> sorted = new TreeMap<>();
+    all.found().forEach(part -> part.forEach(entry -> sorted.put(entry.key(), entry.value())));
+    sorted.forEach(
+        (id, object) -> {
+          if ((service == null || id.service().equals(service))
+              && (key == null || id.key().equals(key))) {
+            ObjectNode one =
+                objects
+                    .addObject()
+                    .put("service", id.service())
+                    .put("key", id.key())
+                    .put("bytes", object.weight());
+            if (key != null) {
+              addValues(object, one);
+            }
+          }
+        });
+    AdminServer.json(ctx, ServiceJson.withSilent(answer, all));
   }
 
   private static void addValues(VirtualObject object, ObjectNode json) {

@@ -133,11 +133,12 @@ public final class Settings {
   public static final Setting<Integer> DEFAULT_NUM_PARTITIONS =
       add(
           "default-num-partitions",
-          "4",
+          "3",
           ValueType.number("a number", 1, 64),
-          "The number of partitions into which a new cluster divides the keys of the built-in"
-              + " services. Each partition has its own leader and its own log. The number cannot"
-              + " change later, so a cluster that already has partitions ignores this setting.");
+          "The number of partitions into which a new cluster divides its keys and calls. Each"
+              + " partition has its own leader and its own log. With a multiple of the number of"
+              + " nodes, all nodes get the same share. The number cannot change later, so a cluster"
+              + " that already has partitions ignores this setting.");
 
   public static final Setting<Reads> READS =
       add(
@@ -200,7 +201,7 @@ public final class Settings {
           "1000",
           ValueType.number("a number", 1, 100_000),
           "The maximum number of calls that run at the same time in one deployment of a registered service; further"
-              + " ones wait.");
+              + " ones wait. Each partition gets an equal part of this number, at least one call.");
 
   public static final Setting<Long> HEAP =
       add(

@@ -47,8 +47,7 @@ final class RestateRoutes {
       case "invocation" -> output(exchange, invocation(path), last);
       case "workflow" -> {
         demand(path.size() == 5);
-        yield output(
-            exchange, calls.read(machine -> machine.findWorkflow(path.get(2), path.get(3))), last);
+        yield output(exchange, calls.find(path.get(2), path.get(3), "", ""), last);
       }
       case "attach", "output" -> output(exchange, named(exchange, path), path.get(1));
       case "lookup" ->
@@ -77,9 +76,8 @@ final class RestateRoutes {
   private CompletableFuture<Optional<String>> invocation(List<String> path) {
     return switch (path.size()) {
       case 4 -> CompletableFuture.completedFuture(Optional.of(path.get(2)));
-      case 6 -> calls.read(machine -> machine.find(path.get(2), "", path.get(3), path.get(4)));
-      case 7 ->
-          calls.read(machine -> machine.find(path.get(2), path.get(3), path.get(4), path.get(5)));
+      case 6 -> calls.find(path.get(2), "", path.get(3), path.get(4));
+      case 7 -> calls.find(path.get(2), path.get(3), path.get(4), path.get(5));
       default -> throw notFound();
     };
   }
@@ -104,14 +102,12 @@ final class RestateRoutes {
     }
     String key = first(target, "key", "workflowKey", "serviceKey");
     return target.containsKey("handler")
-        ? calls.read(
-            machine ->
-                machine.find(
-                    first(target, "service"),
-                    key,
-                    first(target, "handler"),
-                    first(target, "idempotencyKey")))
-        : calls.read(machine -> machine.findWorkflow(first(target, "name", "workflowName"), key));
+        ? calls.find(
+            first(target, "service"),
+            key,
+            first(target, "handler"),
+            first(target, "idempotencyKey"))
+        : calls.find(first(target, "name", "workflowName"), key, "", "");
   }
 
   /** Returns the first value that is present; empty if there is none. */
@@ -160,7 +156,7 @@ final class RestateRoutes {
 
   private CompletableFuture<OutputCommand> present(String id) {
     return calls
-        .read(machine -> machine.isRunning(id))
+        .read(id, machine -> machine.isRunning(id))
         .thenCompose(
             isRunning -> {
               if (isRunning) {

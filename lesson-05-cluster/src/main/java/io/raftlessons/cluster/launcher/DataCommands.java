@@ -79,7 +79,8 @@ final class DataCommands extends BaseCommand {
               "APPLIED-LSN",
               "PERSISTED-LSN",
               "ARCHIVED-LSN",
-              "LAST-UPDATE");
+              "LAST-UPDATE",
+              "ATTEMPTS");
       for (Row row : rows) {
         PartitionStatus state = row.state();
         table.row(
@@ -92,7 +93,8 @@ final class DataCommands extends BaseCommand {
             state.appliedLsn(),
             state.persistedLsn(),
             state.archivedLsn(),
-            state.ageMillis() + " ms ago");
+            state.ageMillis() + " ms ago",
+            state.attempts());
       }
       out().print(table);
     }
@@ -200,6 +202,7 @@ final class DataCommands extends BaseCommand {
       out().println(answer.toPrettyString());
     } else {
       out().print(table.isEmpty() ? "there is no such state\n" : table);
+      warnIfIncomplete(answer);
     }
   }
 
@@ -291,6 +294,7 @@ final class DataCommands extends BaseCommand {
       out().println(answer.toPrettyString());
     } else if (id == null) {
       list(answer.path("invocations"));
+      warnIfIncomplete(answer);
     } else {
       show(answer);
     }
@@ -298,6 +302,12 @@ final class DataCommands extends BaseCommand {
 
   private static String query(String name, @Nullable String value) {
     return value == null ? "" : name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8) + "&";
+  }
+
+  private void warnIfIncomplete(JsonNode answer) {
+    for (JsonNode partition : answer.path("silent_partitions")) {
+      out().printf("partition %s did not answer, so this list may be incomplete%n", partition);
+    }
   }
 
   private void list(JsonNode invocations) {

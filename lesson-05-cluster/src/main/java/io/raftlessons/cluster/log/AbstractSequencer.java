@@ -61,6 +61,9 @@ public abstract class AbstractSequencer implements Sequencer {
 
   private boolean deposed;
 
+  /** All copies must learn without delay that the records below this LSN are committed. */
+  private long announced;
+
   /** In the order in which they arrived. */
   protected final ArrayDeque<PendingRead> reads = new ArrayDeque<>();
 
@@ -192,7 +195,8 @@ public abstract class AbstractSequencer implements Sequencer {
     if (isAnswered && copy.next >= records.first() && copy.next < records.tail()) {
       store(step, node, copy, records.from(copy.next, records.tail(), config.maxMessageBytes()));
     }
-    if (step.now() - copy.sentAt >= config.heartbeatNanos()) {
+    boolean lacksCommit = copy.acknowledged == copy.next && copy.commit < announced;
+    if (lacksCommit || step.now() - copy.sentAt >= config.heartbeatNanos()) {
       store(step, node, copy, List.of()); // SQ-6
     }
   }
@@ -215,6 +219,7 @@ public abstract class AbstractSequencer implements Sequencer {
             .setStore(store)
             .build());
     copy.sent(next.size(), step.now());
+    copy.commit = commit;
   }
 
   /** Drops the records that every node has, and the oldest committed ones if memory is short. */
@@ -310,6 +315,11 @@ public abstract class AbstractSequencer implements Sequencer {
   @Override
   public long commit() {
     return commit;
+  }
+
+  @Override
+  public void announceCommit() {
+    announced = commit;
   }
 
   @Override

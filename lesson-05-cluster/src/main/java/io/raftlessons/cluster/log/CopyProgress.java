@@ -15,6 +15,9 @@ final class CopyProgress {
   /** The LSN of the next record to send. */
   long next;
 
+  /** The first LSN that was not committed when the last message was sent. */
+  long commit;
+
   boolean sealed;
 
   /** When the writer sent the newest message that the copy has answered as open. */

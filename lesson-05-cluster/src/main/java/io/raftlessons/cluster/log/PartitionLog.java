@@ -377,6 +377,13 @@ public final class PartitionLog {
     }
   }
 
+  /** Tells the other nodes soon which records are committed, if this node leads. */
+  public void announceCommit() {
+    if (sequencer != null) {
+      sequencer.announceCommit();
+    }
+  }
+
   /** Returns the first LSN that is not committed, as far as this node knows. */
   public long committed() {
     Optional<Segment> last = chain.last();

@@ -86,6 +86,9 @@ public interface Sequencer {
   /** Returns the first LSN that is not committed. */
   long commit();
 
+  /** Sends {@link #commit} to the copies that do not know it, without waiting for a heartbeat. */
+  default void announceCommit() {}
+
   /** Returns the LSN of the next record. */
   long tail();
 

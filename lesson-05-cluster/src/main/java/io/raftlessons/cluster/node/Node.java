@@ -8,29 +8,22 @@ import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.partition.PartitionOptions;
+import io.raftlessons.cluster.partition.PartitionedServices;
 import io.raftlessons.cluster.partition.Partitions;
 import io.raftlessons.cluster.raft.RaftMember;
-import io.raftlessons.cluster.raft.ServiceRaft;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
-import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceCalls;
-import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
-import io.raftlessons.cluster.services.invoker.Invoker;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.cluster.services.machine.Limits;
-import io.raftlessons.cluster.services.machine.ServiceMachine;
+import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
+import io.raftlessons.cluster.services.machine.ServiceMachines;
 import io.raftlessons.cluster.services.machine.SuspensionRules;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.SegmentedLogStore;
-import io.raftlessons.replication.StateMachine;
-import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions.Content;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
-import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.FileSnapshotStore;
@@ -91,7 +84,6 @@ public record Node(
    * @param attempts how the services of invocations are called
    * @param heap the maximum heap in bytes
    * @param segments returns the options of a log in a directory
-   * @param checked wraps the state machine, so that a simulation can check what it does
    */
   public record Setup(
       Raft.Setup raft,
@@ -101,8 +93,7 @@ public record Node(
       int maxCalls,
       AttemptOptions attempts,
       long heap,
-      Function<String, SegmentedLogStore.Options> segments,
-      Function<ClusterMachine, StateMachine> checked) {}
+      Function<String, SegmentedLogStore.Options> segments) {}
 
   /** Connects the Raft server with the other nodes. */
   public interface Connection {
@@ -160,11 +151,10 @@ public record Node(
                 setup.segments().apply(PARTITIONS + "/" + LOG)));
 
     // The state machine
-    KeyValueMachine values = new KeyValueMachine(options.limits());
     Division division = new Division(options.count(), cluster);
-    KeyValuePartitions keys = new KeyValuePartitions(division, values, options.limits());
-    ServiceMachine services = new ServiceMachine(Limits.defaults(), setup.suspensions().create());
-    ClusterMachine machine = new ClusterMachine(values, keys, services);
+    ClusterMachine machine = new ClusterMachine(division, options.limits(), setup.suspensions());
+    KeyValuePartitions keys = machine.keys();
+    ServiceMachines services = machine.services();
     Capacity capacity =
         new Capacity(
             name,
@@ -175,13 +165,11 @@ public record Node(
 
     // The Raft group
     NodeSnapshots covered = new NodeSnapshots(snapshots, keys::written, archive);
-    Raft raft =
-        Raft.create(
-            setup.raft(), setup.checked().apply(machine), log, stable, covered, transport.on(host));
+    Raft raft = Raft.create(setup.raft(), machine, log, stable, covered, transport.on(host));
     open.add(() -> raft.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
     connection.open(raft, machine);
     Group group =
-        new RaftMember(raft, values, capacity)
+        new RaftMember(raft, machine.group(), capacity)
             .group(host.loop("group"), transport, cluster, random.nextLong() >>> 1);
     Router router = new Router(host.loop("router"), group);
     open.add(router::close);
@@ -203,46 +191,18 @@ public record Node(
     open.add(() -> logs.stop().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
     Partitions partitions =
         new Partitions(
-            options, host, random, raft, transport, self, logs, metadata, machine, keys, covered,
+            options, host, random, raft, transport, self, logs, metadata, machine, covered,
             capacity, others, failed);
 
     // The registered services
-    EventLoop loop = host.loop("services");
-    EventLoop apply = host.loop("apply");
-    ServiceRaft server = new ServiceRaft(raft, services);
-    ServiceCalls serviceCalls = new ServiceCalls(loop, group, server);
-    open.add(serviceCalls::close);
-    Invoker invoker =
-        new Invoker(
-            loop,
-            server,
-            (id, then) ->
-                apply.execute(
-                    () -> {
-                      Optional<AttemptStart> start = services.start(id);
-                      loop.execute(() -> then.accept(start));
-                    }),
-            client,
-            host::wallClockMillis,
-            capacity::describeTo,
-            setup.attempts());
-    open.add(invoker::close);
-    apply.execute(
-        () ->
-            machine.observe(
-                () -> {
-                  List<ServiceEvent> events = services.takeEvents();
-                  if (!events.isEmpty()) {
-                    serviceCalls.accept(events);
-                    invoker.accept(events);
-                  }
-                }));
-    invoker.start();
+    PartitionedServices registered =
+        new PartitionedServices(host, raft, group, partitions, services, client, setup.attempts());
+    open.add(registered::close);
 
     // The calls of clients
     Router calls =
         new Router(host.loop("router"), partitions.groups(), division::of, setup.maxCalls());
-    return new Node(log, machine, raft, group, capacity, partitions, serviceCalls, calls);
+    return new Node(log, machine, raft, group, capacity, partitions, registered.calls(), calls);
   }
 
   /** Fails if the newest readable snapshot does not fit into the heap. */
@@ -251,7 +211,7 @@ public record Node(
       long values;
       try (SnapshotSource source = snapshots.open(snapshot.getId());
           InputStream in = source.stream()) {
-        values = KeyValueMachine.sizeOf(ClusterMachine.keyValuePart(in));
+        values = ClusterMachine.countValues(in);
       } catch (IOException e) {
         continue; // Raft reports the damage, and starts from an older snapshot or the log.
       }

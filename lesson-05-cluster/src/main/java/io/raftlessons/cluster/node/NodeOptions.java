@@ -54,8 +54,7 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         config.get(Settings.MAX_REQUESTS),
         AttemptOptions.DEFAULTS.withMaxAttempts(config.get(Settings.MAX_ATTEMPTS)),
         Runtime.getRuntime().maxMemory(),
-        SegmentedLogStore.Options::defaults,
-        machine -> machine);
+        SegmentedLogStore.Options::defaults);
   }
 
   /** Returns options by which a follower gets a snapshot only if it is a full interval behind. */

@@ -24,6 +24,7 @@ import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
+import io.raftlessons.cluster.services.machine.ServiceMachines;
 import io.raftlessons.core.Role;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.GrpcTransport;
@@ -159,7 +160,7 @@ final class NodeProcess implements AutoCloseable {
                         () ->
                             machine.observe(
                                 () -> {
-                                  if (!machine.services().isEmpty()) {
+                                  if (!machine.services().at(ServiceMachines.GROUP).isEmpty()) {
                                     versions.refuseEarlierVersions();
                                   }
                                 }));

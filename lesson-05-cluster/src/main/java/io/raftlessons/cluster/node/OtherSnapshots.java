@@ -7,8 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions.Content;
+import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -58,7 +57,7 @@ record OtherSnapshots(long cluster, Addresses addresses, NodeCalls calls, Path s
       OutputStream out = Channels.newOutputStream(file);
       client.readSnapshot(OperatorClient.NEWEST, piece -> piece.getData().writeTo(out));
       file.position(0);
-      return KeyValuePartitions.read(ClusterMachine.keyValuePart(Channels.newInputStream(file)));
+      return ClusterMachine.read(Channels.newInputStream(file));
     }
   }
 }

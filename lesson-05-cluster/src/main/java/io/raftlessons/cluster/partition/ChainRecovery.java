@@ -18,12 +18,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives the partitions new chains after the other nodes were lost forever. The new chains name only
  * this node. Records of which this node has no copy are lost.
+ *
+ * <p>A record that remains may receive a message that a lost record has sent. So this node first
+ * applies all its records, without the effects of lost messages, and takes a snapshot. The new
+ * chains begin after this snapshot, so no node applies the old records again.
  */
 public final class ChainRecovery {
   /** A file that tells a node that it is the only one that remains of its cluster. */
@@ -32,16 +37,32 @@ public final class ChainRecovery {
   private static final long PAUSE_NANOS = 100_000_000;
   private static final Logger log = LoggerFactory.getLogger(ChainRecovery.class);
 
+  /**
+   * @param stored the chain as the Raft group has it
+   * @param own the segments of this chain that this node can read
+   * @param end the first LSN that this node lacks; 0 if it has no segment
+   */
+  private record Rest(String key, String stored, Chain own, long end) {}
+
   private final Host host;
   private final LogNode logs;
   private final Metadata metadata;
   private final LogNode.Identity self;
   private final long[] durable;
+  private final Function<long[], CompletableFuture<?>> settle;
 
   /**
    * @param durable for each partition, the first LSN that is not in this node's snapshot
+   * @param settle applies the records below these LSNs, and takes a snapshot that contains them
    */
-  ChainRecovery(Host host, LogNode logs, Metadata metadata, LogNode.Identity self, long[] durable) {
+  ChainRecovery(
+      Host host,
+      LogNode logs,
+      Metadata metadata,
+      LogNode.Identity self,
+      long[] durable,
+      Function<long[], CompletableFuture<?>> settle) {
+    this.settle = settle;
     this.host = host;
     this.logs = logs;
     this.metadata = metadata;
@@ -66,10 +87,7 @@ public final class ChainRecovery {
    *     without the nodes added meanwhile
    */
   CompletableFuture<Void> recoverAll() {
-    return CompletableFuture.allOf(
-            IntStream.range(0, durable.length)
-                .mapToObj(this::recoverSurely)
-                .toArray(CompletableFuture<?>[]::new))
+    return recoverSurely()
         .thenRun(
             () -> {
               try {
@@ -82,42 +100,76 @@ public final class ChainRecovery {
             });
   }
 
-  private CompletableFuture<Void> recoverSurely(int partition) {
-    return recover(partition)
+  private CompletableFuture<Void> recoverSurely() {
+    List<CompletableFuture<Rest>> rests =
+        IntStream.range(0, durable.length).mapToObj(this::deliverRest).toList();
+    return allOf(rests.stream())
+        .thenCompose(done -> settle.apply(rests.stream().mapToLong(r -> r.join().end()).toArray()))
+        .thenCompose(done -> allOf(rests.stream().map(rest -> continueAfter(rest.join()))))
         .exceptionallyCompose(
             failure -> {
-              log.info("partition {} is not recovered yet: {}", partition, failure.toString());
+              log.info("the partitions are not recovered yet: {}", failure.toString());
               CompletableFuture<Void> again = new CompletableFuture<>();
               host.loop("log").schedule(PAUSE_NANOS, () -> again.complete(null));
-              return again.thenCompose(now -> recoverSurely(partition));
+              return again.thenCompose(now -> recoverSurely());
             });
   }
 
-  /** Replaces the chain of a partition. The future fails if that must be tried again. */
-  private CompletableFuture<Void> recover(int partition) {
+  private static CompletableFuture<Void> allOf(Stream<? extends CompletableFuture<?>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Lets the log of a partition deliver all records that this node has. */
+  private CompletableFuture<Rest> deliverRest(int partition) {
     String key = KeyValuePartitions.chainKey(self.cluster(), partition);
     return metadata
         .get(key)
         .thenCompose(
-            text ->
-                text.isEmpty()
-                    ? CompletableFuture.completedFuture(true)
-                    : replacement(partition, Chain.parse(text.get()))
-                        .thenCompose(next -> metadata.compareAndSet(key, text, next.text())))
-        .thenAccept(
-            done -> {
-              if (!done) {
-                throw new IllegalStateException("the chain has changed meanwhile");
+            text -> {
+              if (text.isEmpty()) {
+                return CompletableFuture.completedFuture(new Rest(key, "", Chain.EMPTY, 0));
               }
+              Chain stored = Chain.parse(text.get());
+              CompletableFuture<Rest> rest = new CompletableFuture<>();
+              logs.call(
+                  partition,
+                  call -> {
+                    Chain own = ownPart(self, stored, call.log()::copy, durable[partition]);
+                    long end = own.last().flatMap(call.log()::copy).map(Copy::tail).orElse(0L);
+                    // All records before the last segment count as committed.
+                    List<Segment> closed = new ArrayList<>(own.segments());
+                    own.last().ifPresent(last -> closed.add(from(end, "end", last)));
+                    call.log().chainChanged(call.step(), new Chain(own.version(), closed));
+                    rest.complete(new Rest(key, text.get(), own, end));
+                  });
+              // The write changes nothing, but a new snapshot needs a new entry in the Raft log.
+              return replace(key, text.get(), text.get()).thenCompose(done -> rest);
             });
   }
 
-  private CompletableFuture<Chain> replacement(int partition, Chain chain) {
-    CompletableFuture<Chain> next = new CompletableFuture<>();
-    logs.call(
-        partition,
-        call -> next.complete(ownPart(self, chain, call.log()::copy, durable[partition])));
-    return next;
+  /** Replaces a chain by one that begins after the records of this node. */
+  private CompletableFuture<Void> continueAfter(Rest rest) {
+    if (rest.stored().isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<Segment> open =
+        rest.own().last().map(last -> from(rest.end(), last.id(), last)).stream().toList();
+    return replace(rest.key(), rest.stored(), new Chain(rest.own().version() + 1, open).text());
+  }
+
+  private static Segment from(long base, String id, Segment last) {
+    return new Segment(id, last.epoch(), base, last.writer(), 1, last.disks());
+  }
+
+  private CompletableFuture<Void> replace(String key, String expected, String next) {
+    return metadata
+        .compareAndSet(key, Optional.of(expected), next)
+        .thenAccept(
+            done -> {
+              if (!done) {
+                throw new IllegalStateException("a chain has changed meanwhile");
+              }
+            });
   }
 
   /**
@@ -136,7 +188,9 @@ public final class ChainRecovery {
     for (Segment segment : chain.segments()) {
       if (chain.endOf(segment) > durable) {
         long tail = copies.apply(segment).map(Copy::tail).orElse(0L);
-        if (tail < durable) {
+        // The first LSN is 1, also for a node without a snapshot.
+        long needed = Math.max(1, durable);
+        if (tail < needed || (kept.isEmpty() && segment.base() > needed)) {
           break;
         }
         kept.add(new Segment(segment.id(), segment.epoch(), segment.base(), self.node(), 1, disks));

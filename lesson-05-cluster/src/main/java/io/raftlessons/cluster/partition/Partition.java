@@ -20,11 +20,16 @@ import io.raftlessons.cluster.partition.PartitionStatus.Copy;
 import io.raftlessons.cluster.partition.PartitionStatus.Mode;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.SharedTransport;
+import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.ServiceMachines.Missing;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,9 +38,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,15 +77,39 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** A task that waits until the state machine has applied all records below an LSN. */
   private record WaitingRead(long lsn, Runnable task) {}
 
+  /**
+   * A committed record.
+   *
+   * @param caller null if another node has appended the record
+   */
+  private record Committed(
+      long lsn, ByteString record, @Nullable CompletableFuture<byte[]> caller) {}
+
+  /** What a partition needs from the other partitions of its node. */
+  interface Siblings {
+    /** Applies the committed records of all partitions. Called on the loop {@code apply}. */
+    void applyAll();
+
+    /**
+     * Reads the snapshot of a node that has what a partition lacks. Called on the loop {@code
+     * apply}.
+     */
+    void catchUp(int partition, String node);
+
+    /** Returns the log time of the Raft group, in milliseconds. May be called on any thread. */
+    long logTime();
+  }
+
   private final int number;
   private final String self;
   private final Host host;
   private final LogNode logs;
+  private final ClusterMachine machine;
   private final KeyValuePartitions machines;
   private final Capacity capacity;
   private final EventLoop apply;
   private final PartitionOptions options;
-  private final Consumer<String> behind;
+  private final Siblings siblings;
 
   /** Executes the calls of this node's clients at the leader. */
   private final ForwardingGroup calls;
@@ -90,6 +119,12 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   private volatile Leader leader = new Leader("", 0);
   private volatile PartitionStatus status;
+
+  /** The chain with which this node leads; null if it does not lead. */
+  private volatile @Nullable Chain led;
+
+  /** How many attempts of registered services this node has started. */
+  private final AtomicLong attempts = new AtomicLong();
 
   /** How many segments this node has opened. */
   private long openings;
@@ -117,6 +152,20 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** The callers of the records that this leader has appended, by LSN. */
   private final Map<Long, CompletableFuture<byte[]>> appended = new HashMap<>();
 
+  /** The records that wait for the state machine. Used only on the loop {@code apply}. */
+  private final Queue<Committed> unapplied = new ArrayDeque<>();
+
+  /**
+   * The message for which the next record waits; null if there is none. For the loop {@code apply}.
+   */
+  private @Nullable Missing missing;
+
+  /**
+   * Commands of registered services below this LSN have no effect; 0 unless a recovery has lost a
+   * message for this partition. Used only on the loop {@code apply}.
+   */
+  private long droppedBelow;
+
   /** Used only on the loop {@code apply}. */
   private final PriorityQueue<WaitingRead> reads =
       new PriorityQueue<>(Comparator.comparingLong(WaitingRead::lsn));
@@ -125,7 +174,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    * @param capacity says whether the leader may append commands that add data
    * @param apply the loop of the state machine
    * @param firstRequest see {@link ForwardingGroup}
-   * @param behind is called with the name of a node whose snapshots have what this node lacks
    */
   Partition(
       int number,
@@ -134,19 +182,20 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       SharedTransport transport,
       LogNode.Identity self,
       LogNode logs,
-      KeyValuePartitions machines,
+      ClusterMachine machine,
       Capacity capacity,
       EventLoop apply,
       long firstRequest,
-      Consumer<String> behind) {
+      Siblings siblings) {
     this.number = number;
     this.self = self.node();
     this.host = host;
     this.logs = logs;
-    this.machines = machines;
+    this.machine = machine;
+    machines = machine.keys();
     this.capacity = capacity;
     this.apply = apply;
-    this.behind = behind;
+    this.siblings = siblings;
     this.options = options;
     status =
         new PartitionStatus(
@@ -161,6 +210,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
             Optional.empty(),
             host.wallClockMillis(),
             List.of(),
+            0,
             0,
             0);
     EventLoop loop = host.loop("log");
@@ -229,6 +279,38 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   @Override
   public void leads(Chain chain) {
     openings++;
+    led = chain;
+    apply.execute(siblings::applyAll);
+  }
+
+  @Nullable Chain led() {
+    return led;
+  }
+
+  @Nullable Missing missing() {
+    return missing;
+  }
+
+  /**
+   * Drops the remaining commands of registered services below an LSN, because each of them may
+   * depend on a lost message. Called on the loop {@code apply}.
+   */
+  void dropBelow(long end) {
+    log.warn(
+        "partition {} needs a lost message: its records {} to {} have no effect on registered services",
+        number,
+        next,
+        end - 1);
+    droppedBelow = end;
+  }
+
+  void countAttempt() {
+    attempts.incrementAndGet();
+  }
+
+  /** Tells the other nodes soon which records are committed, if this node leads. */
+  void announceCommit() {
+    logs.call(number, call -> call.log().announceCommit());
   }
 
   /**
@@ -287,6 +369,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
                   archived,
                   host.wallClockMillis(),
                   own.chain().segments().stream().map(segment -> status(own, segment)).toList(),
+                  attempts.get(),
                   openings,
                   waiting);
         });
@@ -327,12 +410,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       return CompletableFuture.completedFuture(refusal.get());
     }
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    ByteString record =
-        PartitionRecord.newBuilder()
-            .setTime(host.wallClockMillis())
-            .setCommand(UnsafeByteOperations.unsafeWrap(command))
-            .build()
-            .toByteString();
+    ByteString record = record(command);
     logs.call(
         number,
         call -> {
@@ -346,6 +424,25 @@ final class Partition implements Group, Member, PartitionLog.Listener {
           }
         });
     return answer;
+  }
+
+  private ByteString record(byte[] command) {
+    long time = host.wallClockMillis();
+    byte[] stored = command;
+    Optional<ServiceCommand> service = ServiceCommands.decode(command);
+    if (service.isPresent()) {
+      // All nodes must apply the same limits, so the record says how full the leader's memory is.
+      ServiceCommand.Builder described =
+          service.get().toBuilder().setOthers(machine.services().usageBeside(number + 1));
+      capacity.describeTo(described);
+      stored = ServiceCommands.encode(described.build());
+      time = siblings.logTime(); // One wrong clock must not fire the timers of all calls.
+    }
+    return PartitionRecord.newBuilder()
+        .setTime(time)
+        .setCommand(UnsafeByteOperations.unsafeWrap(stored))
+        .build()
+        .toByteString();
   }
 
   @Override
@@ -425,42 +522,49 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   @Override
   public void committed(long first, List<ByteString> records) {
-    List<@Nullable CompletableFuture<byte[]>> callers = new ArrayList<>(records.size());
-    long bytes = 0;
-    for (int i = 0; i < records.size(); i++) {
-      callers.add(appended.remove(first + i));
-      bytes += records.get(i).size();
+    List<Committed> batch = new ArrayList<>(records.size());
+    for (ByteString record : records) {
+      long lsn = first + batch.size();
+      batch.add(new Committed(lsn, record, appended.remove(lsn)));
+      waitingBytes.addAndGet(record.size());
     }
-    long size = bytes;
-    waitingBytes.addAndGet(size);
     apply.execute(
         () -> {
-          apply(first, records, callers);
-          waitingBytes.addAndGet(-size);
+          unapplied.addAll(batch);
+          siblings.applyAll();
         });
   }
 
-  private void apply(
-      long first, List<ByteString> records, List<@Nullable CompletableFuture<byte[]>> callers) {
-    // A snapshot may already contain some of these records.
-    int known = (int) Math.max(0, Math.min(records.size(), machines.next(number) - first));
-    List<Command> batch = new ArrayList<>();
-    for (int i = 0; i < records.size(); i++) {
-      if (i >= known) {
-        batch.add(command(first + i, records.get(i)));
-      } else {
-        answer(callers.get(i), null);
+  /**
+   * Applies the committed records up to the first one that waits for a message. Called on the loop
+   * {@code apply}.
+   *
+   * @return whether a record was applied
+   */
+  boolean applyCommitted() {
+    int before = unapplied.size();
+    missing = null;
+    while (!unapplied.isEmpty()) {
+      Committed first = unapplied.element();
+      byte[] result = null;
+      // A snapshot may already contain the record.
+      if (first.lsn() >= machines.next(number)) {
+        Command command = command(first.lsn(), first.record());
+        if (first.lsn() < droppedBelow && ServiceCommands.decode(command.data()).isPresent()) {
+          command = new Command(first.lsn(), 0, new byte[0]);
+        }
+        result = machine.apply(number, command, waits -> missing = waits).orElse(null);
+        if (result == null) {
+          break;
+        }
+        next = first.lsn() + 1;
       }
-    }
-    if (batch.isEmpty()) {
-      return;
-    }
-    List<byte[]> results = machines.apply(number, batch);
-    next = machines.next(number);
-    for (int i = 0; i < results.size(); i++) {
-      answer(callers.get(known + i), results.get(i));
+      unapplied.remove();
+      waitingBytes.addAndGet(-first.record().size());
+      answer(first.caller(), result);
     }
     answerReads();
+    return unapplied.size() < before;
   }
 
   /**
@@ -490,11 +594,13 @@ final class Partition implements Group, Member, PartitionLog.Listener {
         .values()
         .forEach(caller -> fail(caller, Outcome.PERHAPS_DONE, "this node lost its leadership"));
     appended.clear();
+    led = null;
+    apply.execute(siblings::applyAll);
   }
 
   @Override
   public void behind(String node) {
-    behind.accept(node);
+    apply.execute(() -> siblings.catchUp(number, node));
   }
 
   private static void fail(CompletableFuture<byte[]> answer, Outcome outcome, String why) {

@@ -24,6 +24,7 @@ import tools.jackson.databind.util.StdConverter;
  *     this node has not taken that snapshot since its start
  * @param atMillis when this state was current, by this machine's wall clock
  * @param segments the segments of the log, oldest first
+ * @param attempts how often this node has run a handler of a registered service since its start
  * @param openings how many segments this node has opened since its start
  * @param waitingMillis how long this node has been trying to open a segment; 0 if it is not trying
  */
@@ -42,6 +43,7 @@ public record PartitionStatus(
         @JsonDeserialize(converter = Age.class)
         long atMillis,
     List<SegmentStatus> segments,
+    long attempts,
     @JsonIgnore long openings,
     @JsonIgnore long waitingMillis) {
   /** What this node does in the partition. */

@@ -9,14 +9,15 @@ import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
 import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions.Content;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Server;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The partitions of a node. */
-public final class Partitions {
+public final class Partitions implements Partition.Siblings {
   private static final long PUBLISH_NANOS = 100_000_000;
 
   /** How long another node may take to send its snapshot. */
@@ -43,7 +44,7 @@ public final class Partitions {
   private final Host host;
   private final Raft raft;
   private final LogNode logs;
-  private final KeyValuePartitions machines;
+  private final ClusterMachine machine;
   private final NodeSnapshots snapshots;
   private final Function<String, CompletableFuture<Content>> others;
   private final EventLoop apply;
@@ -52,8 +53,17 @@ public final class Partitions {
   /** The value of {@link NodeSnapshots#neededFrom} at the last trim; for the loop {@code log}. */
   private long[] trimmed = {};
 
+  /** Runs after each batch of the Raft group or of a partition, on the loop {@code apply}. */
+  private Runnable observer = () -> {};
+
   /** Whether a snapshot of another node is being read. Used only on the loop {@code apply}. */
   private boolean catchingUp;
+
+  /**
+   * Whether a {@link ChainRecovery} runs. Meanwhile no node may open a segment, because a new
+   * message could get the number of a lost one.
+   */
+  private volatile boolean recovering;
 
   /** Counts the attempts to read a snapshot of another node. */
   private long attempts;
@@ -64,7 +74,6 @@ public final class Partitions {
    * @param random differs after each restart
    * @param logs is started by this object
    * @param chains stores the chains in the Raft group
-   * @param machine contains {@code machines}
    * @param capacity says whether the leader of a partition may append commands that add data
    * @param others reads the newest snapshot of another node; the future may complete on any thread
    * @param failed is called when the node must stop
@@ -79,7 +88,6 @@ public final class Partitions {
       LogNode logs,
       Metadata chains,
       ClusterMachine machine,
-      KeyValuePartitions machines,
       NodeSnapshots snapshots,
       Capacity capacity,
       Function<String, CompletableFuture<Content>> others,
@@ -88,7 +96,7 @@ public final class Partitions {
     this.host = host;
     this.raft = raft;
     this.logs = logs;
-    this.machines = machines;
+    this.machine = machine;
     this.snapshots = snapshots;
     this.others = others;
     apply = new FailStopLoop(host.loop("apply"), failed);
@@ -104,18 +112,23 @@ public final class Partitions {
                         transport,
                         self,
                         logs,
-                        machines,
+                        machine,
                         capacity,
                         apply,
                         firstRequest,
-                        other -> apply.execute(() -> catchUp(number, other))))
+                        this))
             .toList();
-    transport.handleSegments(logs::receive);
+    recovering = ChainRecovery.isRequested(host.disk());
+    transport.handleSegments(
+        message -> {
+          if (!recovering) {
+            logs.receive(message);
+          }
+        });
     OpeningDelay delay = new OpeningDelay(options.log(), random);
-    boolean isRecovery = ChainRecovery.isRequested(host.disk());
     apply.execute(
         () -> {
-          long[] next = machines.next();
+          long[] next = machine.keys().next();
           CompletableFuture<Void> started =
               logs.start(
                   options.count(),
@@ -129,20 +142,24 @@ public final class Partitions {
                           random,
                           delay,
                           copies,
-                          this::voters,
+                          () -> recovering ? List.of() : voters(),
                           partitions.get(number),
                           Math.max(1, next[number]),
                           now));
-          if (isRecovery) {
+          if (recovering) {
             started
-                .thenCompose(done -> new ChainRecovery(host, logs, chains, self, next).recoverAll())
+                .thenCompose(
+                    done ->
+                        new ChainRecovery(host, logs, chains, self, next, this::settle)
+                            .recoverAll())
+                .thenRun(() -> recovering = false)
                 .exceptionally(
                     failure -> {
                       failed.accept(failure);
                       return null;
                     });
           }
-          machine.observe(() -> partitions.forEach(Partition::changed));
+          machine.observe(this::changed);
           for (int number = 0; number < options.count(); number++) {
             int partition = number;
             machine.watch(
@@ -156,6 +173,40 @@ public final class Partitions {
         .start();
   }
 
+  /**
+   * Applies the records below these LSNs, which are all that remain of the partitions, and takes a
+   * snapshot. The future fails if the snapshot lacks some of them.
+   */
+  private CompletableFuture<?> settle(long[] ends) {
+    CompletableFuture<Void> applied = new CompletableFuture<>();
+    apply.execute(() -> applyRest(ends, applied));
+    return applied
+        .thenCompose(done -> raft.snapshot())
+        .thenRun(
+            () -> {
+              long[] covered = snapshots.newest();
+              if (covered.length == 0
+                  || IntStream.range(0, ends.length).anyMatch(n -> covered[n] < ends[n])) {
+                throw new IllegalStateException("the newest snapshot lacks records");
+              }
+            });
+  }
+
+  private void applyRest(long[] ends, CompletableFuture<Void> applied) {
+    int[] unfinished =
+        IntStream.range(0, ends.length).filter(n -> partitions.get(n).next() < ends[n]).toArray();
+    if (unfinished.length == 0) {
+      applied.complete(null);
+      return;
+    }
+    // If all of them wait, no record can send the messages any more.
+    if (IntStream.of(unfinished).allMatch(number -> partitions.get(number).missing() != null)) {
+      IntStream.of(unfinished).forEach(number -> partitions.get(number).dropBelow(ends[number]));
+      applyAll();
+    }
+    apply.schedule(PUBLISH_NANOS, () -> applyRest(ends, applied));
+  }
+
   /** Returns the nodes that vote in the Raft group now, in a fixed order. */
   private List<String> voters() {
     return raft.getConfiguration().latest().getServersList().stream()
@@ -165,8 +216,43 @@ public final class Partitions {
         .toList();
   }
 
+  /** Acts on a change of the Raft group's state, or on a snapshot. */
+  private void changed() {
+    partitions.forEach(Partition::changed);
+    applyAll();
+  }
+
+  @Override
+  public void applyAll() {
+    boolean more = true;
+    while (more) {
+      more =
+          false; // A record of one partition may have sent the message for which another one waits.
+      for (Partition partition : partitions) {
+        more |= partition.applyCommitted();
+      }
+    }
+    observer.run();
+  }
+
+  /** Runs the observer now, and again after each change. Call this on the loop {@code apply}. */
+  void observe(Runnable newObserver) {
+    observer = newObserver;
+    observer.run();
+  }
+
+  List<Partition> list() {
+    return partitions;
+  }
+
+  @Override
+  public long logTime() {
+    return raft.logTime().map(Instant::toEpochMilli).orElseGet(host::wallClockMillis);
+  }
+
   /** Replaces the state of the partitions by a snapshot of another node, where that is newer. */
-  private void catchUp(int number, String other) {
+  @Override
+  public void catchUp(int number, String other) {
     if (catchingUp) {
       return;
     }
@@ -191,9 +277,9 @@ public final class Partitions {
                       }
                       try {
                         if (snapshot != null) {
-                          machines.catchUp(snapshot);
+                          machine.catchUp(snapshot);
                         }
-                        partitions.forEach(Partition::changed);
+                        changed();
                         partitions.forEach(Partition::skipAppliedRecords);
                       } catch (IOException e) {
                         log.warn("cannot use the snapshot of {}", other, e);

@@ -3,7 +3,7 @@ package io.raftlessons.cluster.services;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** The leadership of this node. Thread-safe. */
+/** The leadership of this node in a partition. Thread-safe. */
 public interface Leadership {
   /**
    * Reports the beginning and the end of this node's leadership.
@@ -23,8 +23,8 @@ public interface Leadership {
   CompletableFuture<byte[]> append(byte[] command);
 
   /**
-   * Sends the commit index to all followers. Without this call, they receive it with the next
-   * entries or with the next heartbeat. Does nothing if this node is not the leader.
+   * Tells the other nodes which records are committed. Without this call, they learn it with the
+   * next records or with the next heartbeat. Does nothing if this node is not the leader.
    */
-  void sendCommitIndex();
+  void announceCommit();
 }

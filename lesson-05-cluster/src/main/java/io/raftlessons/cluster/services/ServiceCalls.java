@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.services;
 
+import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
@@ -7,40 +9,65 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.CallException;
 import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.services.machine.Limits;
+import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.wire.InputPart;
 import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
-import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import io.raftlessons.runtime.EventLoop;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls registered services from any node. A call is appended to the log of the leader, as often as
- * necessary. Its output arrives with the log, because every node applies all commands.
+ * Calls registered services from any node. A call is appended to the log of its partition, as often
+ * as necessary. Its output arrives with the log, because every node applies all commands.
  *
  * <p>Thread-safe. The futures complete on this object's loop.
  */
 public final class ServiceCalls {
   public interface Reader {
     /**
-     * Runs a query on the state machine. The read is linearizable: it sees every command that was
-     * acknowledged to any client before this call.
+     * Runs a query on the machine of the Raft group (place 0) or of a partition (its number plus
+     * 1). The read is linearizable: it sees every command that was acknowledged to any client
+     * before this call.
      */
-    <T extends @Nullable Object> CompletableFuture<T> read(Function<ServiceMachine, T> query);
+    <T extends @Nullable Object> CompletableFuture<T> read(
+        int place, Function<ServiceMachine, T> query);
+  }
+
+  /**
+   * What the partitions have answered.
+   *
+   * @param silent the numbers of the partitions that have not answered
+   */
+  public record Answers<T>(List<T> found, List<Integer> silent) {
+    /** Returns what was found, or throws a {@link ServiceCallException} if that is incomplete. */
+    public List<T> complete() {
+      if (!silent.isEmpty()) {
+        throw new ServiceCallException(
+            503, "partition %d does not answer at the moment, try again".formatted(silent.get(0)));
+      }
+      return found;
+    }
   }
 
   private static final long ATTEMPT_NANOS = 3_000_000_000L;
   private static final long PAUSE_NANOS = 50_000_000;
+
+  /** How long the partitions may take to receive the deployments. */
+  private static final long DEPLOY_NANOS = 8_000_000_000L;
 
   /** Callers that have waited for less time are never rejected. */
   private static final long SHORT_WAIT_NANOS = 10_000_000_000L;
@@ -48,7 +75,10 @@ public final class ServiceCalls {
   private static final long CHECK_NANOS = 1_000_000_000;
 
   private final EventLoop loop;
-  private final Group group;
+
+  /** The Raft group, followed by the partitions. */
+  private final List<Group> groups;
+
   private final Reader reader;
 
   /** Callers that wait for the output of an invocation, by its id. */
@@ -81,9 +111,17 @@ public final class ServiceCalls {
   private boolean closed;
   private volatile ServiceDirectory directory = ServiceDirectory.EMPTY;
 
-  public ServiceCalls(EventLoop loop, Group group, Reader reader) {
+  private volatile Placement placement = Placement.NONE;
+
+  /** The ids of the calls that clients make at this node and whose outputs they await. */
+  private final Set<String> ownCalls = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param groups the Raft group, followed by the partitions
+   */
+  public ServiceCalls(EventLoop loop, List<Group> groups, Reader reader) {
     this.loop = loop;
-    this.group = group;
+    this.groups = List.copyOf(groups);
     this.reader = reader;
   }
 
@@ -101,15 +139,88 @@ public final class ServiceCalls {
     return directory;
   }
 
-  /** Returns the registered services after everything that any client knows to be done. */
-  public CompletableFuture<ServiceDirectory> latestDirectory() {
-    return read(ServiceMachine::directory);
+  /** Notes what the Raft group has on this node. */
+  public void registered(ServiceDirectory newDirectory, Placement newPlacement) {
+    placement = newPlacement;
+    directory = newDirectory;
   }
 
-  /** Runs a linearizable query. Fails with a {@link ServiceCallException} without a leader. */
-  public <T extends @Nullable Object> CompletableFuture<T> read(Function<ServiceMachine, T> query) {
+  /** Returns the registered services after everything that any client knows to be done. */
+  public CompletableFuture<ServiceDirectory> latestDirectory() {
+    return readDeployments(ServiceMachine::directory);
+  }
+
+  /**
+   * Runs a query in the Raft group. All reads are linearizable, and fail with a {@link
+   * ServiceCallException} without a leader.
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> readDeployments(
+      Function<ServiceMachine, T> query) {
+    return read(GROUP, query);
+  }
+
+  /** Runs a query in the partition of an invocation. */
+  public <T extends @Nullable Object> CompletableFuture<T> read(
+      String id, Function<ServiceMachine, T> query) {
+    return placement().thenCompose(known -> read(known.of(id) + 1, query));
+  }
+
+  /**
+   * Returns the id of the call with an idempotency key.
+   *
+   * @param key empty for a service without keys
+   * @param handler empty, like the idempotency key, for the run of a workflow
+   */
+  public CompletableFuture<Optional<String>> find(
+      String service, String key, String handler, String idempotencyKey) {
+    return placement()
+        .thenCompose(
+            known ->
+                read(
+                    known.of(service, key, handler, idempotencyKey) + 1,
+                    machine -> machine.find(service, key, handler, idempotencyKey)));
+  }
+
+  /** Runs a query in all partitions. */
+  public <T> CompletableFuture<Answers<T>> readAll(Function<ServiceMachine, List<T>> query) {
+    return placement()
+        .thenCompose(
+            known -> {
+              List<CompletableFuture<Optional<List<T>>>> reads = new ArrayList<>();
+              for (int place = 1; place < groups.size(); place++) {
+                CompletableFuture<Optional<List<T>>> read =
+                    reader
+                        .read(place, query)
+                        .handle((found, failure) -> Optional.ofNullable(found));
+                EventLoop.Timer late =
+                    loop.schedule(ATTEMPT_NANOS, () -> read.complete(Optional.empty()));
+                reads.add(read.whenComplete((found, failure) -> late.cancel()));
+              }
+              return allOf(reads)
+                  .thenApply(
+                      done -> {
+                        List<T> found = new ArrayList<>();
+                        List<Integer> silent = new ArrayList<>();
+                        for (int number = 0; number < reads.size(); number++) {
+                          int partition = number;
+                          reads
+                              .get(number)
+                              .join()
+                              .ifPresentOrElse(found::addAll, () -> silent.add(partition));
+                        }
+                        return new Answers<>(found, silent);
+                      });
+            });
+  }
+
+  private static CompletableFuture<?> allOf(List<? extends CompletableFuture<?>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> read(
+      int place, Function<ServiceMachine, T> query) {
     return reader
-        .read(query)
+        .read(place, query)
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
@@ -119,18 +230,54 @@ public final class ServiceCalls {
                             + failure.getMessage())));
   }
 
-  /** Handles events of the state machine, in the order of the log. */
-  public void accept(List<ServiceEvent> events) {
+  /** Returns where the invocations are. During an upgrade, waits until the partitions have them. */
+  private CompletableFuture<Placement> placement() {
+    return placement.isDivided()
+        ? CompletableFuture.completedFuture(placement)
+        : await(
+                group -> group.isEmpty() || group.placement().isDivided(),
+                loop.now() + DEPLOY_NANOS)
+            .thenCompose(done -> readDeployments(ServiceMachine::placement));
+  }
+
+  /** Waits until a condition holds for the machine of the Raft group. */
+  private CompletableFuture<?> await(Predicate<ServiceMachine> condition, long deadline) {
+    return readDeployments(condition::test)
+        .thenCompose(
+            holds -> {
+              if (holds) {
+                return CompletableFuture.completedFuture(true);
+              }
+              if (loop.now() >= deadline) {
+                throw new ServiceCallException(
+                    503,
+                    "not all partitions have received the deployments yet; 'cluster partitions' shows which one has no leader");
+              }
+              CompletableFuture<Boolean> pause = new CompletableFuture<>();
+              loop.schedule(PAUSE_NANOS, () -> pause.complete(true));
+              return pause.thenCompose(over -> await(condition, deadline)).thenApply(done -> true);
+            });
+  }
+
+  /**
+   * Handles events of a partition, in the order of its log.
+   *
+   * @return whether a client or a partition may wait for one of these events at another node
+   */
+  public boolean accept(List<ServiceEvent> events) {
+    boolean concernOthers = false;
     for (ServiceEvent event : events) {
-      if (event instanceof ServiceEvent.DirectoryChanged changed) {
-        directory = changed.directory();
-      } else if (event instanceof ServiceEvent.Restored restored) {
-        directory = restored.directory();
+      if (event instanceof ServiceEvent.Restored) {
         loop.execute(this::lookAgain);
       } else if (event instanceof ServiceEvent.Ended ended) {
+        // A client that has attached at another node gets the output with the next heartbeat.
+        concernOthers |= !ownCalls.contains(ended.id());
         loop.execute(() -> ended(ended.id(), ended.output()));
+      } else if (event instanceof ServiceEvent.Sent) {
+        concernOthers = true;
       }
     }
+    return concernOthers;
   }
 
   /**
@@ -142,17 +289,78 @@ public final class ServiceCalls {
    *     ServiceCallException}
    */
   public CompletableFuture<ServiceReply> append(ServiceCommand command, long timeoutNanos) {
-    Invoke invoke = command.getInvoke();
+    return switch (command.getKindCase()) {
+      case PUT_DEPLOYMENT, CHANGE_SERVICE -> deploy(command, timeoutNanos);
+      case REMOVE_DEPLOYMENT ->
+          requireOkInAll(machine -> machine.planRemoval(command.getRemoveDeployment().getId()))
+              .thenCompose(done -> deploy(command, timeoutNanos));
+      case CLEAR_STATE ->
+          requireOkInAll(machine -> machine.plan(command.getClearState()))
+              .thenCompose(done -> divided())
+              .thenCompose(
+                  known ->
+                      allOf(
+                          IntStream.range(1, groups.size())
+                              .mapToObj(place -> append(place, command, timeoutNanos))
+                              .toList()))
+              .thenApply(done -> ServiceReply.getDefaultInstance());
+      case INVOKE ->
+          divided()
+              .thenCompose(known -> invoke(known, known.placed(command.getInvoke()), timeoutNanos));
+      case SIGNAL -> appendFor(command.getSignal().getId(), command, timeoutNanos);
+      case KILL -> appendFor(command.getKill().getId(), command, timeoutNanos);
+      case CONTROL -> appendFor(command.getControl().getId(), command, timeoutNanos);
+      default ->
+          throw new IllegalArgumentException("a client cannot append " + command.getKindCase());
+    };
+  }
+
+  /** Changes the deployments, and waits until all partitions can use them. */
+  private CompletableFuture<ServiceReply> deploy(ServiceCommand command, long timeoutNanos) {
+    return append(GROUP, command, timeoutNanos)
+        .thenCompose(
+            reply ->
+                await(
+                        group -> group.placement().isDivided() && group.isDelivered(),
+                        loop.now() + DEPLOY_NANOS)
+                    .thenApply(done -> reply));
+  }
+
+  private CompletableFuture<?> requireOkInAll(Function<ServiceMachine, ServiceReply> plan) {
+    return readAll(machine -> List.of(plan.apply(machine)))
+        .thenAccept(all -> all.complete().forEach(ServiceCalls::requireOk));
+  }
+
+  /** Returns where the invocations are, or fails if no service was ever registered. */
+  private CompletableFuture<Placement> divided() {
+    return placement()
+        .thenApply(
+            known -> {
+              if (!known.isDivided()) {
+                throw new ServiceCallException(404, "no service is registered");
+              }
+              return known;
+            });
+  }
+
+  private CompletableFuture<ServiceReply> appendFor(
+      String id, ServiceCommand command, long timeoutNanos) {
+    return divided().thenCompose(known -> append(known.of(id) + 1, command, timeoutNanos));
+  }
+
+  private CompletableFuture<ServiceReply> invoke(
+      Placement known, Invoke invoke, long timeoutNanos) {
+    int place = known.of(invoke.getId()) + 1;
     int missing = invoke.getInput().size() - Limits.PART_BYTES;
     if (missing <= 0) {
-      return appendOne(command, timeoutNanos);
+      return append(place, ServiceCommand.newBuilder().setInvoke(invoke).build(), timeoutNanos);
     }
     Invoke first =
         invoke.toBuilder()
             .setInput(invoke.getInput().substring(0, Limits.PART_BYTES))
             .setMissing(missing)
             .build();
-    return appendOne(command.toBuilder().setInvoke(first).build(), timeoutNanos)
+    return append(place, ServiceCommand.newBuilder().setInvoke(first).build(), timeoutNanos)
         .thenCompose(
             reply ->
                 reply.getId().equals(invoke.getId())
@@ -171,21 +379,23 @@ public final class ServiceCalls {
             .setNotBefore(invoke.getNotBefore())
             .build();
     CompletableFuture<ServiceReply> appended =
-        appendOne(ServiceCommand.newBuilder().setInputPart(part).build(), timeoutNanos);
+        appendFor(
+            invoke.getId(), ServiceCommand.newBuilder().setInputPart(part).build(), timeoutNanos);
     return end == invoke.getInput().size()
         ? appended
         : appended.thenCompose(reply -> appendInput(invoke, end, timeoutNanos));
   }
 
-  private CompletableFuture<ServiceReply> appendOne(ServiceCommand command, long timeoutNanos) {
-    byte[] bytes =
-        KeyValueCommand.newBuilder().setService(command.toByteString()).build().toByteArray();
+  private CompletableFuture<ServiceReply> append(
+      int place, ServiceCommand command, long timeoutNanos) {
+    byte[] bytes = ServiceCommands.encode(command);
     CompletableFuture<ServiceReply> answer = new CompletableFuture<>();
-    loop.execute(() -> attempt(bytes, loop.now() + timeoutNanos, answer));
+    loop.execute(() -> attempt(groups.get(place), bytes, loop.now() + timeoutNanos, answer));
     return answer;
   }
 
-  private void attempt(byte[] command, long deadline, CompletableFuture<ServiceReply> answer) {
+  private void attempt(
+      Group group, byte[] command, long deadline, CompletableFuture<ServiceReply> answer) {
     long left = deadline - loop.now();
     if (closed || left <= 0) {
       answer.completeExceptionally(
@@ -202,22 +412,30 @@ public final class ServiceCalls {
             (reply, failure) ->
                 loop.execute(
                     () -> {
-                      if (reply != null) {
-                        answered(reply, answer);
-                      } else if (CallException.causeOf(failure) instanceof CallException) {
-                        loop.schedule(PAUSE_NANOS, () -> attempt(command, deadline, answer));
-                      } else {
+                      boolean again =
+                          reply == null
+                              ? CallException.causeOf(failure) instanceof CallException
+                              : !answered(reply, answer);
+                      if (again) {
+                        loop.schedule(PAUSE_NANOS, () -> attempt(group, command, deadline, answer));
+                      } else if (reply == null) {
                         answer.completeExceptionally(failure);
                       }
                     }));
   }
 
-  private static void answered(byte[] bytes, CompletableFuture<ServiceReply> answer) {
+  /** Completes the answer and returns true, unless the partition has not begun. */
+  private static boolean answered(byte[] bytes, CompletableFuture<ServiceReply> answer) {
     try {
-      answer.complete(requireOk(ServiceReply.parseFrom(bytes)));
+      ServiceReply reply = ServiceReply.parseFrom(bytes);
+      if (reply.getStatus() == ServiceReply.Status.NOT_BEGUN) {
+        return false;
+      }
+      answer.complete(requireOk(reply));
     } catch (InvalidProtocolBufferException | ServiceCallException e) {
       answer.completeExceptionally(e);
     }
+    return true;
   }
 
   /** Returns a reply with status OK, and throws a {@link ServiceCallException} for all others. */
@@ -228,6 +446,7 @@ public final class ServiceCalls {
           case NOT_FOUND -> 404;
           case CONFLICT -> 409;
           case BUSY -> 429;
+          case NOT_BEGUN -> 503;
           case FULL -> 507;
           case INVALID, STALE_EPOCH, UNRECOGNIZED -> 400;
         };
@@ -259,11 +478,19 @@ public final class ServiceCalls {
    */
   public CompletableFuture<OutputCommand> call(
       ServiceCommand command, long timeoutNanos, Consumer<ServiceReply> accepted) {
-    String id = command.getInvoke().getId();
+    return divided()
+        .thenCompose(
+            known -> call(known, known.placed(command.getInvoke()), timeoutNanos, accepted));
+  }
+
+  private CompletableFuture<OutputCommand> call(
+      Placement known, Invoke invoke, long timeoutNanos, Consumer<ServiceReply> accepted) {
+    String id = invoke.getId();
+    ownCalls.add(id);
     // Wait first, because the output may arrive before the reply to the command.
     Caller caller = new Caller(id);
     expect(caller);
-    return append(command, timeoutNanos)
+    return invoke(known, invoke, timeoutNanos)
         .whenCompleteAsync(
             (reply, failure) -> {
               caller.accepted = true;
@@ -283,7 +510,8 @@ public final class ServiceCalls {
               }
               return caller.answer;
             },
-            loop::execute);
+            loop::execute)
+        .whenComplete((output, failure) -> ownCalls.remove(id));
   }
 
   private void expect(Caller caller) {
@@ -337,8 +565,7 @@ public final class ServiceCalls {
   private void look(String id) {
     // An invocation that is accepted during the read may be missing in its result.
     List<Caller> accepted = waiting.get(id).stream().filter(caller -> caller.accepted).toList();
-    reader
-        .read(machine -> new Found(machine.output(id), machine.isRunning(id)))
+    read(id, machine -> new Found(machine.output(id), machine.isRunning(id)))
         .whenComplete((found, failure) -> loop.execute(() -> found(id, found, accepted)));
   }
 

@@ -45,8 +45,9 @@ public sealed interface ServiceEvent {
   /** The log time of the next timer has changed; Long.MAX_VALUE if there is no timer. */
   record NextDue(long logTimeMillis) implements ServiceEvent {}
 
-  record DirectoryChanged(ServiceDirectory directory) implements ServiceEvent {}
+  /** An outbox has a new message. The leader of its receiver must learn that it is committed. */
+  record Sent() implements ServiceEvent {}
 
   /** The whole state was replaced by a snapshot. Results that a caller waits for may be in it. */
-  record Restored(ServiceDirectory directory) implements ServiceEvent {}
+  record Restored() implements ServiceEvent {}
 }

@@ -35,8 +35,12 @@ function serviceTable(found) {
     h('p', {}, found.running === 1 ? 'One call is running.' : `${whole(found.running)} calls are running.`,
       found.running > found.invocations.length ? ` These are ${found.invocations.length} of them:` : null),
     found.invocations.length ? callTable(found.invocations) : null,
+    silentPartitions(found),
   ];
 }
+
+const silentPartitions = found => (found.silent_partitions || []).map(number =>
+  h('p', { class: 'bad' }, `Partition ${number} did not answer, so its calls are missing here.`));
 
 const callTable = calls => tableOf(['call', 'state', 'last error'], calls.map(call =>
   [h('button', { onclick: () => showCall(call.id) }, call.target), call.status, call.last_error ? h('span', { class: 'bad' }, call.last_error) : null]));
@@ -71,5 +75,6 @@ const showCall = id => ask('/' + id, call => [
 $('find').onsubmit = submitted => {
   submitted.preventDefault();
   const text = encodeURIComponent($('find').querySelector('input').value.trim());
-  ask('?search=' + text, found => (found.invocations.length ? callTable(found.invocations) : h('p', {}, 'No call was found.')));
+  ask('?search=' + text, found =>
+    [found.invocations.length ? callTable(found.invocations) : h('p', {}, 'No call was found.'), silentPartitions(found)]);
 };

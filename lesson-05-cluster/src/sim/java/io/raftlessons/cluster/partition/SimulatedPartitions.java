@@ -2,15 +2,27 @@ package io.raftlessons.cluster.partition;
 
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
+import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
+import io.raftlessons.sim.ReachCounters;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** The settings of partitions in simulations and tests. */
+/** The settings and snapshots of partitions in simulations and tests. */
 public final class SimulatedPartitions {
   private SimulatedPartitions() {}
 
   /** Returns settings without leases. */
   public static PartitionOptions options(int count, LogParts parts) {
+    return options(count, parts, 1_000);
+  }
+
+  /** Returns settings with a snapshot after this number of records. */
+  public static PartitionOptions options(int count, LogParts parts, long records) {
     return new PartitionOptions(
         count,
         LogConfig.defaults(),
@@ -18,6 +30,25 @@ public final class SimulatedPartitions {
         KeyValueMachine.Limits.defaults(),
         0,
         Duration.ofSeconds(1),
-        1_000);
+        records);
+  }
+
+  /** Reads the newest snapshot of a node, which is null if it is down. */
+  public static CompletableFuture<ClusterMachine.Content> snapshotOf(
+      @Nullable Node node, ReachCounters reach) {
+    if (node == null || node.raft().latestSnapshot().isEmpty()) {
+      return CompletableFuture.failedFuture(new IOException("the node does not answer"));
+    }
+    reach.count("partition caught up with a snapshot");
+    return node.raft()
+        .openSnapshot(node.raft().latestSnapshot().get().getId())
+        .thenApply(
+            source -> {
+              try (source) {
+                return ClusterMachine.read(source.stream());
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
   }
 }

@@ -61,6 +61,7 @@ class DeployMetricsTest {
                 Optional.of(2L),
                 0,
                 List.of(),
+                0,
                 1,
                 0));
     try (NodeMetrics metrics = new NodeMetrics(node)) {

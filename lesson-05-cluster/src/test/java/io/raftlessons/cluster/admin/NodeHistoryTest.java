@@ -45,6 +45,7 @@ class NodeHistoryTest {
             0,
             List.of(new SegmentStatus("s" + epoch, epoch, 51, "node-1", List.of("node-1"), copy)),
             0,
+            0,
             waitingMillis));
   }
 

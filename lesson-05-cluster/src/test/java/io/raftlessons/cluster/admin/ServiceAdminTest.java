@@ -2,23 +2,14 @@ package io.raftlessons.cluster.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.Group;
-import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.security.HttpSecurity;
-import io.raftlessons.cluster.services.ServiceCalls;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
-import io.raftlessons.cluster.services.machine.InvocationIds;
-import io.raftlessons.cluster.services.machine.Limits;
-import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
-import io.raftlessons.cluster.services.machine.ServiceMachine;
+import io.raftlessons.cluster.services.machine.LocalPartitions;
+import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
-import io.raftlessons.cluster.services.wire.Invoke;
-import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.Service;
-import io.raftlessons.cluster.services.wire.ServiceCommand;
-import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
 import java.net.URI;
@@ -28,10 +19,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,9 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServiceAdminTest {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final AtomicInteger commands = new AtomicInteger();
-  private final ServiceMachine machine =
-      new ServiceMachine(Limits.defaults(), new ReferenceSuspensionRules());
+  private final LocalPartitions partitions = new LocalPartitions(3);
   private final JettyServiceClient client = new JettyServiceClient();
   private Optional<String> obstacle = Optional.empty();
   private final NodeMetrics metrics = new NodeMetrics(new FakeNode());
@@ -55,31 +40,7 @@ class ServiceAdminTest {
           new FakeNode(),
           metrics,
           new ServiceAdmin(
-              new ServiceCalls(new DirectLoop(), new CountingGroup(), new LocalMachine()),
-              new Discovery(client),
-              () -> obstacle));
-
-  /** Counts the commands, and answers that they were carried out. */
-  private final class CountingGroup implements Group {
-    @Override
-    public CompletableFuture<byte[]> append(byte[] command, long timeoutNanos) {
-      commands.incrementAndGet();
-      return CompletableFuture.completedFuture(ServiceReply.getDefaultInstance().toByteArray());
-    }
-
-    @Override
-    public CompletableFuture<byte[]> read(byte[] query, Reads reads, long timeoutNanos) {
-      throw new AssertionError("registered services do not use queries");
-    }
-  }
-
-  private final class LocalMachine implements ServiceCalls.Reader {
-    @Override
-    public <T extends @Nullable Object> CompletableFuture<T> read(
-        Function<ServiceMachine, T> query) {
-      return CompletableFuture.completedFuture(query.apply(machine));
-    }
-  }
+              partitions.calls(new DirectLoop()), new Discovery(client), () -> obstacle));
 
   /** Runs each task at once. */
   private static final class DirectLoop implements EventLoop {
@@ -130,20 +91,21 @@ class ServiceAdminTest {
   void webPageCannotChangeServices(String method, String path) throws Exception {
     String[] page = {"content-type", "application/json", "origin", "http://localhost:3000"};
     assertThat(send(method, path, "{}", page).statusCode()).isEqualTo(403);
-    assertThat(commands).hasValue(0);
+    assertThat(partitions.commands()).isZero();
   }
 
   @ParameterizedTest
   @CsvSource({
-    "DELETE, /deployments/dp_1, 202",
-    "PATCH, /invocations/inv_1/cancel, 200",
-    "PATCH, /invocations/inv_1/kill, 200",
-    "PATCH, /invocations/inv_1/resume?deployment=latest, 200",
+    "PATCH, /invocations/ID/cancel, 200",
+    "PATCH, /invocations/ID/kill, 200",
+    "PATCH, /invocations/ID/resume?deployment=latest, 200",
     "DELETE, /state?service=Greeter, 200"
   })
   void otherClientsCanChangeServices(String method, String path, int status) throws Exception {
-    assertThat(send(method, path, "").statusCode()).isEqualTo(status);
-    assertThat(commands).hasValue(1);
+    String id = callVisits();
+    int before = partitions.commands();
+    assertThat(send(method, path.replace("ID", id), "").statusCode()).isEqualTo(status);
+    assertThat(partitions.commands()).isGreaterThan(before);
   }
 
   @ParameterizedTest
@@ -160,7 +122,7 @@ class ServiceAdminTest {
     HttpResponse<String> refused = send("PATCH", path, "");
     assertThat(refused.statusCode()).isEqualTo(status);
     assertThat(refused.body()).contains(message);
-    assertThat(commands).hasValue(0);
+    assertThat(partitions.commands()).isZero();
   }
 
   @ParameterizedTest
@@ -193,7 +155,7 @@ class ServiceAdminTest {
             "application/json");
     assertThat(refused.statusCode()).isEqualTo(400);
     assertThat(refused.body()).contains(message);
-    assertThat(commands).hasValue(0);
+    assertThat(partitions.commands()).isZero();
   }
 
   @ParameterizedTest
@@ -215,7 +177,7 @@ class ServiceAdminTest {
         send("POST", "/deployments", json, "content-type", "application/json");
     assertThat(refused.statusCode()).isEqualTo(400);
     assertThat(refused.body()).contains(message);
-    assertThat(commands).hasValue(0);
+    assertThat(partitions.commands()).isZero();
   }
 
   @Test
@@ -228,7 +190,7 @@ class ServiceAdminTest {
     HttpResponse<String> refused = send("POST", "/deployments", body, json);
     assertThat(refused.statusCode()).isEqualTo(409);
     assertThat(refused.body()).contains("node-3 runs an old version");
-    assertThat(commands).hasValue(0);
+    assertThat(partitions.commands()).isZero();
   }
 
   /** The queries are those of the tool's version 1.7.12. */
@@ -245,7 +207,45 @@ class ServiceAdminTest {
         "SELECT target_service_name as service, COUNT(1) AS inv_count WHERE pinned_deployment_id = 'dp_2' AND status   | []"
       })
   void restatesToolFindsCalls(String query, String rows) throws Exception {
-    String id = InvocationIds.create("Visits", "anna", new byte[InvocationIds.UNIQUE_BYTES]);
+    String id = callVisits();
+    String body = "{\"query\":\"" + query.replace("ID", id) + "\"}";
+    HttpResponse<String> answer =
+        send("POST", "/v3/query", body, "content-type", "application/json");
+    assertThat(answer.body().strip())
+        .isEqualTo("{\"rows\":" + rows.replace('\'', '"').replace("ID", id) + "}");
+  }
+
+  @Test
+  void listsNameThePartitionThatDidNotAnswerAndChangesAreRefused() throws Exception {
+    String id = callVisits();
+    partitions.silent.add(2);
+    int commands = partitions.commands();
+
+    assertThat(send("GET", "/invocations", "").body())
+        .contains(id)
+        .contains("\"silent_partitions\":[1]");
+    assertThat(send("GET", "/state", "").body()).contains("\"silent_partitions\":[1]");
+    assertThat(send("DELETE", "/deployments/dp_1", "").body())
+        .contains("partition 1 does not answer");
+    assertThat(send("PATCH", "/invocations/kill?target=Visits", "").statusCode()).isEqualTo(503);
+    assertThat(partitions.commands()).isEqualTo(commands);
+  }
+
+  @Test
+  void deploymentAndStateThatACallInAPartitionUsesAreNotRemoved() throws Exception {
+    String id = callVisits();
+    partitions.says(id, ServiceMessages.setState("count", "1"));
+
+    assertThat(send("DELETE", "/deployments/dp_1", "").body()).contains(id + " needs deployment");
+    assertThat(send("DELETE", "/state?service=Visits", "").body())
+        .contains(id + " uses this state");
+    partitions.says(id, ServiceMessages.output(""), ServiceMessages.END);
+    assertThat(send("DELETE", "/state?service=Visits", "").statusCode()).isEqualTo(200);
+    assertThat(send("GET", "/state", "").body()).doesNotContain("Visits");
+    assertThat(send("DELETE", "/deployments/dp_1", "").statusCode()).isEqualTo(202);
+  }
+
+  private String callVisits() {
     Service visits =
         Service.newBuilder()
             .setName("Visits")
@@ -253,21 +253,7 @@ class ServiceAdminTest {
             .addHandlers(Handler.newBuilder().setName("add"))
             .build();
     Deployment deployment = Deployment.newBuilder().setId("dp_1").addServices(visits).build();
-    machine.apply(
-        ServiceCommand.newBuilder()
-            .setPutDeployment(
-                PutDeployment.newBuilder().setDeployment(deployment).setLimits(Limits.NEWEST))
-            .build(),
-        1);
-    Invoke.Builder call =
-        Invoke.newBuilder().setId(id).setService("Visits").setKey("anna").setHandler("add");
-    machine.apply(ServiceCommand.newBuilder().setInvoke(call).build(), 2);
-
-    String body = "{\"query\":\"" + query.replace("ID", id) + "\"}";
-    HttpResponse<String> answer =
-        send("POST", "/v3/query", body, "content-type", "application/json");
-    assertThat(answer.body().strip())
-        .isEqualTo("{\"rows\":" + rows.replace('\'', '"').replace("ID", id) + "}");
+    return partitions.register(deployment).call("Visits/anna/add", "");
   }
 
   @Test

@@ -100,6 +100,7 @@ final class ScriptedCluster implements AutoCloseable {
                 0,
                 List.of(),
                 0,
+                0,
                 0));
     admin =
         AdminServer.start(

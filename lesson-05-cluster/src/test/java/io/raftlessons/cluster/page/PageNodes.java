@@ -240,6 +240,7 @@ public final class PageNodes implements AutoCloseable, Drills {
           System.currentTimeMillis(),
           segments,
           0,
+          0,
           0);
     }
 

@@ -53,6 +53,11 @@ class ChainRecoveryTest {
   }
 
   @Test
+  void nodeWithoutTheFirstRecordsAfterItsSnapshotKeepsNoSegment() {
+    assertThat(recovered(Map.of("b", 20L, "c", 25L), 0)).isEmpty();
+  }
+
+  @Test
   void logEndsWithTheFirstGap() {
     assertThat(recovered(Map.of("a", 10L, "b", 15L, "c", 25L), 5)).containsExactly("a", "b");
     assertThat(recovered(Map.of("a", 10L, "c", 25L), 5)).containsExactly("a");

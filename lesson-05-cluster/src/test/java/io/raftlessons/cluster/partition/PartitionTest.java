@@ -10,6 +10,8 @@ import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.raft.SharedTransport;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
@@ -59,10 +61,25 @@ class PartitionTest {
     }
   }
 
+  /** Applies no records. */
+  private static final class NoSiblings implements Partition.Siblings {
+    @Override
+    public void applyAll() {}
+
+    @Override
+    public void catchUp(int partition, String node) {}
+
+    @Override
+    public long logTime() {
+      return 0;
+    }
+  }
+
   /** Returns the state after the Raft group has stored the first chain of the partition. */
-  private static KeyValuePartitions begun() {
-    KeyValuePartitions machines =
-        new KeyValuePartitions(DIVISION, new KeyValueMachine(), KeyValueMachine.Limits.defaults());
+  private static ClusterMachine begun() {
+    ClusterMachine machines =
+        new ClusterMachine(
+            DIVISION, KeyValueMachine.Limits.defaults(), ReferenceSuspensionRules::new);
     byte[] chain =
         KeyValueCommands.inSession(
             KeyValueCommands.put(KeyValuePartitions.chainKey(0, 0), "{}"), 1, 1, 1);
@@ -72,12 +89,12 @@ class PartitionTest {
   }
 
   /** Returns the snapshot of a node that has applied this record. */
-  private static KeyValuePartitions.Content snapshotWith(byte[] record) throws IOException {
-    KeyValuePartitions machines = begun();
-    machines.apply(0, List.of(new Command(1, 1, record)));
+  private static ClusterMachine.Content snapshotWith(byte[] record) throws IOException {
+    ClusterMachine machines = begun();
+    machines.keys().apply(0, List.of(new Command(1, 1, record)));
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     machines.snapshot().writeTo(snapshot);
-    return KeyValuePartitions.read(new ByteArrayInputStream(snapshot.toByteArray()));
+    return ClusterMachine.read(new ByteArrayInputStream(snapshot.toByteArray()));
   }
 
   /**
@@ -87,7 +104,7 @@ class PartitionTest {
   @Test
   void writeThatOnlyASnapshotContainsHasAnUnknownResult() throws Exception {
     LogConfig config = LogConfig.defaults();
-    KeyValuePartitions machines = begun();
+    ClusterMachine machines = begun();
     try (RealHost host = new RealHost("n1", new InmemTransport("n1"), new RealDisk(directory))) {
       EventLoop apply = host.loop("apply");
       LogNode.Identity self = new LogNode.Identity("n1", 0, 1);
@@ -113,7 +130,7 @@ class PartitionTest {
               new Capacity("n1", Long.MAX_VALUE, () -> 0),
               apply,
               1,
-              node -> {});
+              new NoSiblings());
       logs.start(1, TestedLog.onN1(config, List.of("n1"), partition)).get(10, TimeUnit.SECONDS);
       await().until(() -> partition.leader().node().equals("n1"));
 
@@ -127,7 +144,7 @@ class PartitionTest {
               });
       assertThat(answer).as("the state machine has not begun on this node").isNotDone();
 
-      KeyValuePartitions.Content snapshot = snapshotWith(record);
+      ClusterMachine.Content snapshot = snapshotWith(record);
       apply.execute(
           () -> {
             try {

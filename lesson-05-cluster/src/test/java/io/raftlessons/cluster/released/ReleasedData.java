@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The files that {@link WriteReleasedData} wrote with the program of commit 2b3c005. */
+/**
+ * The files that {@link WriteReleasedData} wrote: those with registered services with the program
+ * of commit ebec35fe, and all others with that of commit 2b3c005.
+ */
 final class ReleasedData {
   /**
    * The time at which the files were written. Servers that open the files use this time as their
@@ -25,6 +28,9 @@ final class ReleasedData {
    * expired.
    */
   static final Instant WRITTEN = Instant.parse("2026-12-18T17:00:00Z");
+
+  /** A time at which the scheduled calls of registered services are due, and no key has expired. */
+  static final Instant SERVICES_DUE = Instant.parse("2026-12-25T21:00:00Z");
 
   private static final byte[] ZEROS = new byte[1 << 16];
 
@@ -46,6 +52,11 @@ final class ReleasedData {
   /** Returns the requests and answers after the last snapshot, and the final state. */
   static List<Exchange> answersAtTheEnd() throws IOException {
     return answers("answers-at-the-end.txt");
+  }
+
+  /** Returns the requests to registered services and their answers. */
+  static List<Exchange> answersOfServices() throws IOException {
+    return answers("services/answers.txt");
   }
 
   private static List<Exchange> answers(String name) throws IOException {
@@ -78,16 +89,21 @@ final class ReleasedData {
 
   /** Copies the data directory of the cluster, with its S3 store, into an empty directory. */
   static void copyDirectory(Path target) throws IOException {
-    copy("", target);
+    copy("data.zip", "", target);
+  }
+
+  /** Copies the data directory of the cluster with registered services into an empty directory. */
+  static void copyServices(Path target) throws IOException {
+    copy("services/data.zip", "", target);
   }
 
   /** Copies the S3 store of the cluster, and nothing else, into an empty data directory. */
   static void copyBucket(Path target) throws IOException {
-    copy("s3/", target);
+    copy("data.zip", "s3/", target);
   }
 
-  private static void copy(String prefix, Path target) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(open("data.zip"))) {
+  private static void copy(String archive, String prefix, Path target) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(open(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (entry.getName().equals("attributes.txt")) {
           setAttributes(target, new String(zip.readAllBytes(), StandardCharsets.UTF_8));

@@ -16,7 +16,11 @@ import io.raftlessons.cluster.released.ReleasedData.Exchange;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.security.HttpSecurity;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
+import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
+import io.raftlessons.cluster.services.machine.ServiceMachines;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.runtime.DataDirectory;
@@ -41,6 +45,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -59,7 +65,7 @@ final class ReopenedCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int PARTITIONS = 4;
 
-  private record FixedClockHost(Host host) implements Host {
+  private record FixedClockHost(Host host, Instant now) implements Host {
     @Override
     public EventLoop loop(String name) {
       return host.loop(name);
@@ -82,7 +88,7 @@ final class ReopenedCluster implements AutoCloseable {
 
     @Override
     public long wallClockMillis() {
-      return ReleasedData.WRITTEN.toEpochMilli();
+      return now.toEpochMilli();
     }
 
     @Override
@@ -99,7 +105,31 @@ final class ReopenedCluster implements AutoCloseable {
 
   private final Resources open = new Resources();
 
+  private final Instant now;
+  private final ServiceClient service;
+  private final Predicate<ServiceCommand> isLast;
+  private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
+
   ReopenedCluster(Path directory) throws IOException {
+    this(
+        directory,
+        ReleasedData.WRITTEN,
+        (deployment, path, id, listener) -> {
+          throw new IllegalStateException("no service is registered");
+        },
+        command -> false);
+  }
+
+  /**
+   * @param isLast says after which command of the upgrade the nodes lose all connections. It gets
+   *     Divide and the commands of the partitions, when the first node has applied them
+   */
+  ReopenedCluster(
+      Path directory, Instant now, ServiceClient service, Predicate<ServiceCommand> isLast)
+      throws IOException {
+    this.now = now;
+    this.service = service;
+    this.isLast = isLast;
     long fingerprint = ClusterIdentity.read(directory).fingerprint();
     for (int number = 1; Files.exists(directory.resolve("node-" + number)); number++) {
       openNode(directory, fingerprint, "node-" + number);
@@ -115,8 +145,9 @@ final class ReopenedCluster implements AutoCloseable {
       transport.connect(other);
     }
     transports.add(transport);
+    interrupted.thenRun(transport::disconnectAll);
     RealHost threads = open.add(new RealHost(name, transport, disk));
-    Host host = new FixedClockHost(threads);
+    Host host = new FixedClockHost(threads, now);
     if (log.isEmpty()) {
       try (SegmentedLogStore store =
           SegmentedLogStore.open(
@@ -138,16 +169,13 @@ final class ReopenedCluster implements AutoCloseable {
                 Router.MAX_CALLS,
                 AttemptOptions.DEFAULTS,
                 Long.MAX_VALUE,
-                SegmentedLogStore.Options::defaults,
-                machine -> machine),
+                SegmentedLogStore.Options::defaults),
             host,
             new SharedTransport(transport),
-            (raft, machine) -> {},
+            (raft, machine) -> host.loop("apply").execute(() -> machine.inspect(this::applied)),
             Optional.empty(),
             other -> CompletableFuture.failedFuture(new IOException("no snapshot is needed")),
-            (uri, path, id, listener) -> {
-              throw new IllegalStateException("no service is registered");
-            },
+            service,
             open,
             failure -> {
               throw new AssertionError(failure);
@@ -161,7 +189,18 @@ final class ReopenedCluster implements AutoCloseable {
                 node.client(),
                 host.loop("router"),
                 new SimpleMeterRegistry(),
-                Optional.empty())));
+                Optional.of(node.services()))));
+  }
+
+  private void applied(int place, long index, ServiceCommand command, ServiceReply reply) {
+    if ((place != ServiceMachines.GROUP || command.hasDivide()) && isLast.test(command)) {
+      interrupted.complete(null);
+    }
+  }
+
+  /** Waits until the nodes have lost their connections. */
+  void awaitInterruption() throws Exception {
+    interrupted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Returns the log that the first node had when it was opened. */
@@ -193,6 +232,8 @@ final class ReopenedCluster implements AutoCloseable {
       int port = ingresses.get(repeated.size() % ingresses.size()).port();
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + exchange.path()))
+              .timeout(TIMEOUT)
+              .header("content-type", "application/json")
               .method(exchange.method(), BodyPublishers.ofString(exchange.body()));
       if (!exchange.idempotencyKey().isEmpty()) {
         request.header("idempotency-key", exchange.idempotencyKey());

@@ -30,6 +30,9 @@ import java.util.zip.ZipOutputStream;
  *   ../release/lesson-05-cluster/cluster ../released-data
  * </pre>
  *
+ * <p>The files in {@code released-data/services} were written in the same way, with commit ebec35fe
+ * and a third argument: the URI at which {@code service.mjs} from that directory listens.
+ *
  * <p>The ports of the cluster must be free. Environment variables can set other ports.
  */
 final class WriteReleasedData {
@@ -48,7 +51,48 @@ final class WriteReleasedData {
   }
 
   public static void main(String[] arguments) throws Exception {
-    new WriteReleasedData(arguments[0], Path.of(arguments[1])).write();
+    WriteReleasedData writer = new WriteReleasedData(arguments[0], Path.of(arguments[1]));
+    if (arguments.length > 2) {
+      writer.writeServices(arguments[2]);
+    } else {
+      writer.write();
+    }
+  }
+
+  /** Leaves the same kinds of calls in a snapshot and in the log after it, and kills the nodes. */
+  private void writeServices(String uri) throws Exception {
+    run("up", "--detach");
+    send(adminPort(), "POST", "/deployments", "", "{\"uri\":\"" + uri + "\"}");
+    callsOfServices("snapshot", 3);
+    run("snapshot");
+    callsOfServices("log", 6);
+    save("answers.txt");
+    for (String node : List.of("1", "2", "3")) {
+      run("kill", node);
+    }
+    run("down");
+    archive();
+  }
+
+  /**
+   * @param name the end of all keys
+   * @param suspended how many calls are suspended afterwards
+   */
+  private void callsOfServices(String name, int suspended) throws Exception {
+    call(1, "/Tally/own-" + name + "/add", "ended", "40");
+    call(2, "/Tally/own-" + name + "/slowAdd/send", "running", "2");
+    call(3, "/Tally/own-" + name + "/add/send", "queued", "100");
+    call(1, "/Tally/later-" + name + "/add/send?delay=1h", "scheduled", "7");
+    call(2, "/Tally/sender-" + name + "/forward/send", "waiting", "\"receiver-" + name + "\"");
+    call(3, "/Tally/gate-" + name + "/wait/send", "waiting", "0");
+    call(1, "/Echo/echo", "ended-" + name, "1");
+    call(2, "/Echo/slowEcho/send", "running-" + name, "2");
+    call(3, "/Signup/" + name + "/run/send", "", "0");
+    String calls = "";
+    while (calls.split("SUSPENDED").length <= suspended) {
+      calls = send(adminPort(), "GET", "/invocations", "", "").body();
+    }
+    call(1, "/Tally/gate-" + name + "/awakeable", "", "0");
   }
 
   private void write() throws Exception {
@@ -79,12 +123,12 @@ final class WriteReleasedData {
     run("up", "--detach", "--worker.snapshots.snapshot-interval-num-records", "10");
     String large = "\"" + "x".repeat(MIB - 2) + "\"";
     for (int i = 0; i < 18; i++) {
-      send(1, "POST", "/KeyValue/large/put", "", large);
+      send(port(1), "POST", "/KeyValue/large/put", "", large);
     }
     for (int i = 0; i < 60; i++) {
-      send(1, "POST", "/Counter/small/add", "", "1");
+      send(port(1), "POST", "/Counter/small/add", "", "1");
     }
-    send(1, "POST", "/KeyValue/large/delete", "", "");
+    send(port(1), "POST", "/KeyValue/large/delete", "", "");
     run("down");
   }
 
@@ -153,7 +197,7 @@ final class WriteReleasedData {
    */
   private void record(int node, String method, String path, String idempotencyKey, String body)
       throws Exception {
-    HttpResponse<String> response = send(node, method, path, idempotencyKey, body);
+    HttpResponse<String> response = send(port(node), method, path, idempotencyKey, body);
     answers
         .append(method + " " + path + "\n")
         .append("idempotency-key: " + idempotencyKey + "\n")
@@ -161,13 +205,21 @@ final class WriteReleasedData {
         .append("answer: " + response.statusCode() + " " + response.body() + "\n\n");
   }
 
-  private HttpResponse<String> send(
-      int node, String method, String path, String idempotencyKey, String body) throws Exception {
+  private static String port(int node) {
     int port = node == 1 ? 8080 : node <= 3 ? 8080 + node * 10_000 : 8080 + node;
-    String given = System.getenv("NODE" + node + "_INGRESS_PORT_OVERRIDE");
+    return System.getenv().getOrDefault("NODE" + node + "_INGRESS_PORT_OVERRIDE", "" + port);
+  }
+
+  private static String adminPort() {
+    return System.getenv().getOrDefault("NODE1_ADMIN_PORT_OVERRIDE", "9070");
+  }
+
+  private HttpResponse<String> send(
+      String port, String method, String path, String idempotencyKey, String body)
+      throws Exception {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + (given == null ? port : given) + path))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+            .header("content-type", "application/json")
             .method(method, BodyPublishers.ofString(body));
     if (!idempotencyKey.isEmpty()) {
       request.header("idempotency-key", idempotencyKey);

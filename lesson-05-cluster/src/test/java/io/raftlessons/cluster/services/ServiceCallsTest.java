@@ -7,6 +7,7 @@ import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.machine.Limits;
+import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
@@ -14,6 +15,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ServiceCallsTest {
   private static final String ID = "inv_1";
   private static final long SECOND = 1_000_000_000;
-  private static final ServiceEvent RESTORED = new ServiceEvent.Restored(ServiceDirectory.EMPTY);
+  private static final ServiceEvent RESTORED = new ServiceEvent.Restored();
 
   private final VirtualLoop loop = new VirtualLoop();
 
@@ -30,7 +32,8 @@ class ServiceCallsTest {
   private CompletableFuture<byte[]> appended = new CompletableFuture<>();
 
   private final MachineWithoutInvocations machine = new MachineWithoutInvocations();
-  private final ServiceCalls calls = new ServiceCalls(loop, new PendingGroup(), machine);
+  private final ServiceCalls calls =
+      new ServiceCalls(loop, List.of(new PendingGroup(), new PendingGroup()), machine);
 
   private final class PendingGroup implements Group {
     @Override
@@ -54,15 +57,16 @@ class ServiceCallsTest {
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> read(
-        Function<ServiceMachine, T> query) {
+        int place, Function<ServiceMachine, T> query) {
       T answer = query.apply(machine);
       return answers.thenApply(done -> answer);
     }
   }
 
   private CompletableFuture<OutputCommand> call() {
+    calls.registered(ServiceDirectory.EMPTY, new Placement(1, 1, new TreeSet<>()));
     ServiceCommand invoke =
-        ServiceCommand.newBuilder().setInvoke(Invoke.newBuilder().setId(ID)).build();
+        ServiceCommand.newBuilder().setInvoke(Invoke.newBuilder().setId(ID).setKey("k")).build();
     CompletableFuture<OutputCommand> output = calls.call(invoke, SECOND, accepted -> {});
     loop.advance(0);
     return output;

@@ -9,6 +9,7 @@ import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the callers of handlers that never end, in virtual time. */
 class WaitingCallersTest {
   private final VirtualLoop loop = new VirtualLoop();
-  private final ServiceCalls calls = new ServiceCalls(loop, new SilentGroup(), new SilentReader());
+  private final ServiceCalls calls =
+      new ServiceCalls(loop, List.of(new SilentGroup()), new SilentReader());
 
   private static final class SilentGroup implements Group {
     @Override
@@ -34,7 +36,7 @@ class WaitingCallersTest {
   private static final class SilentReader implements ServiceCalls.Reader {
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> read(
-        Function<ServiceMachine, T> query) {
+        int place, Function<ServiceMachine, T> query) {
       return new CompletableFuture<>();
     }
   }

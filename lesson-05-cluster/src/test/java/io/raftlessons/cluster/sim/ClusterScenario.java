@@ -9,6 +9,7 @@ import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.RaftParts;
 import io.raftlessons.cluster.node.Resources;
 import io.raftlessons.cluster.partition.PartitionOptions;
+import io.raftlessons.cluster.partition.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
@@ -23,8 +24,6 @@ import io.raftlessons.replication.history.History;
 import io.raftlessons.replication.history.Operation;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions.Content;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.replication.sim.HistoryCheck;
@@ -44,7 +43,6 @@ import io.raftlessons.snapshots.SnapshotConfig;
 import io.raftlessons.snapshots.SnapshotEffect;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +51,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +118,7 @@ final class ClusterScenario implements Scenario {
     private final SnapshotConfig snapshotConfig;
     private final PartitionOptions partitionOptions;
     private final Map<String, Router> routers = new TreeMap<>();
-    private final Map<String, Raft> nodes = new TreeMap<>();
+    private final Map<String, Node> nodes = new TreeMap<>();
     private final History history;
     private final Workload workload;
     private long called;
@@ -201,13 +198,12 @@ final class ClusterScenario implements Scenario {
                   Router.MAX_CALLS,
                   AttemptOptions.DEFAULTS,
                   Long.MAX_VALUE,
-                  directory -> new SegmentedLogStore.Options(directory, 65_536, 65_536, 65_536),
-                  machine -> machine),
+                  directory -> new SegmentedLogStore.Options(directory, 65_536, 65_536, 65_536)),
               host,
               new SharedTransport(host.transport()),
               (raft, machine) -> {},
               Optional.empty(),
-              this::snapshotOf,
+              other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
               (uri, path, id, listener) -> {
                 throw new IllegalStateException("no service is registered");
               },
@@ -216,25 +212,8 @@ final class ClusterScenario implements Scenario {
       Raft raft = node.raft();
       logs.restarted(
           host.id(), node.log(), raft.latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
-      nodes.put(host.id(), raft);
+      nodes.put(host.id(), node);
       routers.put(host.id(), node.client());
-    }
-
-    private CompletableFuture<Content> snapshotOf(String other) {
-      Raft node = nodes.get(other);
-      if (node == null || node.latestSnapshot().isEmpty()) {
-        return CompletableFuture.failedFuture(new IOException(other + " does not answer"));
-      }
-      world.reach().count("partition caught up with a snapshot");
-      return node.openSnapshot(node.latestSnapshot().get().getId())
-          .thenApply(
-              source -> {
-                try (source) {
-                  return KeyValuePartitions.read(source.stream());
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
     }
 
     @Override
@@ -306,10 +285,11 @@ final class ClusterScenario implements Scenario {
           call(id, router, operation, key, answered -> {});
         }
       }
-      Raft perhapsLeader = nodes.get(ids.get(random.nextInt(ids.size())));
+      Node perhapsLeader = nodes.get(ids.get(random.nextInt(ids.size())));
       boolean transfer = random.chance(0.02);
       if (perhapsLeader != null && transfer && world.operation()) {
         perhapsLeader
+            .raft()
             .leadershipTransfer()
             .thenRun(() -> world.reach().count("leadership handed over"));
       }

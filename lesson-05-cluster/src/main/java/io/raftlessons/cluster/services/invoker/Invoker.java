@@ -3,14 +3,13 @@ package io.raftlessons.cluster.services.invoker;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.Leadership;
+import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.ServiceEvent;
-import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.wire.AttemptFailed;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
-import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the invocations that can run, while this node is the leader. It opens a stream to the
- * service of each invocation, appends what the service says, and sends it what the state machine
- * answers.
+ * Runs the invocations that can run, while this node leads their partition. It opens a stream to
+ * the service of each invocation, appends what the service says, and sends it what the state
+ * machine answers.
  *
  * <p>All state belongs to one event loop. {@link #accept} may be called from any thread.
  */
@@ -57,8 +56,8 @@ public final class Invoker {
   private final Leadership leadership;
   private final Attempts attempts;
   private final ServiceClient client;
-  private final LongSupplier wallClockMillis;
-  private final Consumer<ServiceCommand.Builder> capacity;
+  private final LongSupplier logTime;
+
   private final AttemptOptions options;
 
   /** The epoch in which this node leads; 0 while it does not. */
@@ -91,22 +90,21 @@ public final class Invoker {
   private int timersTooEarly;
 
   /**
-   * @param capacity adds to a command what the state machine must know about the nodes' memory
+   * @param logTime returns about the log time that a command gets now, in milliseconds
    */
   public Invoker(
       EventLoop loop,
       Leadership leadership,
       Attempts attempts,
       ServiceClient client,
-      LongSupplier wallClockMillis,
-      Consumer<ServiceCommand.Builder> capacity,
+      LongSupplier logTime,
       AttemptOptions options) {
     this.loop = loop;
     this.leadership = leadership;
     this.attempts = attempts;
     this.client = client;
-    this.wallClockMillis = wallClockMillis;
-    this.capacity = capacity;
+    this.logTime = logTime;
+
     this.options = options;
   }
 
@@ -114,15 +112,18 @@ public final class Invoker {
     leadership.observe(began -> loop.execute(() -> begin(began)), () -> loop.execute(this::end));
   }
 
-  /** Handles events of the state machine, in the order of the log. */
-  public void accept(List<ServiceEvent> events) {
+  /**
+   * Handles events of the state machine, in the order of the log.
+   *
+   * @param concernOthers whether another node may wait for one of these events
+   */
+  public void accept(List<ServiceEvent> events, boolean concernOthers) {
     loop.execute(
         () -> {
           events.forEach(this::handle);
-          if (leads && events.stream().anyMatch(ServiceEvent.Ended.class::isInstance)) {
-            // A follower whose client waits for the output applies the end only when it is known to
-            // be committed.
-            leadership.sendCommitIndex();
+          if (leads && concernOthers) {
+            // Another node applies a record only when it knows that the record is committed.
+            leadership.announceCommit();
           }
         });
   }
@@ -172,7 +173,7 @@ public final class Invoker {
     if (event instanceof ServiceEvent.Led led) {
       leads = led.epoch() == epoch;
       if (leads) {
-        LOG.info("epoch {}: {} invocations can run", epoch, led.ready().size());
+        LOG.debug("epoch {}: {} invocations can run", epoch, led.ready().size());
         led.ready().forEach(this::ready);
       }
     } else if (!leads) {
@@ -328,16 +329,14 @@ public final class Invoker {
     if (dueAt == Long.MAX_VALUE) {
       return;
     }
-    long millis = Math.max(0, dueAt - wallClockMillis.getAsLong());
+    long millis = Math.max(0, dueAt - logTime.getAsLong());
     long wait = Math.max(SHORTEST_TIMER_NANOS << timersTooEarly, millis * 1_000_000);
     long of = epoch;
     due =
         loop.schedule(
             wait,
             () ->
-                append(
-                        ServiceCommand.newBuilder()
-                            .setDue(Due.newBuilder().setLimits(Limits.NEWEST)))
+                append(ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()))
                     .whenComplete(
                         (reply, failure) ->
                             loop.execute(
@@ -349,12 +348,7 @@ public final class Invoker {
   }
 
   private CompletableFuture<ServiceReply> append(ServiceCommand.Builder command) {
-    capacity.accept(command.setEpoch(epoch));
-    byte[] bytes =
-        KeyValueCommand.newBuilder()
-            .setService(command.build().toByteString())
-            .build()
-            .toByteArray();
+    byte[] bytes = ServiceCommands.encode(command.setEpoch(epoch).build());
     return leadership.append(bytes).thenApply(Invoker::parse);
   }
 

@@ -1,4 +1,4 @@
-/** Talks to the registered services. Only the leader does this. */
+/** Talks to the registered services. Only the leader of a partition does this. */
 @NullMarked
 package io.raftlessons.cluster.services.invoker;
 

@@ -2,6 +2,9 @@ package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
+import io.raftlessons.cluster.services.protocol.wire.IdempotentRequestTarget;
+import io.raftlessons.cluster.services.protocol.wire.WorkflowTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,22 @@ record CallKey(ObjectId object, String handler, String idempotencyKey) {
         ended.getHandler(),
         ended.getIdempotencyKey(),
         ended.getWorkflow());
+  }
+
+  /** Returns the key that a command names; null if the command names an id. */
+  static @Nullable CallKey of(AttachInvocationCommand attach) {
+    IdempotentRequestTarget call = attach.getIdempotentRequestTarget();
+    WorkflowTarget workflow = attach.getWorkflowTarget();
+    return switch (attach.getTargetCase()) {
+      case IDEMPOTENT_REQUEST_TARGET ->
+          new CallKey(
+              new ObjectId(call.getServiceName(), call.getServiceKey()),
+              call.getHandlerName(),
+              call.getIdempotencyKey());
+      case WORKFLOW_TARGET ->
+          ofWorkflow(new ObjectId(workflow.getWorkflowName(), workflow.getWorkflowKey()));
+      case INVOCATION_ID, TARGET_NOT_SET -> null;
+    };
   }
 
   private static @Nullable CallKey of(

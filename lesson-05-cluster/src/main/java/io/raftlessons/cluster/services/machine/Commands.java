@@ -2,8 +2,8 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.services.machine.Waits.PromiseId;
-import io.raftlessons.cluster.services.machine.Waits.Waiter;
-import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
+import io.raftlessons.cluster.services.machine.wire.Message;
+import io.raftlessons.cluster.services.machine.wire.Waiter;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
@@ -12,7 +12,6 @@ import io.raftlessons.cluster.services.protocol.wire.ClearStateCommand;
 import io.raftlessons.cluster.services.protocol.wire.CompleteAwakeableCommand;
 import io.raftlessons.cluster.services.protocol.wire.CompletePromiseCommand;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
-import io.raftlessons.cluster.services.protocol.wire.GetInvocationOutputCommand;
 import io.raftlessons.cluster.services.protocol.wire.GetPromiseCommand;
 import io.raftlessons.cluster.services.protocol.wire.Header;
 import io.raftlessons.cluster.services.protocol.wire.OneWayCallCommand;
@@ -27,9 +26,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.InvokeHeader;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
-import java.util.List;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the commands of services. A command takes effect when it is applied from the log, and
@@ -40,12 +37,14 @@ final class Commands {
   private final VirtualObjects objects;
   private final Invocations invocations;
   private final InvocationTable table;
+  private final Messages messages;
 
   Commands(Limits limits, VirtualObjects objects, Invocations invocations) {
     this.limits = limits;
     this.objects = objects;
     this.invocations = invocations;
     this.table = invocations.table();
+    this.messages = invocations.messages();
   }
 
   /**
@@ -86,8 +85,8 @@ final class Commands {
       case MessageType.ONE_WAY_CALL -> send(invocation, frame);
       case MessageType.SEND_SIGNAL -> sendSignal(invocation, frame);
       case MessageType.COMPLETE_AWAKEABLE -> completeAwakeable(invocation, frame);
-      case MessageType.ATTACH_INVOCATION -> attach(invocation, frame);
-      case MessageType.GET_INVOCATION_OUTPUT -> getOutput(invocation, frame);
+      case MessageType.ATTACH_INVOCATION, MessageType.GET_INVOCATION_OUTPUT ->
+          attach(invocation, frame);
       case MessageType.GET_PROMISE -> getPromise(invocation, frame);
       case MessageType.PEEK_PROMISE -> peekPromise(invocation, frame);
       case MessageType.COMPLETE_PROMISE -> completePromise(invocation, frame);
@@ -156,7 +155,9 @@ final class Commands {
       throw RefusedCommandException.terminal(500, "the service has ended without an output");
     }
     // The callers get copies of the output, but the journal of this call is deleted.
-    long copies = (long) invocations.waits().outputs.get(invocation.id()).size();
+    long copies =
+        (long) invocations.waits().outputs.get(invocation.id()).size()
+            + invocation.state().getWaitersCount();
     invocations.requireRoom(copies * output.content().size() - invocation.weight());
     invocations.end(invocation, output.content());
   }
@@ -182,113 +183,104 @@ final class Commands {
   private void call(Invocation caller, Frame command)
       throws InvalidProtocolBufferException, RefusedCommandException {
     CallCommand call = CallCommand.parseFrom(command.content());
-    ServiceReply callee =
-        invoke(
-            caller,
-            call.getHeadersList(),
-            Invoke.newBuilder()
-                .setService(call.getServiceName())
-                .setHandler(call.getHandlerName())
-                .setKey(call.getKey())
-                .setInput(call.getParameter())
-                .setIdempotencyKey(call.getIdempotencyKey()));
-    invocations.append(caller, command);
-    invocations.nameCallee(caller.id(), call.getInvocationIdNotificationIdx(), callee.getId());
-    CallKey workflow = CallKey.ofWorkflow(new ObjectId(call.getServiceName(), call.getKey()));
-    if (invocations.isUpgraded()
-        && !callee.getCreated()
-        && callee.getId().equals(table.find(workflow))) {
-      // Its output belongs to the input of an earlier call.
-      String error = "the workflow was already started; attach to it to get its output";
-      invocations.complete(
-          caller.id(),
-          command.type(),
-          call.getResultCompletionId(),
-          Notifications.failure(409, error));
-    } else {
-      awaitOutput(caller.id(), command, call.getResultCompletionId(), callee.getId());
-    }
+    Waiter waiter = Waits.waiter(caller.id(), call.getResultCompletionId(), command.type());
+    sendCall(
+        caller,
+        command,
+        invoke(caller.id(), caller.journal().size(), call),
+        call.getInvocationIdNotificationIdx(),
+        Message.newBuilder().setWaiter(waiter));
   }
 
   private void send(Invocation caller, Frame command)
       throws InvalidProtocolBufferException, RefusedCommandException {
-    OneWayCallCommand call = OneWayCallCommand.parseFrom(command.content());
-    ServiceReply callee =
-        invoke(
-            caller,
-            call.getHeadersList(),
-            Invoke.newBuilder()
-                .setService(call.getServiceName())
-                .setHandler(call.getHandlerName())
-                .setKey(call.getKey())
-                .setInput(call.getParameter())
-                .setIdempotencyKey(call.getIdempotencyKey())
-                .setNotBefore(call.getInvokeTime()));
-    invocations.append(caller, command);
-    invocations.nameCallee(caller.id(), call.getInvocationIdNotificationIdx(), callee.getId());
+    OneWayCallCommand send = OneWayCallCommand.parseFrom(command.content());
+    CallCommand call =
+        CallCommand.newBuilder()
+            .setServiceName(send.getServiceName())
+            .setHandlerName(send.getHandlerName())
+            .setKey(send.getKey())
+            .setParameter(send.getParameter())
+            .setIdempotencyKey(send.getIdempotencyKey())
+            .addAllHeaders(send.getHeadersList())
+            .build();
+    sendCall(
+        caller,
+        command,
+        invoke(caller.id(), caller.journal().size(), call).setNotBefore(send.getInvokeTime()),
+        send.getInvocationIdNotificationIdx(),
+        Message.newBuilder());
   }
 
-  private ServiceReply invoke(Invocation caller, List<Header> headers, Invoke.Builder call)
-      throws RefusedCommandException {
-    ObjectId target = new ObjectId(call.getService(), call.getKey());
-    call.setId(InvocationIds.ofCallee(caller.id(), caller.journal().size(), target))
-        .setCaller(invocations.isUpgraded() ? caller.id() : "");
-    for (Header header : headers) {
-      call.addHeaders(
+  /** Returns the call that an entry of the caller's journal makes. */
+  static Invoke.Builder invoke(String caller, int entry, CallCommand call) {
+    Invoke.Builder invoke =
+        Invoke.newBuilder()
+            .setId(
+                InvocationIds.ofCallee(
+                    caller, entry, new ObjectId(call.getServiceName(), call.getKey())))
+            .setService(call.getServiceName())
+            .setHandler(call.getHandlerName())
+            .setKey(call.getKey())
+            .setInput(call.getParameter())
+            .setIdempotencyKey(call.getIdempotencyKey());
+    for (Header header : call.getHeadersList()) {
+      invoke.addHeaders(
           InvokeHeader.newBuilder().setKey(header.getKey()).setValue(header.getValue()));
     }
-    ServiceReply reply = invocations.invoke(call.build());
-    if (reply.getStatus() == Status.INVALID) {
-      throw RefusedCommandException.terminal(400, reply.getText());
-    }
-    if (reply.getStatus() != Status.OK) {
-      // The service may be registered later, and there may be room later.
-      throw RefusedCommandException.retriable(reply.getText());
-    }
-    return reply;
+    return invoke;
   }
 
+  /**
+   * Checks a call, stores it and sends it.
+   *
+   * @param idCompletion the completion id under which the caller gets the id of the callee
+   */
+  private void sendCall(
+      Invocation caller,
+      Frame command,
+      Invoke.Builder invoke,
+      int idCompletion,
+      Message.Builder message)
+      throws RefusedCommandException {
+    Invoke call =
+        messages.placed(invoke.setCaller(invocations.isUpgraded() ? caller.id() : "").build());
+    ServiceReply planned =
+        invocations.plan(
+            call, messages.isHere(call.getId()) ? table::hasRoom : table::hasRoomElsewhere);
+    if (planned.getStatus() == Status.INVALID) {
+      throw RefusedCommandException.terminal(400, planned.getText());
+    }
+    if (planned.getStatus() != Status.OK) {
+      // The service may be registered later, and there may be room later.
+      throw RefusedCommandException.retriable(planned.getText());
+    }
+    Waiter idWaiter = Waits.waiter(caller.id(), idCompletion, MessageType.CALL_INVOCATION_ID);
+    storeAndSend(caller, command, message.setCall(call).setIdWaiter(idWaiter));
+  }
+
+  /** Stores a command before it sends its message, because the answer may arrive at once. */
+  private void storeAndSend(Invocation sender, Frame command, Message.Builder message) {
+    invocations.append(sender, command);
+    messages.send(message);
+  }
+
+  /** Asks for the output of an invocation. Both commands that do so have the same fields. */
   private void attach(Invocation invocation, Frame command) throws InvalidProtocolBufferException {
     AttachInvocationCommand attach = AttachInvocationCommand.parseFrom(command.content());
-    invocations.append(invocation, command);
-    awaitOutput(invocation.id(), command, attach.getResultCompletionId(), table.find(attach));
+    Waiter waiter = Waits.waiter(invocation.id(), attach.getResultCompletionId(), command.type());
+    storeAndSend(invocation, command, Message.newBuilder().setAttach(attach).setWaiter(waiter));
   }
 
-  /** Completes a command with the output of an invocation, at once or when that has ended. */
-  private void awaitOutput(
-      String invocation, Frame command, int completion, @Nullable String target) {
-    Completion result = target == null ? null : output(target);
-    Invocation waiting = table.running(invocation);
-    if (result != null) {
-      invocations.complete(invocation, command.type(), completion, result);
-    } else if (target != null && table.running(target) != null && waiting != null) {
-      invocations.waits().add(waiting, command);
-    } else {
-      invocations.complete(invocation, command.type(), completion, unknownInvocation());
+  private void signal(Invocation sender, Frame command, String receiver, Signal signal)
+      throws RefusedCommandException {
+    // A signal without a value, such as a cancellation, must also pass when the journals are full.
+    if (!signal.hasVoid()
+        && !messages.isHere(receiver)
+        && !table.hasRoomElsewhere(signal.getSerializedSize())) {
+      throw RefusedCommandException.retriable(table.full());
     }
-  }
-
-  private void getOutput(Invocation invocation, Frame command)
-      throws InvalidProtocolBufferException {
-    GetInvocationOutputCommand get = GetInvocationOutputCommand.parseFrom(command.content());
-    // Both commands have the same fields.
-    String target = table.find(AttachInvocationCommand.parseFrom(command.content()));
-    invocations.append(invocation, command);
-    Completion result = target == null ? null : output(target);
-    if (result == null) {
-      boolean isRunning = target != null && table.running(target) != null;
-      result = isRunning ? Notifications.VOID : unknownInvocation();
-    }
-    invocations.complete(invocation.id(), command.type(), get.getResultCompletionId(), result);
-  }
-
-  private @Nullable Completion output(String id) {
-    EndedInvocation ended = table.ended(id);
-    return ended == null ? null : Notifications.result(ended.getOutput());
-  }
-
-  private static Completion unknownInvocation() {
-    return Notifications.failure(404, "the invocation is unknown, or its output was deleted");
+    storeAndSend(sender, command, Message.newBuilder().setInvocation(receiver).setSignal(signal));
   }
 
   private void sendSignal(Invocation invocation, Frame command)
@@ -307,8 +299,7 @@ final class Commands {
     } else {
       signal.setVoid(send.getVoid());
     }
-    invocations.append(invocation, command);
-    invocations.signal(send.getTargetInvocationId(), signal.build());
+    signal(invocation, command, send.getTargetInvocationId(), signal.build());
   }
 
   private void completeAwakeable(Invocation invocation, Frame command)
@@ -326,8 +317,7 @@ final class Commands {
     } else {
       signal.setValue(complete.getValue());
     }
-    invocations.append(invocation, command);
-    invocations.signal(id.invocation(), signal.build());
+    signal(invocation, command, id.invocation(), signal.build());
   }
 
   /** Waits until the promise has a result. */
@@ -382,7 +372,7 @@ final class Commands {
             ? Notifications.VOID
             : Notifications.failure(409, "the promise " + name + " was already completed"));
     for (Waiter waiter : invocations.waits().promises.removeAll(new PromiseId(workflow, name))) {
-      invocations.complete(waiter.invocation(), waiter.type(), waiter.completion(), result);
+      invocations.complete(waiter, result);
     }
   }
 }

@@ -99,11 +99,11 @@ final class Deployments {
     directory = directoryOf(all.values());
   }
 
-  /** Changes the settings of a service, and returns whether it is registered. */
-  boolean change(ChangeService change) {
+  /** Changes the settings of a service, and returns its deployment; empty if it has none. */
+  Optional<Deployment> change(ChangeService change) {
     Entry entry = directory.services().get(change.getService());
     if (entry == null) {
-      return false;
+      return Optional.empty();
     }
     Deployment.Builder changed =
         requireNonNull(directory.deployments().get(entry.deployment())).toBuilder();
@@ -113,7 +113,7 @@ final class Deployments {
       }
     }
     put(changed.build());
-    return true;
+    return Optional.of(changed.build());
   }
 
   private static void change(Handler.Builder handler, ChangeService change) {

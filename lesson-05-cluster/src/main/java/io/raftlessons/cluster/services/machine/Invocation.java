@@ -15,6 +15,7 @@ public record Invocation(InvocationState state, Journal journal) {
   private static final int OVERHEAD = 512;
 
   private static final int AWAITED_OVERHEAD = 64;
+  private static final int WAITER_OVERHEAD = 128;
 
   /** The value of {@code not_before} while an invocation is paused. No log time reaches it. */
   static final long PAUSED = Long.MAX_VALUE;
@@ -93,6 +94,7 @@ public record Invocation(InvocationState state, Journal journal) {
     long weight =
         OVERHEAD + state.getKey().length() + state.getIdempotencyKey().length() + journal.weight();
     weight += state.getPartial().size() + state.getMissing();
+    weight += (long) WAITER_OVERHEAD * state.getWaitersCount();
     for (String awaited : state.getAwaitedList()) {
       weight += AWAITED_OVERHEAD + awaited.length();
     }

@@ -10,20 +10,20 @@ import java.util.regex.Pattern;
 
 /**
  * Creates and reads the ids of invocations. An id is {@code inv_} and 16 bytes in hexadecimal: 4
- * bytes that depend only on the service and the key, and 12 bytes that make it unique.
+ * bytes that decide its {@link Placement}, and 12 bytes that make it unique.
  */
 public final class InvocationIds {
   /** How many bytes {@link #create} needs. */
   public static final int UNIQUE_BYTES = 12;
 
   private static final String PREFIX = "inv_";
-  private static final int TARGET_BYTES = 4;
+  private static final int UNIQUE_AT = PREFIX.length() + 2 * Integer.BYTES;
   private static final Pattern ID = Pattern.compile(PREFIX + "[0-9a-f]{32}");
 
   private InvocationIds() {}
 
   /**
-   * Returns the id of a new invocation.
+   * Returns the id of a new invocation, which begins with the hash of its service and key.
    *
    * @param key empty for a service without keys
    * @param unique {@link #UNIQUE_BYTES} random bytes
@@ -32,8 +32,24 @@ public final class InvocationIds {
     if (unique.length != UNIQUE_BYTES) {
       throw new IllegalArgumentException(unique.length + " bytes, but must be " + UNIQUE_BYTES);
     }
-    String target = Hashing.sha256().hashString(service + "\0" + key, UTF_8).toString();
-    return PREFIX + target.substring(0, 2 * TARGET_BYTES) + HexFormat.of().formatHex(unique);
+    return PREFIX
+        + HexFormat.of().toHexDigits(hash(service, key))
+        + HexFormat.of().formatHex(unique);
+  }
+
+  /** Returns four bytes that depend only on these texts. */
+  static int hash(String... texts) {
+    byte[] hash = Hashing.sha256().hashString(String.join("\0", texts), UTF_8).asBytes();
+    return ByteBuffer.wrap(hash).getInt();
+  }
+
+  /** Returns the first four bytes of an id. */
+  static int prefix(String id) {
+    return HexFormat.fromHexDigits(id, PREFIX.length(), UNIQUE_AT);
+  }
+
+  static String withPrefix(int prefix, String id) {
+    return PREFIX + HexFormat.of().toHexDigits(prefix) + id.substring(UNIQUE_AT);
   }
 
   public static boolean isValid(String id) {

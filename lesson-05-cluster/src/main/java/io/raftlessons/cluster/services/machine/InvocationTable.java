@@ -4,8 +4,7 @@ import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
-import io.raftlessons.cluster.services.protocol.wire.IdempotentRequestTarget;
-import io.raftlessons.cluster.services.protocol.wire.WorkflowTarget;
+import io.raftlessons.cluster.services.wire.Usage;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,14 +21,17 @@ final class InvocationTable {
 
   private static final Comparator<EndedInvocation> FIRST_TO_EXPIRE =
       Comparator.comparingLong(EndedInvocation::getExpires)
-          .thenComparingLong(EndedInvocation::getOrder);
+          .thenComparingLong(EndedInvocation::getOrder)
+          .thenComparing(EndedInvocation::getId);
 
   private static final Comparator<Invocation> FIRST_TO_END =
       Comparator.comparingLong((Invocation past) -> past.state().getEnded())
           .thenComparing(Invocation::id);
 
   private final long maxJournalBytes;
-  private final long maxOutputBytes;
+
+  /** The limits for the current command. */
+  private Limits.Share room;
 
   /** The invocation of each idempotency key and of each workflow, until it is forgotten. */
   private final Map<CallKey, String> keys = new LinkedHashMap<>();
@@ -59,7 +61,7 @@ final class InvocationTable {
   InvocationTable(Limits limits, long time) {
     this.time = time;
     maxJournalBytes = limits.maxJournalBytes();
-    maxOutputBytes = limits.maxOutputBytes();
+    room = limits.share(1, Usage.getDefaultInstance());
   }
 
   @Nullable Invocation running(String id) {
@@ -91,30 +93,36 @@ final class InvocationTable {
   }
 
   @Nullable String find(AttachInvocationCommand attach) {
-    return switch (attach.getTargetCase()) {
-      case INVOCATION_ID -> attach.getInvocationId();
-      case IDEMPOTENT_REQUEST_TARGET -> {
-        IdempotentRequestTarget target = attach.getIdempotentRequestTarget();
-        ObjectId object = new ObjectId(target.getServiceName(), target.getServiceKey());
-        yield find(new CallKey(object, target.getHandlerName(), target.getIdempotencyKey()));
-      }
-      case WORKFLOW_TARGET -> {
-        WorkflowTarget target = attach.getWorkflowTarget();
-        ObjectId workflow = new ObjectId(target.getWorkflowName(), target.getWorkflowKey());
-        yield find(CallKey.ofWorkflow(workflow));
-      }
-      case TARGET_NOT_SET -> null;
-    };
+    CallKey key = CallKey.of(attach);
+    return key == null ? attach.getInvocationId() : find(key);
+  }
+
+  long weight() {
+    return weight;
+  }
+
+  long endedWeight() {
+    return endedWeight;
+  }
+
+  /** Sets the limits for the current command. */
+  void limit(Limits.Share share) {
+    room = share;
   }
 
   /** Returns whether there is room for a new invocation with an input of this size. */
   boolean hasRoom(int bytes) {
-    return weight + bytes <= maxJournalBytes;
+    return weight + bytes <= room.journals();
+  }
+
+  /** Returns whether there is room for a message of this size to another partition. */
+  boolean hasRoomElsewhere(int bytes) {
+    return weight + bytes <= room.messages();
   }
 
   /** Returns whether running invocations may add entries of this size to their journals. */
   boolean mayGrowBy(long bytes) {
-    return weight + bytes <= maxJournalBytes + maxJournalBytes / 4;
+    return weight + bytes <= room.journals() + room.journals() / 4;
   }
 
   /** Returns the message for a caller or a service that must wait until there is room. */
@@ -182,13 +190,13 @@ final class InvocationTable {
    * Stores the last state of an invocation. All of them may need a quarter of the outputs' room.
    */
   void putHistory(Invocation past) {
-    if (past.weight() > maxOutputBytes / 4) {
+    if (past.weight() > room.outputs() / 4) {
       return; // It would replace all others.
     }
     histories = histories.with(past.id(), past);
     byEnd.add(past);
     historyWeight += past.weight();
-    while (historyWeight > maxOutputBytes / 4) {
+    while (historyWeight > room.outputs() / 4) {
       removeHistory(byEnd.first().id());
     }
   }
@@ -208,7 +216,7 @@ final class InvocationTable {
     List<EndedInvocation> expired = new ArrayList<>();
     while (!byExpiry.isEmpty()
         && (byExpiry.first().getExpires() <= time
-            || (endedWeight > maxOutputBytes && byExpiry.size() > 1))) {
+            || (endedWeight > room.outputs() && byExpiry.size() > 1))) {
       EndedInvocation first = byExpiry.first();
       remove(first);
       expired.add(first);

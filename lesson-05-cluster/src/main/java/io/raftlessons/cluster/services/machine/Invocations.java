@@ -2,23 +2,27 @@ package io.raftlessons.cluster.services.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceDirectory.Entry;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.Waits.Timer;
-import io.raftlessons.cluster.services.machine.Waits.Waiter;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
+import io.raftlessons.cluster.services.machine.wire.Message;
+import io.raftlessons.cluster.services.machine.wire.Waiter;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
 import io.raftlessons.cluster.services.protocol.wire.CommandAck;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
 import io.raftlessons.cluster.services.protocol.wire.Header;
 import io.raftlessons.cluster.services.protocol.wire.InputCommand;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
 import io.raftlessons.cluster.services.protocol.wire.Value;
+import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.InputPart;
 import io.raftlessons.cluster.services.wire.Invoke;
@@ -31,7 +35,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the states of invocations, from their creation to their end. */
@@ -51,6 +57,7 @@ final class Invocations {
   private final InvocationTable table;
   private final ObjectLocks locks = new ObjectLocks();
   private final Waits waits;
+  private final Messages messages;
 
   /** The highest order that an invocation or a deployment has received. */
   private long order;
@@ -72,7 +79,8 @@ final class Invocations {
     this.events = events;
     this.rules = rules;
     table = new InvocationTable(limits, state.time());
-    waits = new Waits(table::find);
+    waits = new Waits(table);
+    messages = new Messages(this, events, state);
     order = state.order();
     time = state.time();
     for (PersistentMap.Entry<String, EndedInvocation> ended : state.ended()) {
@@ -108,6 +116,10 @@ final class Invocations {
 
   Waits waits() {
     return waits;
+  }
+
+  Messages messages() {
+    return messages;
   }
 
   /**
@@ -184,8 +196,22 @@ final class Invocations {
     }
   }
 
-  /** Creates an invocation, or returns the one with this id, idempotency key or workflow. */
-  ServiceReply invoke(Invoke call) {
+  /**
+   * Creates an invocation, or returns the one with this id, idempotency key or workflow.
+   *
+   * @param hasRoom says whether there is room for an input of so many bytes
+   */
+  ServiceReply invoke(Invoke call, IntPredicate hasRoom) {
+    return invoke(call, hasRoom, this::add);
+  }
+
+  /** Returns what {@link #invoke} would return, and changes nothing. */
+  ServiceReply plan(Invoke call, IntPredicate hasRoom) {
+    return invoke(call, hasRoom, (description, input) -> {});
+  }
+
+  private ServiceReply invoke(
+      Invoke call, IntPredicate hasRoom, BiConsumer<InvocationState, Frame> create) {
     if (!InvocationIds.isValid(call.getId())) {
       return Replies.invalid("\"" + call.getId() + "\" is not the id of an invocation");
     }
@@ -237,7 +263,7 @@ final class Invocations {
       return Replies.invocation(known, false);
     }
     Frame input = input(call);
-    if (!table.hasRoom(input.content().size() + call.getMissing())) {
+    if (!hasRoom.test(input.content().size() + call.getMissing())) {
       return Replies.refused(ServiceReply.Status.BUSY, table.full());
     }
     if (call.getMissing() > 0) {
@@ -248,7 +274,7 @@ final class Invocations {
               .setNotBefore(time + INPUT_MILLIS)
               .build();
     }
-    add(description, input);
+    create.accept(description, input);
     return Replies.invocation(call.getId(), true);
   }
 
@@ -389,23 +415,26 @@ final class Invocations {
    * @return whether the result was added
    */
   boolean complete(String id, int commandType, int completion, Completion result) {
-    Invocation invocation = table.running(id);
-    String notificationId = NotificationId.completion(completion);
+    return complete(Waits.waiter(id, completion, commandType), result);
+  }
+
+  boolean complete(Waiter waiter, Completion result) {
+    Invocation invocation = table.running(waiter.getInvocation());
+    String notificationId = NotificationId.completion(waiter.getCompletion());
     if (invocation == null
         || !rules.accepts(invocation.journal().notifications(), notificationId)) {
       return false;
     }
-    addNotification(
-        invocation, Notifications.completion(commandType, completion, result), notificationId);
+    addNotification(invocation, Notifications.completion(waiter, result), notificationId);
     return true;
   }
 
-  /** Tells a caller the id of the invocation that it has created. */
-  void nameCallee(String caller, int completion, String callee) {
-    addNotification(
-        running(caller),
-        Notifications.invocationId(completion, callee),
-        NotificationId.completion(completion));
+  /** Lets a command in this partition wait for the output of a running invocation. */
+  void awaitOutput(String id, Waiter waiter) {
+    Invocation waiting = table.running(waiter.getInvocation());
+    if (waiting != null && Waits.isPending(waiting, waiter.getCompletion())) {
+      waits.outputs.put(id, waiter);
+    }
   }
 
   /** Sends a signal to an invocation. Does nothing if the invocation is unknown or has ended. */
@@ -517,6 +546,12 @@ final class Invocations {
   void end(Invocation invocation, ByteString output) {
     InvocationState state = invocation.state();
     waits.removeAll(invocation);
+    for (AttachInvocationCommand attach : Waits.attaches(invocation)) {
+      Waiter waiter =
+          Waits.waiter(
+              invocation.id(), attach.getResultCompletionId(), MessageType.ATTACH_INVOCATION);
+      messages.send(Message.newBuilder().setDetach(attach).setWaiter(waiter));
+    }
     waits.timers.remove(Timer.of(invocation));
     table.remove(invocation);
     long retention = limits.outputRetentionMillis();
@@ -554,6 +589,7 @@ final class Invocations {
                       .clearNotBefore()
                       .clearAwaited()
                       .clearPartial()
+                      .clearWaiters()
                       .clearMissing()));
     }
     events.accept(new ServiceEvent.Ended(invocation.id(), output));
@@ -565,9 +601,9 @@ final class Invocations {
         ready(running(next));
       }
     }
-    for (Waiter waiter : waits.outputs.removeAll(invocation.id())) {
-      complete(
-          waiter.invocation(), waiter.type(), waiter.completion(), Notifications.result(output));
+    for (Waiter waiter :
+        Iterables.concat(waits.outputs.removeAll(invocation.id()), state.getWaitersList())) {
+      messages.sendResult(waiter, Notifications.result(output));
     }
   }
 
@@ -581,15 +617,43 @@ final class Invocations {
   }
 
   /** Ends an invocation without asking the service, and the invocations that it has called. */
-  void kill(Invocation killed) {
-    Deque<String> ids = new ArrayDeque<>(List.of(killed.id()));
+  void kill(String killed) {
+    // A queue instead of recursion, because a chain of calls can be longer than the stack.
+    Deque<String> ids = new ArrayDeque<>(List.of(killed));
     while (!ids.isEmpty()) {
-      Invocation invocation = table.running(ids.remove());
+      String id = ids.remove();
+      Invocation invocation = table.running(id);
       if (invocation != null) {
-        ids.addAll(Waits.callees(invocation));
+        ids.addAll(Waits.callees(invocation, messages));
         end(invocation, Notifications.failedOutput(409, "killed"));
+      } else if (!messages.isHere(id)) {
+        messages.send(Message.newBuilder().setInvocation(id).setKill(true));
       }
     }
+  }
+
+  void deploy(Deployment deployment) {
+    deployments.put(deployment);
+  }
+
+  /** Removes a deployment. Calls that have reached it since the check before its removal end. */
+  void undeploy(String deployment) {
+    deployments.remove(deployment);
+    for (String id = callOf(deployment); id != null; id = callOf(deployment)) {
+      end(
+          running(id),
+          Notifications.failedOutput(404, "deployment " + deployment + " was removed"));
+    }
+  }
+
+  /** Returns a running invocation that needs a deployment; null if there is none. */
+  @Nullable String callOf(String deployment) {
+    for (PersistentMap.Entry<String, Invocation> entry : table.running()) {
+      if (entry.value().state().getDeployment().equals(deployment)) {
+        return entry.key();
+      }
+    }
+    return null;
   }
 
   /** Returns an invocation that cannot have ended. */

@@ -1,10 +1,12 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
+import io.raftlessons.cluster.services.wire.Usage;
 import java.time.Duration;
 
 /**
- * The limits of the machine. All replicas must have the same ones. All limits are at least 1.
+ * The limits for all partitions together. All replicas must have the same ones. All limits are at
+ * least 1.
  *
  * @param maxMessageBytes the longest input of an invocation
  * @param maxKeyLength the most characters of the key of an object or workflow, and of an
@@ -116,6 +118,28 @@ public record Limits(
   public static int longestMessage(long heapBytes) {
     long heaps = Math.max(1, Math.round(heapBytes / DEFAULT_HEAP / (1 << 20)));
     return (int) Math.min(FrameDecoder.MAX_CONTENT_BYTES, heaps * (8 << 20));
+  }
+
+  /**
+   * The limits of one partition for one command, in bytes.
+   *
+   * @param messages the size of this partition's journals at which calls and signals for other
+   *     partitions are refused
+   */
+  record Share(long state, long journals, long outputs, long messages) {}
+
+  /**
+   * Returns the limits of one partition. It may use what the others leave, and always an equal
+   * part. Messages for other partitions get no such part, because their receiver cannot refuse
+   * them.
+   */
+  Share share(int partitions, Usage others) {
+    long journals = maxJournalBytes - others.getJournals() - others.getOutboxes();
+    return new Share(
+        Math.max(maxStateBytes / partitions, maxStateBytes - others.getState()),
+        Math.max(maxJournalBytes / partitions, journals),
+        Math.max(maxOutputBytes / partitions, maxOutputBytes - others.getOutputs()),
+        journals);
   }
 
   /** Returns these limits in an earlier version, for a log that has not reached the newest one. */

@@ -1,11 +1,20 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.services.ServiceDirectory;
+import io.raftlessons.cluster.services.machine.Outboxes.Channel;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
+import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.replication.keyvalue.PersistentMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /**
- * The whole state of the machine. Immutable. Everything else that the machine stores follows from
+ * The whole state of one machine. Immutable. Everything else that the machine stores follows from
  * it.
  *
  * @param time the log time of the last command, in milliseconds
@@ -16,6 +25,8 @@ import io.raftlessons.replication.keyvalue.PersistentMap;
  * @param running the invocations that have not ended, by id
  * @param ended the invocations that have ended, by id
  * @param histories the last states of those whose journals are still stored, by id
+ * @param place 0 for the Raft group, or the number of the partition plus 1
+ * @param channels what this machine has exchanged with each place; empty before the division
  */
 record MachineState(
     long time,
@@ -27,7 +38,10 @@ record MachineState(
     PersistentMap<ObjectId, VirtualObject> objects,
     PersistentMap<String, Invocation> running,
     PersistentMap<String, EndedInvocation> ended,
-    PersistentMap<String, Invocation> histories) {
+    PersistentMap<String, Invocation> histories,
+    Placement placement,
+    int place,
+    List<Channel> channels) {
   static final MachineState EMPTY =
       new MachineState(
           0,
@@ -39,5 +53,102 @@ record MachineState(
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
-          PersistentMap.empty());
+          PersistentMap.empty(),
+          Placement.NONE,
+          0,
+          List.of());
+
+  /**
+   * Divides the state of the Raft group. The group keeps the deployments, and has one message for
+   * each partition, with which the partition begins.
+   *
+   * @return the state of each place
+   */
+  List<MachineState> divide(long cluster, int partitions) {
+    Placement divided = Placement.keeping(this, cluster, partitions);
+    List<PersistentMap<ObjectId, VirtualObject>> objectsOf =
+        split(objects, partitions, id -> divided.of(CallKey.ofWorkflow(id)));
+    List<PersistentMap<String, Invocation>> runningOf =
+        split(withoutAttempts(), partitions, divided::of);
+    List<PersistentMap<String, EndedInvocation>> endedOf = split(ended, partitions, divided::of);
+    List<PersistentMap<String, Invocation>> historiesOf = split(histories, partitions, divided::of);
+    List<Channel> unused = Collections.nCopies(partitions + 1, Channel.UNUSED);
+    Outboxes first = new Outboxes(unused);
+    IntStream.rangeClosed(1, partitions).forEach(to -> first.add(to, Message.getDefaultInstance()));
+    return IntStream.rangeClosed(0, partitions)
+        .mapToObj(
+            at ->
+                new MachineState(
+                    time,
+                    0,
+                    Limits.NEWEST,
+                    heap,
+                    order + 1,
+                    directory,
+                    objectsOf.get(at),
+                    runningOf.get(at),
+                    endedOf.get(at),
+                    historiesOf.get(at),
+                    divided,
+                    at,
+                    at == 0 ? first.view() : unused))
+        .toList();
+  }
+
+  /** Returns the running invocations without the epoch, because partitions count their own. */
+  private PersistentMap<String, Invocation> withoutAttempts() {
+    PersistentMap<String, Invocation> all = running;
+    for (PersistentMap.Entry<String, Invocation> call : running) {
+      all = all.with(call.key(), call.value().with(state -> state.clearEpoch().clearAttempt()));
+    }
+    return all;
+  }
+
+  /** Returns one map for each place. That of the Raft group is empty. */
+  private static <K extends Comparable<K>, V> List<PersistentMap<K, V>> split(
+      PersistentMap<K, V> all, int partitions, ToIntFunction<K> partitionOf) {
+    List<PersistentMap<K, V>> parts =
+        new ArrayList<>(Collections.nCopies(partitions + 1, PersistentMap.empty()));
+    for (PersistentMap.Entry<K, V> entry : all) {
+      int at = partitionOf.applyAsInt(entry.key()) + 1;
+      parts.set(at, parts.get(at).with(entry.key(), entry.value()));
+    }
+    return parts;
+  }
+
+  /**
+   * Returns the state in which the Raft group has everything that these places have, except
+   * messages.
+   */
+  static MachineState join(List<MachineState> all) {
+    return new MachineState(
+        max(all, MachineState::time),
+        0,
+        Limits.NEWEST,
+        max(all, MachineState::heap),
+        max(all, MachineState::order),
+        all.get(0).directory,
+        join(all, MachineState::objects),
+        join(all, MachineState::running),
+        join(all, MachineState::ended),
+        join(all, MachineState::histories),
+        Placement.NONE,
+        0,
+        List.of());
+  }
+
+  private static long max(List<MachineState> all, ToLongFunction<MachineState> number) {
+    return all.stream().mapToLong(number).max().orElseThrow();
+  }
+
+  private static <K extends Comparable<K>, V> PersistentMap<K, V> join(
+      List<MachineState> all, Function<MachineState, PersistentMap<K, V>> part) {
+    PersistentMap<K, V> joined = PersistentMap.empty();
+    for (MachineState state : all) {
+      for (PersistentMap.Entry<K, V> entry : part.apply(state)) {
+        joined = joined.with(entry.key(), entry.value());
+      }
+    }
+    return joined;
+  }
 }

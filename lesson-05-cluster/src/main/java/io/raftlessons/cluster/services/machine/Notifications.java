@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.services.machine.wire.Waiter;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
@@ -18,16 +19,12 @@ final class Notifications {
 
   private Notifications() {}
 
-  static Frame completion(int commandType, int id, Completion result) {
+  /** Returns the notification that gives a waiter its result. */
+  static Frame completion(Waiter waiter, Completion result) {
+    int type = waiter.getType();
     return Frame.of(
-        MessageType.completionOf(commandType), result.toBuilder().setCompletionId(id).build());
-  }
-
-  /** Returns the notification that names the invocation that a call has created. */
-  static Frame invocationId(int id, String invocation) {
-    return Frame.of(
-        MessageType.CALL_INVOCATION_ID,
-        Completion.newBuilder().setCompletionId(id).setInvocationId(invocation).build());
+        MessageType.isCommand(type) ? MessageType.completionOf(type) : type,
+        result.toBuilder().setCompletionId(waiter.getCompletion()).build());
   }
 
   static Completion failure(int code, String message) {

@@ -7,6 +7,8 @@ import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import io.raftlessons.cluster.services.machine.wire.Message;
+import io.raftlessons.cluster.services.machine.wire.Waiter;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
 import io.raftlessons.cluster.services.wire.ChangeService;
 import io.raftlessons.cluster.services.wire.ClearState;
@@ -19,20 +21,21 @@ import io.raftlessons.cluster.services.wire.SendSignal;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
-import io.raftlessons.replication.StateMachine.Snapshot;
+import io.raftlessons.cluster.services.wire.Usage;
 import io.raftlessons.replication.keyvalue.PersistentMap;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * The replicated state of registered services: deployments, invocations with their journals, and
- * the state of virtual objects. Every replica applies the same commands at the same log times and
- * gets the same state. Only the leader acts on the events, and tells the machine by further
- * commands what the services have said.
+ * The replicated state of registered services in one partition: invocations with their journals,
+ * the state of virtual objects, and a copy of the deployments. The machine of the Raft group
+ * changes the deployments, and sends each change to the partitions. Every replica applies the same
+ * commands at the same log times and gets the same state. Only the leader acts on the events, and
+ * tells the machine by further commands what the services have said.
  *
  * <p>All methods must be called on one loop, but snapshots may be written on any thread.
  */
@@ -44,9 +47,6 @@ public final class ServiceMachine {
   /** The time in the last {@link ServiceEvent.NextDue}; -1 if the next timer must be reported. */
   private long reportedDue = Long.MAX_VALUE;
 
-  /** The estimated heap of the state. Other threads may read it. */
-  private volatile long heapBytes;
-
   private int limitsVersion;
 
   /** The heap for which the limits are, in MiB; 0 for the default heap. */
@@ -54,6 +54,8 @@ public final class ServiceMachine {
 
   private Limits limits;
   private long epoch;
+  private Placement placement;
+  private int place;
   private Deployments deployments;
   private VirtualObjects objects;
   private Invocations invocations;
@@ -76,6 +78,8 @@ public final class ServiceMachine {
     heap = state.heap();
     limits = newestLimits.inVersion(limitsVersion).forHeap(heap);
     epoch = state.epoch();
+    placement = state.placement();
+    place = state.place();
     deployments = new Deployments(state.directory());
     objects = new VirtualObjects(limits, state.objects());
     invocations = new Invocations(limits, deployments, objects, events::add, rules, state);
@@ -90,9 +94,15 @@ public final class ServiceMachine {
    * @param logTimeMillis the log time of the command, which is the same on every replica
    */
   public ServiceReply apply(ServiceCommand command, long logTimeMillis) {
+    return apply(command, logTimeMillis, List.of());
+  }
+
+  /** Applies a command. A Receive comes with the messages that it has taken from other machines. */
+  ServiceReply apply(ServiceCommand command, long logTimeMillis, List<Message> received) {
     if (isEmpty() && !command.hasPutDeployment()) {
       return applyWithoutServices(command);
     }
+    limit(command);
     invocations.advance(logTimeMillis);
     if (command.getEpoch() < 1 && isOfLeader(command)) {
       return Replies.invalid("only a leader appends such a command, but the epoch is missing");
@@ -107,15 +117,18 @@ public final class ServiceMachine {
       if (command.getHeap() > 0 && command.getHeap() != heap) {
         heap = command.getHeap();
         install(state());
+        limit(command);
       }
     }
-    objects.setFull(command.getFull());
     return switch (command.getKindCase()) {
       case LEAD -> lead(command.getEpoch());
       case PUT_DEPLOYMENT -> put(command.getPutDeployment());
       case REMOVE_DEPLOYMENT -> remove(command.getRemoveDeployment().getId());
       case CHANGE_SERVICE -> change(command.getChangeService());
-      case INVOKE -> invocations.invoke(command.getInvoke());
+      case INVOKE ->
+          isRegistry()
+              ? Replies.invalid("the partitions run the calls of registered services")
+              : invocations.invoke(command.getInvoke(), invocations.table()::hasRoom);
       case INPUT_PART -> addInput(command.getInputPart());
       case TOLD -> attempts.told(command.getTold(), command.getEpoch());
       case ATTEMPT_FAILED -> attempts.failed(command.getAttemptFailed(), command.getEpoch());
@@ -123,9 +136,35 @@ public final class ServiceMachine {
       case SIGNAL -> signal(command.getSignal());
       case KILL -> kill(command.getKill().getId());
       case CONTROL -> control(command.getControl());
-      case CLEAR_STATE -> clear(command.getClearState());
-      case KIND_NOT_SET -> Replies.invalid("the command is of an unknown kind");
+      case CLEAR_STATE -> clear(command.getClearState(), objects::remove);
+      case DIVIDE -> Replies.OK; // ServiceMachines has carried it out.
+      case RECEIVE -> {
+        received.forEach(this::deliver);
+        yield Replies.OK;
+      }
+      case KIND_NOT_SET -> Replies.invalid("the command cannot be read, or is of an unknown kind");
     };
+  }
+
+  private void limit(ServiceCommand command) {
+    Limits.Share share = limits.share(Math.max(1, placement.partitions()), command.getOthers());
+    invocations.table().limit(share);
+    objects.limit(share, command.getFull());
+  }
+
+  /** Returns whether this is the machine of the Raft group, and it has only the deployments. */
+  private boolean isRegistry() {
+    return placement.isDivided() && place == ServiceMachines.GROUP;
+  }
+
+  void deliver(Message message) {
+    invocations.messages().deliver(message);
+  }
+
+  private void sendToPartitions(Message.Builder message) {
+    for (int receiver = 1; receiver <= placement.partitions(); receiver++) {
+      outboxes().add(receiver, message.build());
+    }
   }
 
   private static boolean isOfLeader(ServiceCommand command) {
@@ -169,7 +208,7 @@ public final class ServiceMachine {
     // From the first deployment on, the machine is not empty.
     invocations.nextOrder();
     deployments.put(deployment);
-    events.add(new ServiceEvent.DirectoryChanged(directory()));
+    sendToPartitions(Message.newBuilder().setDeployment(deployment));
     return planned;
   }
 
@@ -206,11 +245,12 @@ public final class ServiceMachine {
   }
 
   private ServiceReply change(ChangeService change) {
-    if (!deployments.change(change)) {
+    Optional<Deployment> changed = deployments.change(change);
+    if (changed.isEmpty()) {
       return Replies.refused(
           Status.NOT_FOUND, "service " + change.getService() + " is not registered");
     }
-    events.add(new ServiceEvent.DirectoryChanged(directory()));
+    sendToPartitions(Message.newBuilder().setDeployment(changed.get()));
     return Replies.OK;
   }
 
@@ -218,16 +258,22 @@ public final class ServiceMachine {
     if (!deployments.directory().deployments().containsKey(id)) {
       return Replies.refused(Status.NOT_FOUND, "deployment " + id + " is not registered");
     }
-    for (PersistentMap.Entry<String, Invocation> entry : invocations.table().running()) {
-      if (entry.value().state().getDeployment().equals(id)) {
-        return Replies.invalid(
-            "invocation %s needs deployment %s; wait for its end or kill it"
-                .formatted(entry.key(), id));
-      }
+    ServiceReply planned = planRemoval(id);
+    if (planned.getStatus() == Status.OK) {
+      deployments.remove(id);
+      sendToPartitions(Message.newBuilder().setRemovedDeployment(id));
     }
-    deployments.remove(id);
-    events.add(new ServiceEvent.DirectoryChanged(directory()));
-    return Replies.OK;
+    return planned;
+  }
+
+  /** Returns a refusal if an invocation of this machine needs a deployment, and changes nothing. */
+  public ServiceReply planRemoval(String deployment) {
+    String call = invocations.callOf(deployment);
+    return call == null
+        ? Replies.OK
+        : Replies.invalid(
+            "invocation %s needs deployment %s; wait for its end or kill it"
+                .formatted(call, deployment));
   }
 
   /** The timers were executed already, because log time has moved. Reports the next one again. */
@@ -271,15 +317,19 @@ public final class ServiceMachine {
   }
 
   private ServiceReply kill(String id) {
-    Invocation invocation = invocations.table().running(id);
-    if (invocation == null) {
+    if (!isRunning(id)) {
       return endedOrUnknown(id);
     }
-    invocations.kill(invocation);
+    invocations.kill(id);
     return Replies.invocation(id, false);
   }
 
-  private ServiceReply clear(ClearState command) {
+  /** Returns the reply to a command that deletes state, and changes nothing. */
+  public ServiceReply plan(ClearState command) {
+    return clear(command, id -> {});
+  }
+
+  private ServiceReply clear(ClearState command, Consumer<ObjectId> remove) {
     List<ObjectId> cleared = new ArrayList<>();
     for (PersistentMap.Entry<ObjectId, VirtualObject> entry : objects.view()) {
       ObjectId id = entry.key();
@@ -292,7 +342,7 @@ public final class ServiceMachine {
         cleared.add(id);
       }
     }
-    cleared.forEach(objects::remove);
+    cleared.forEach(remove);
     return Replies.OK;
   }
 
@@ -354,20 +404,41 @@ public final class ServiceMachine {
         : Replies.invocation(id, false);
   }
 
-  /**
-   * Returns the estimated heap that the state needed at the last call of {@link #takeEvents}, in
-   * bytes. May be called on any thread.
-   */
-  public long heapBytes() {
-    return heapBytes;
+  /** Returns the estimated heap that the state needs, in bytes. */
+  long heapBytes() {
+    return objects.heapBytes() + invocations.table().heapBytes() + outboxes().weight();
+  }
+
+  Usage usage() {
+    return Usage.newBuilder()
+        .setState(objects.weight())
+        .setJournals(invocations.table().weight())
+        .setOutputs(invocations.table().endedWeight())
+        .setOutboxes(outboxes().weight())
+        .build();
+  }
+
+  Outboxes outboxes() {
+    return invocations.messages().outboxes();
+  }
+
+  /** Returns whether the receivers have taken all messages of this machine on this node. */
+  public boolean isDelivered() {
+    return outboxes().weight() == 0;
+  }
+
+  public Placement placement() {
+    return placement;
+  }
+
+  /** Returns the highest epoch of a leader. */
+  public long epoch() {
+    return epoch;
   }
 
   /** Returns the events since the last call, in the order of the log. */
   public List<ServiceEvent> takeEvents() {
-    heapBytes = objects.heapBytes() + invocations.table().heapBytes();
-    // The leader answers with the limits that it supports.
-    boolean outdated = !isEmpty() && limitsVersion < Limits.NEWEST;
-    long due = outdated ? 0 : invocations.waits().nextTimer();
+    long due = invocations.waits().nextTimer();
     if (due != reportedDue) {
       reportedDue = due;
       events.add(new ServiceEvent.NextDue(due));
@@ -443,15 +514,11 @@ public final class ServiceMachine {
    * Returns the id of the invocation that a call with an idempotency key has created.
    *
    * @param key empty for a service without keys
+   * @param handler empty, like the idempotency key, for the run of a workflow
    */
   public Optional<String> find(String service, String key, String handler, String idempotencyKey) {
     return Optional.ofNullable(
         invocations.table().find(new CallKey(new ObjectId(service, key), handler, idempotencyKey)));
-  }
-
-  public Optional<String> findWorkflow(String service, String key) {
-    return Optional.ofNullable(
-        invocations.table().find(CallKey.ofWorkflow(new ObjectId(service, key))));
   }
 
   /** Returns whether no service was ever registered. */
@@ -459,13 +526,22 @@ public final class ServiceMachine {
     return invocations.order() == 0;
   }
 
-  /** Returns a view of the state, which later commands do not change. Takes constant time. */
-  public Snapshot snapshot() {
-    MachineState state = state();
-    return out -> ServiceSnapshots.write(state, out);
+  /**
+   * Returns the state in which each invocation stores the commands that wait for its output, so
+   * that these may move to other partitions.
+   */
+  MachineState stateWithWaiters() {
+    for (Map.Entry<String, Waiter> waiting : invocations.waits().outputs.entries()) {
+      Invocation callee = invocations.running(waiting.getKey());
+      if (!callee.state().getWaitersList().contains(waiting.getValue())) {
+        invocations.table().put(callee.with(state -> state.addWaiters(waiting.getValue())));
+      }
+    }
+    return state();
   }
 
-  private MachineState state() {
+  /** Returns a view of the state, which later commands do not change. */
+  MachineState state() {
     return new MachineState(
         invocations.time(),
         epoch,
@@ -476,21 +552,16 @@ public final class ServiceMachine {
         objects.view(),
         invocations.table().running(),
         invocations.table().ended(),
-        invocations.table().histories());
-  }
-
-  /**
-   * Replaces the whole state by that of a snapshot. Reads only the bytes of this snapshot. If they
-   * are damaged, this machine keeps its old state.
-   */
-  public void restore(InputStream snapshot) throws IOException {
-    restore(ServiceSnapshots.read(snapshot));
+        invocations.table().histories(),
+        placement,
+        place,
+        outboxes().view());
   }
 
   void restore(MachineState state) {
     install(state);
     events.clear();
-    events.add(new ServiceEvent.Restored(directory()));
+    events.add(new ServiceEvent.Restored());
     reportedDue = -1;
   }
 }

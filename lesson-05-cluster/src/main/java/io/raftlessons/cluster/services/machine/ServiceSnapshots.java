@@ -5,9 +5,12 @@ import static io.raftlessons.cluster.services.machine.CheckedMessages.check;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.services.ServiceDirectory;
+import io.raftlessons.cluster.services.machine.Outboxes.Channel;
+import io.raftlessons.cluster.services.machine.wire.ChannelState;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.JournalEntry;
+import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.machine.wire.ObjectState;
 import io.raftlessons.cluster.services.machine.wire.Promise;
 import io.raftlessons.cluster.services.machine.wire.ServicesHeader;
@@ -23,6 +26,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
@@ -33,11 +37,28 @@ import java.util.zip.CheckedOutputStream;
 final class ServiceSnapshots {
   private ServiceSnapshots() {}
 
-  /** Writes the state, but neither flushes nor closes the stream. */
-  static void write(MachineState state, OutputStream stream) throws IOException {
+  /** Writes the states of all places, but neither flushes nor closes the stream. */
+  static void write(List<MachineState> states, OutputStream stream) throws IOException {
+    for (MachineState state : states) {
+      write(state, stream);
+    }
+  }
+
+  private static void write(MachineState state, OutputStream stream) throws IOException {
     CRC32C checksum = new CRC32C();
     OutputStream out = new CheckedOutputStream(stream, checksum);
-    ServicesHeader.newBuilder()
+    ServicesHeader.Builder header = ServicesHeader.newBuilder();
+    for (Channel channel : state.channels()) {
+      ChannelState.Builder stored =
+          header.addChannelsBuilder().setSent(channel.sent()).setReceived(channel.received());
+      channel.outbox().forEach(message -> stored.addOutbox(message.key()));
+    }
+    if (state.place() == ServiceMachines.GROUP) {
+      header
+          .setCluster(state.placement().cluster())
+          .addAllEarlierKeys(state.placement().earlierKeys());
+    }
+    header
         .setTime(state.time())
         .setEpoch(state.epoch())
         .setLimits(state.limits())
@@ -64,6 +85,11 @@ final class ServiceSnapshots {
     }
     for (PersistentMap.Entry<String, Invocation> past : state.histories()) {
       write(past.value(), out);
+    }
+    for (Channel channel : state.channels()) {
+      for (PersistentMap.Entry<Long, Message> message : channel.outbox()) {
+        message.value().writeDelimitedTo(out);
+      }
     }
     stream.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
   }
@@ -97,19 +123,24 @@ final class ServiceSnapshots {
   }
 
   /**
-   * Reads a state up to its end, and no further.
+   * Reads the states of all places up to their end, and no further.
    *
    * @throws IOException if the stream ends early or is damaged
    */
-  static MachineState read(InputStream stream) throws IOException {
+  static List<MachineState> read(InputStream stream) throws IOException {
     try {
-      return read(new CheckedMessages(stream));
+      List<MachineState> states = new ArrayList<>();
+      do {
+        states.add(read(new CheckedMessages(stream), states));
+      } while (states.size() < states.get(0).channels().size());
+      return states;
     } catch (InvalidProtocolBufferException e) {
       throw new IOException("snapshot is damaged: a message cannot be read", e);
     }
   }
 
-  private static MachineState read(CheckedMessages in) throws IOException {
+  private static MachineState read(CheckedMessages in, List<MachineState> before)
+      throws IOException {
     ServicesHeader header = in.next(ServicesHeader.parser());
     List<Deployment> deployments = new ArrayList<>();
     for (long i = 0; i < header.getDeployments(); i++) {
@@ -119,6 +150,7 @@ final class ServiceSnapshots {
     PersistentMap<String, Invocation> running = readInvocations(in, header.getInvocations());
     PersistentMap<String, EndedInvocation> ended = readEnded(in, header.getEnded());
     PersistentMap<String, Invocation> histories = readInvocations(in, header.getHistories());
+    List<Channel> channels = readChannels(in, header);
     in.readChecksum();
     ServiceDirectory directory = Deployments.directoryOf(deployments);
     check(directory.deployments().size() == deployments.size(), "deployment twice");
@@ -133,7 +165,28 @@ final class ServiceSnapshots {
         objects,
         running,
         ended,
-        histories);
+        histories,
+        before.isEmpty()
+            ? new Placement(
+                header.getCluster(),
+                Math.max(0, channels.size() - 1),
+                new TreeSet<>(header.getEarlierKeysList()))
+            : before.get(0).placement(),
+        before.size(),
+        channels);
+  }
+
+  private static List<Channel> readChannels(CheckedMessages in, ServicesHeader header)
+      throws IOException {
+    List<Channel> channels = new ArrayList<>();
+    for (ChannelState stored : header.getChannelsList()) {
+      PersistentMap<Long, Message> outbox = PersistentMap.empty();
+      for (long number : stored.getOutboxList()) {
+        outbox = outbox.with(number, in.next(Message.parser()));
+      }
+      channels.add(new Channel(stored.getSent(), stored.getReceived(), outbox));
+    }
+    return channels;
   }
 
   private static PersistentMap<ObjectId, VirtualObject> readObjects(CheckedMessages in, long count)

@@ -23,6 +23,9 @@ final class VirtualObjects {
   /** Whether the cluster was full when the leader appended the current command. */
   private boolean full;
 
+  /** The limit of {@link #weight} for the current command. */
+  private long maxWeight;
+
   VirtualObjects(Limits limits, PersistentMap<ObjectId, VirtualObject> objects) {
     this.limits = limits;
     this.objects = objects;
@@ -32,8 +35,14 @@ final class VirtualObjects {
     }
   }
 
-  void setFull(boolean isFull) {
+  /** Sets the limits for the current command. */
+  void limit(Limits.Share share, boolean isFull) {
+    maxWeight = share.state();
     full = isFull;
+  }
+
+  long weight() {
+    return weight;
   }
 
   /** Checks that the cluster was not full when the leader appended the current command. */
@@ -68,7 +77,7 @@ final class VirtualObjects {
     if (growth > 0) {
       requireNotFull();
     }
-    if (growth > 0 && weight + growth > limits.maxStateBytes()) {
+    if (growth > 0 && weight + growth > maxWeight) {
       throw RefusedCommandException.retriable(
           "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it"
               .formatted(limits.maxStateBytes()));

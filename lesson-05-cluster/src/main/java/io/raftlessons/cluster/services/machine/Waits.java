@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.machine;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.services.machine.wire.Waiter;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.AttachInvocationCommand;
@@ -18,27 +19,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the commands that have no completion yet, and stores what each of them waits for: a timer,
- * the output of another invocation, or a promise. Snapshots do not contain this, because it follows
- * from the invocations and their journals.
+ * the output of another invocation in this partition, or a promise. Snapshots do not contain this,
+ * because it follows from the invocations and their journals.
  */
 final class Waits {
   record PromiseId(ObjectId workflow, String name) {}
 
-  /**
-   * A command whose completion is the result that an invocation waits for.
-   *
-   * @param completion the completion id of the command
-   * @param type the message type of the command
-   */
-  record Waiter(String invocation, int completion, int type) {
-    private static final Comparator<Waiter> ORDER =
-        Comparator.comparing(Waiter::invocation).thenComparingInt(Waiter::completion);
-  }
+  private static final Comparator<Waiter> WAITER_ORDER =
+      Comparator.comparing(Waiter::getInvocation).thenComparingInt(Waiter::getCompletion);
 
   /**
    * A timer at a log time.
@@ -53,7 +45,8 @@ final class Waits {
     private static final Comparator<Timer> ORDER =
         Comparator.comparingLong(Timer::time)
             .thenComparingLong(Timer::order)
-            .thenComparingLong(Timer::completion);
+            .thenComparingLong(Timer::completion)
+            .thenComparing(Timer::invocation);
 
     /** Returns the timer that starts an invocation or its next attempt. */
     static Timer of(Invocation invocation) {
@@ -69,16 +62,15 @@ final class Waits {
   final SetMultimap<String, Waiter> outputs = waiters();
   final SetMultimap<PromiseId, Waiter> promises = waiters();
 
-  /** Finds the invocation that an attach command names; null if there is none. */
-  private final Function<AttachInvocationCommand, @Nullable String> targets;
+  private final InvocationTable table;
 
-  Waits(Function<AttachInvocationCommand, @Nullable String> targets) {
-    this.targets = targets;
+  Waits(InvocationTable table) {
+    this.table = table;
   }
 
   /** Returns a map in which the waiters have an order that is the same on all replicas. */
   private static <K> SetMultimap<K, Waiter> waiters() {
-    return Multimaps.newSortedSetMultimap(new LinkedHashMap<>(), () -> new TreeSet<>(Waiter.ORDER));
+    return Multimaps.newSortedSetMultimap(new LinkedHashMap<>(), () -> new TreeSet<>(WAITER_ORDER));
   }
 
   /** Returns the log time of the next timer; Long.MAX_VALUE if there is none. */
@@ -106,14 +98,20 @@ final class Waits {
   }
 
   /** Returns the ids of the invocations whose results this invocation has called for. */
-  static List<String> callees(Invocation invocation) {
+  static List<String> callees(Invocation invocation, Messages messages) {
     List<String> callees = new ArrayList<>();
     try {
       for (PersistentMap.Entry<Integer, Frame> entry : invocation.journal().entries()) {
         if (entry.value().type() == MessageType.CALL) {
           CallCommand call = CallCommand.parseFrom(entry.value().content());
           if (isPending(invocation, call.getResultCompletionId())) {
-            callees.add(callee(invocation, call));
+            String named = callee(invocation, call);
+            callees.add(
+                named.isEmpty()
+                    ? messages
+                        .placed(Commands.invoke(invocation.id(), entry.key(), call).build())
+                        .getId()
+                    : named);
           }
         }
       }
@@ -121,6 +119,22 @@ final class Waits {
       throw unreadable(e);
     }
     return callees;
+  }
+
+  /** Returns the attach commands of an invocation that have no result. */
+  static List<AttachInvocationCommand> attaches(Invocation invocation) {
+    List<AttachInvocationCommand> attaches = new ArrayList<>();
+    try {
+      for (PersistentMap.Entry<Integer, Frame> entry : invocation.journal().entries()) {
+        if (entry.value().type() == MessageType.ATTACH_INVOCATION) {
+          attaches.add(AttachInvocationCommand.parseFrom(entry.value().content()));
+        }
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw unreadable(e);
+    }
+    attaches.removeIf(attach -> !isPending(invocation, attach.getResultCompletionId()));
+    return attaches;
   }
 
   /** Returns whether one of these results is that of a step, which only the service can produce. */
@@ -155,23 +169,17 @@ final class Waits {
         }
         case MessageType.CALL -> {
           CallCommand call = CallCommand.parseFrom(entry.content());
-          if (isPending(invocation, call.getResultCompletionId())) {
-            Waiter waiter = waiter(invocation, call.getResultCompletionId(), entry);
-            change(outputs, callee(invocation, call), waiter, add);
-          }
+          changeOutput(
+              callee(invocation, call), invocation, call.getResultCompletionId(), entry, add);
         }
         case MessageType.ATTACH_INVOCATION -> {
           AttachInvocationCommand attach = AttachInvocationCommand.parseFrom(entry.content());
-          String target = targets.apply(attach);
-          if (target != null && isPending(invocation, attach.getResultCompletionId())) {
-            Waiter waiter = waiter(invocation, attach.getResultCompletionId(), entry);
-            change(outputs, target, waiter, add);
-          }
+          changeOutput(table.find(attach), invocation, attach.getResultCompletionId(), entry, add);
         }
         case MessageType.GET_PROMISE -> {
           GetPromiseCommand get = GetPromiseCommand.parseFrom(entry.content());
           if (isPending(invocation, get.getResultCompletionId())) {
-            Waiter waiter = waiter(invocation, get.getResultCompletionId(), entry);
+            Waiter waiter = waiter(invocation.id(), get.getResultCompletionId(), entry.type());
             change(promises, new PromiseId(invocation.object(), get.getKey()), waiter, add);
           }
         }
@@ -181,6 +189,16 @@ final class Waits {
       }
     } catch (InvalidProtocolBufferException e) {
       throw unreadable(e);
+    }
+  }
+
+  private void changeOutput(
+      @Nullable String target, Invocation invocation, int completion, Frame command, boolean add) {
+    // An invocation in another partition stores its waiters itself.
+    if (target != null
+        && isPending(invocation, completion)
+        && (!add || table.running(target) != null)) {
+      change(outputs, target, waiter(invocation.id(), completion, command.type()), add);
     }
   }
 
@@ -203,22 +221,28 @@ final class Waits {
     }
   }
 
-  private static Waiter waiter(Invocation invocation, int completion, Frame command) {
-    return new Waiter(invocation.id(), completion, command.type());
+  /** Returns the waiter for a command of this message type. */
+  static Waiter waiter(String invocation, int completion, int type) {
+    return Waiter.newBuilder()
+        .setInvocation(invocation)
+        .setCompletion(completion)
+        .setType(type)
+        .build();
   }
 
-  private static boolean isPending(Invocation invocation, int completion) {
+  static boolean isPending(Invocation invocation, int completion) {
     return !invocation.journal().has(NotificationId.completion(completion));
   }
 
-  /** Returns the id of the invocation that a call has created. It stands in the journal. */
+  /**
+   * Returns the id of the invocation that a call has created; empty if the journal lacks it yet.
+   */
   private static String callee(Invocation invocation, CallCommand call)
       throws InvalidProtocolBufferException {
-    Frame notification =
-        invocation
-            .journal()
-            .notification(NotificationId.completion(call.getInvocationIdNotificationIdx()));
-    return Completion.parseFrom(notification.content()).getInvocationId();
+    String id = NotificationId.completion(call.getInvocationIdNotificationIdx());
+    return invocation.journal().has(id)
+        ? Completion.parseFrom(invocation.journal().notification(id).content()).getInvocationId()
+        : "";
   }
 
   private static IllegalStateException unreadable(InvalidProtocolBufferException e) {

@@ -17,9 +17,7 @@ import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
-import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
@@ -82,10 +80,12 @@ final class SimLogNode {
     this.id = host.id();
     this.checks = checks;
     SharedTransport transport = new SharedTransport(host.transport());
-    KeyValueMachine values = new KeyValueMachine();
+    // The partitions of this node have no state machines.
     ClusterMachine machine =
         new ClusterMachine(
-            values, values, new ServiceMachine(Limits.defaults(), new ReferenceSuspensionRules()));
+            new KeyValuePartitions.Division(0, 0),
+            KeyValueMachine.Limits.defaults(),
+            ReferenceSuspensionRules::new);
     for (int number = 0; number < checks.size(); number++) {
       int partition = number;
       machine.watch(
@@ -112,7 +112,7 @@ final class SimLogNode {
             snapshots,
             transport.on(host));
     Group group =
-        new RaftMember(node, values, new Capacity("", Long.MAX_VALUE, () -> 0))
+        new RaftMember(node, machine.group(), new Capacity("", Long.MAX_VALUE, () -> 0))
             .group(host.loop("group"), transport, 0, firstRequest);
     Router router = new Router(host.loop("router"), group);
     LogServer server = parts.server().create(config);

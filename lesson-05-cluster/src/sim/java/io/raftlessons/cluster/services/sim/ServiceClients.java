@@ -39,6 +39,10 @@ final class ServiceClients {
   private final Map<String, ServiceCalls> servers;
 
   private final List<Call> calls = new ArrayList<>();
+
+  /** The calls whose first attempt went to the Raft group. */
+  private final List<Call> earlier = new ArrayList<>();
+
   private int called;
   private int unanswered;
   private boolean active = true;
@@ -137,7 +141,7 @@ final class ServiceClients {
   /** A call of a handler. */
   private final class Call {
     private final Program program;
-    private final String id;
+    private String id;
     private boolean cancelled;
     private boolean killed;
     private String output = "";
@@ -183,6 +187,8 @@ final class ServiceClients {
 
   /** Calls handlers until {@link #stop}. */
   void begin() {
+    earlier.forEach(call -> call(call, "key-" + call.program.label(), 0));
+    earlier.clear();
     if (!active) {
       return;
     }
@@ -220,19 +226,30 @@ final class ServiceClients {
   }
 
   private void call(Call call, String idempotencyKey, long notBefore) {
-    Target target = call.program.target();
-    ServiceCommand command =
-        command(
-            invoke(call.id, target, ScriptedHandler.RUN)
-                .setInput(call.program.input())
-                .setIdempotencyKey(idempotencyKey)
-                .setNotBefore(notBefore));
+    ServiceCommand command = command(call, idempotencyKey, notBefore);
     calls.add(call);
     unanswered++;
     request(
-        server -> server.call(command, TIMEOUT, accepted -> {}),
+        server -> server.call(command, TIMEOUT, accepted -> call.id = accepted.getId()),
         call::answered,
         ServiceClients::unexpected);
+  }
+
+  private static ServiceCommand command(Call call, String idempotencyKey, long notBefore) {
+    return command(
+        invoke(call.id, call.program.target(), ScriptedHandler.RUN)
+            .setInput(call.program.input())
+            .setIdempotencyKey(idempotencyKey)
+            .setNotBefore(notBefore));
+  }
+
+  /**
+   * Returns a call as an earlier version has appended it. A client repeats it after {@link #begin}.
+   */
+  ServiceCommand earlierCall() {
+    Program program = Program.random("c" + ++called, 0, random);
+    earlier.add(new Call(program, newId(program.target())));
+    return command(new Call(program, newId(program.target())), "key-" + program.label(), 0);
   }
 
   private static Invoke.Builder invoke(String id, Target target, String handler) {

@@ -7,16 +7,19 @@ import io.raftlessons.cluster.partition.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.SuspensionRules;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
+import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.SegmentedLogStore;
-import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.sim.LogChecks;
 import io.raftlessons.sim.Check;
 import io.raftlessons.sim.ElectionChecks;
@@ -26,7 +29,6 @@ import io.raftlessons.sim.SimHost;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
-import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotConfig;
 import io.raftlessons.snapshots.SnapshotEffect;
 import io.raftlessons.wire.SnapshotMeta;
@@ -41,14 +43,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Simulates registered services on three servers with random faults of the servers, of the services
- * and of the connections between them. The handlers compare the journals that they get with what
- * they do. When all faults have ended, each call must have ended, each step must have taken effect
- * exactly once, and all servers must have the same state.
+ * Simulates registered services in the partitions of three servers with random faults of the
+ * servers, of the services and of the connections between them. The handlers compare the journals
+ * that they get with what they do. When all faults have ended, each call must have ended, each step
+ * must have taken effect exactly once, and all servers must have the same state.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -80,12 +83,16 @@ public final class ServicesScenario implements Scenario {
     private final List<String> ids = List.of("n1", "n2", "n3");
     private final SnapshotConfig snapshotConfig;
     private final Map<String, SimHost> hosts = new TreeMap<>();
-    private final Map<String, Raft> servers = new TreeMap<>();
+    private final int partitions;
+    private final Map<String, Node> servers = new TreeMap<>();
     private final Map<String, ServiceCalls> calls = new TreeMap<>();
-    private final Map<String, ServiceChecks.Checked> machines = new TreeMap<>();
+
     private final SimulatedServices services;
     private final LateMessages late;
-    private final ServiceChecks checks;
+
+    /** By place. */
+    private final List<ServiceChecks> checks = new ArrayList<>();
+
     private final ServiceClients clients;
     private final Deployments deployments;
     private boolean registered;
@@ -94,12 +101,15 @@ public final class ServicesScenario implements Scenario {
     ServicesRun(long seed) {
       random = new SimRandom(~seed);
       snapshotConfig = snapshotConfig();
+      partitions = (int) random.between(2, 3);
       List<Check> all = new ArrayList<>();
       world = new SimWorld(seed, ids, this::start, all);
       logs = new LogChecks(world.reach(), false);
       services = new SimulatedServices(world, random.split());
       late = new LateMessages(world, random.split(), servers);
-      checks = new ServiceChecks(world.reach(), late);
+      for (int place = 0; place <= partitions; place++) {
+        checks.add(new ServiceChecks(place, world.reach(), late));
+      }
       clients = new ServiceClients(world, random.split(), calls);
       deployments = new Deployments(random.split());
       all.addAll(List.of(new ElectionChecks(world.reach()), logs, this));
@@ -131,18 +141,18 @@ public final class ServicesScenario implements Scenario {
                   RaftParts.REFERENCE.raft(
                       RaftConfig.defaults(host.id()), snapshotConfig, observer),
                   Configurations.ofVoters(ids),
-                  SimulatedPartitions.options(0, RaftParts.REFERENCE.log()),
+                  SimulatedPartitions.options(
+                      partitions, RaftParts.REFERENCE.log(), snapshotConfig.threshold()),
                   rules,
                   Router.MAX_CALLS,
                   AttemptOptions.DEFAULTS,
                   256L << 20,
-                  directory -> new SegmentedLogStore.Options(directory, 1 << 18, 1 << 18, 1 << 18),
-                  machine -> checked(host.id(), machine)),
+                  directory -> new SegmentedLogStore.Options(directory, 1 << 18, 1 << 18, 1 << 18)),
               host,
               new SharedTransport(host.transport()),
-              (raft, machine) -> {},
+              (raft, machine) -> check(host.id(), machine),
               Optional.empty(),
-              other -> CompletableFuture.failedFuture(new IOException("there are no partitions")),
+              other -> SimulatedPartitions.snapshotOf(servers.get(other), world.reach()),
               services.clientOf(host.id()),
               new Resources(),
               observer::failed);
@@ -151,21 +161,21 @@ public final class ServicesScenario implements Scenario {
           node.log(),
           node.raft().latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
       hosts.put(host.id(), host);
-      servers.put(host.id(), node.raft());
+      servers.put(host.id(), node);
       calls.put(host.id(), node.services());
     }
 
-    private StateMachine checked(String id, ClusterMachine machine) {
-      ServiceChecks.Checked checked = checks.new Checked(id, machine);
-      machines.put(id, checked);
-      return checked;
+    private void check(String id, ClusterMachine machine) {
+      machine.inspect(
+          (place, index, command, reply) ->
+              checks.get(place).applied(id, index, command, reply, machine.services().at(place)));
     }
 
     @Override
     public void crashed(String id) {
       hosts.remove(id);
       servers.remove(id);
-      machines.remove(id);
+
       calls.remove(id);
       services.serverCrashed(id);
     }
@@ -178,6 +188,9 @@ public final class ServicesScenario implements Scenario {
     @Override
     public void play() {
       ids.forEach(world::start);
+      if (random.chance(0.3)) {
+        upgrade();
+      }
       clients.request(
           server -> server.append(deployments.first(), 1_000 * MILLI),
           done -> {
@@ -203,6 +216,19 @@ public final class ServicesScenario implements Scenario {
       demandEqualSnapshots();
     }
 
+    /** Gives the Raft group calls, as an earlier version did. The faults interrupt their move. */
+    private void upgrade() {
+      List<ServiceCommand> log = new ArrayList<>(List.of(deployments.first()));
+      Stream.generate(clients::earlierCall).limit(4).forEach(log::add);
+      finish(
+          "elections",
+          () -> servers.values().stream().anyMatch(node -> node.raft().state() == Role.LEADER));
+      for (Node server : servers.values()) {
+        log.forEach(command -> server.raft().apply(ServiceCommands.encode(command)));
+      }
+      world.reach().count("upgrade with calls");
+    }
+
     /** Registers new code. Calls that have begun must stay with the old one. */
     private void deployAgain() {
       if (world.operation()) {
@@ -217,9 +243,12 @@ public final class ServicesScenario implements Scenario {
       if (!transferring) {
         return;
       }
-      Raft server = servers.get(ids.get(random.nextInt(ids.size())));
+      Node server = servers.get(ids.get(random.nextInt(ids.size())));
       if (random.chance(0.3) && world.operation() && server != null) {
-        server.leadershipTransfer().thenRun(() -> world.reach().count("leadership handed over"));
+        server
+            .raft()
+            .leadershipTransfer()
+            .thenRun(() -> world.reach().count("leadership handed over"));
       }
       world.after(random.between(10 * MILLI, 600 * MILLI), this::transfer);
     }
@@ -235,19 +264,36 @@ public final class ServicesScenario implements Scenario {
 
     private String describe() {
       StringBuilder text = new StringBuilder(world.describe());
-      machines.forEach(
-          (id, machine) -> text.append("\n  ").append(id).append(": ").append(machine));
+      servers.forEach(
+          (id, server) ->
+              machinesOf(server)
+                  .forEach(
+                      machine ->
+                          text.append(
+                              "\n  %s: %s".formatted(id, machine.invocations(Integer.MAX_VALUE)))));
       return text.toString();
     }
 
+    private Stream<ServiceMachine> machinesOf(Node server) {
+      return IntStream.rangeClosed(0, partitions).mapToObj(server.machine().services()::at);
+    }
+
     private boolean isIdle() {
-      return machines.size() == ids.size()
-          && machines.values().stream().allMatch(ServiceChecks.Checked::isIdle);
+      return servers.size() == ids.size()
+          && servers.values().stream()
+              .flatMap(this::machinesOf)
+              .allMatch(machine -> machine.invocationCount() == 0 && machine.isDelivered());
     }
 
     private boolean haveAppliedTheSame() {
       return isIdle()
-          && machines.values().stream().mapToLong(ServiceChecks.Checked::applied).distinct().count()
+          && servers.values().stream()
+                  .map(
+                      server ->
+                          server.raft().indexes().lastApplied()
+                              + Arrays.toString(server.machine().keys().next()))
+                  .distinct()
+                  .count()
               == 1;
     }
 
@@ -263,7 +309,7 @@ public final class ServicesScenario implements Scenario {
     private byte[] snapshotOf(String id) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       try {
-        Objects.requireNonNull(machines.get(id)).snapshot().writeTo(bytes);
+        Objects.requireNonNull(servers.get(id)).machine().snapshot().writeTo(bytes);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

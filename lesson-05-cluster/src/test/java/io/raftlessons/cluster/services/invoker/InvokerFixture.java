@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.Leadership;
+import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.InvocationIds;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
@@ -69,7 +70,6 @@ final class InvokerFixture implements Leadership {
           },
           service,
           this::millis,
-          command -> command.setHeap(512),
           AttemptOptions.DEFAULTS.withMaxAttempts(64));
   private LongConsumer began = epoch -> {};
   private Runnable ended = () -> {};
@@ -136,7 +136,7 @@ final class InvokerFixture implements Leadership {
   }
 
   @Override
-  public void sendCommitIndex() {
+  public void announceCommit() {
     commitIndexSent++;
   }
 
@@ -198,7 +198,8 @@ final class InvokerFixture implements Leadership {
 
   private ServiceReply apply(ServiceCommand command) {
     ServiceReply reply = machine.apply(command, millis());
-    invoker.accept(machine.takeEvents());
+    List<ServiceEvent> events = machine.takeEvents();
+    invoker.accept(events, events.stream().anyMatch(ServiceEvent.Ended.class::isInstance));
     return reply;
   }
 

@@ -224,7 +224,7 @@ class CallCommandsTest {
     String run = replica.call("Signup/me/run");
     assertThat(replica.apply(replica.invoke("Signup/me/run")).getId()).isEqualTo(run);
     assertThat(replica.call("Signup/you/run")).isNotEqualTo(run);
-    assertThat(replica.machine.findWorkflow("Signup", "me")).contains(run);
+    assertThat(replica.machine.find("Signup", "me", "", "")).contains(run);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftlessons.cluster.services.ServiceEvent;
+import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -14,11 +14,11 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
+import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,13 +32,15 @@ class ClusterMachineTest {
   private static final ServiceCommand LEAD =
       ServiceCommand.newBuilder().setEpoch(3).setLead(Lead.getDefaultInstance()).build();
 
-  private final List<ServiceEvent> events = new ArrayList<>();
+  private static final KeyValuePartitions.Division DIVISION = new KeyValuePartitions.Division(2, 1);
+
   private final ClusterMachine machine = newMachine();
   private long index;
 
   @Test
   void snapshotHasTheReleasedFormatUntilAServiceIsRegistered() throws IOException {
-    KeyValueMachine released = new KeyValueMachine();
+    KeyValuePartitions released =
+        new KeyValuePartitions(DIVISION, new KeyValueMachine(), KeyValueMachine.Limits.defaults());
     for (byte[] data : keyValueCommands()) {
       List<Command> batch = List.of(command(data));
       assertThat(machine.apply(batch).get(0)).isEqualTo(released.apply(batch).get(0));
@@ -59,14 +61,13 @@ class ClusterMachineTest {
     }
     assertThat(apply(REGISTER).getCreated()).isTrue();
     byte[] snapshot = bytes(machine);
-    assertThat(snapshot).startsWith(0, 2);
+    assertThat(snapshot).startsWith(0, 3);
 
     ClusterMachine restored = newMachine();
-    events.clear();
+
     restored.restore(new ByteArrayInputStream(snapshot));
     assertThat(bytes(restored)).isEqualTo(snapshot);
-    assertThat(events.get(0)).isInstanceOf(ServiceEvent.Restored.class);
-    assertThat(((ServiceEvent.Restored) events.get(0)).directory().services())
+    assertThat(restored.services().at(ServiceMachines.GROUP).directory().services())
         .containsOnlyKeys("Counter", "Greeter", "Signup");
   }
 
@@ -97,40 +98,30 @@ class ClusterMachineTest {
 
   @Test
   void snapshotOfALaterFormatIsRefused() {
-    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[] {0, 3})))
-        .hasMessage("snapshot format 3 of registered services, this server reads formats up to 2");
+    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[] {0, 4})))
+        .hasMessage("snapshot format 4 of registered services, this server reads formats up to 3");
   }
 
   @Test
   void restoreOfAReleasedSnapshotRemovesTheServices() throws IOException {
     apply(REGISTER);
-    byte[] released = bytes(new KeyValueMachine());
+    byte[] released = bytes(newMachine());
     machine.restore(new ByteArrayInputStream(released));
     assertThat(bytes(machine)).isEqualTo(released);
   }
 
   @Test
-  void eventsAreReportedAfterTheBatch() {
-    machine.apply(List.of(command(wrapped(REGISTER)), command(wrapped(LEAD))));
-    assertThat(events)
-        .extracting(ServiceEvent::getClass)
-        .startsWith(ServiceEvent.DirectoryChanged.class, ServiceEvent.Led.class);
-  }
-
-  @Test
   void commandThatCannotBeReadIsInvalid() throws InvalidProtocolBufferException {
+    apply(REGISTER);
     byte[] damaged =
         KeyValueCommand.newBuilder().setService(ByteString.fromHex("ff")).build().toByteArray();
     assertThat(ServiceReply.parseFrom(machine.apply(List.of(command(damaged))).get(0)).getText())
-        .isEqualTo("the command cannot be read");
+        .startsWith("the command cannot be read");
   }
 
   private ClusterMachine newMachine() {
-    KeyValueMachine keyValue = new KeyValueMachine();
-    ServiceMachine services = new ServiceMachine(Limits.defaults(), new ReferenceSuspensionRules());
-    ClusterMachine made = new ClusterMachine(keyValue, keyValue, services);
-    made.observe(() -> events.addAll(services.takeEvents()));
-    return made;
+    return new ClusterMachine(
+        DIVISION, KeyValueMachine.Limits.defaults(), ReferenceSuspensionRules::new);
   }
 
   private static List<byte[]> keyValueCommands() {
@@ -143,11 +134,8 @@ class ClusterMachineTest {
   }
 
   private ServiceReply apply(ServiceCommand command) throws InvalidProtocolBufferException {
-    return ServiceReply.parseFrom(machine.apply(List.of(command(wrapped(command)))).get(0));
-  }
-
-  private static byte[] wrapped(ServiceCommand command) {
-    return KeyValueCommand.newBuilder().setService(command.toByteString()).build().toByteArray();
+    return ServiceReply.parseFrom(
+        machine.apply(List.of(command(ServiceCommands.encode(command)))).get(0));
   }
 
   private Command command(byte[] data) {

@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.protocol.Frame;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -65,7 +64,7 @@ class DamagedMessagesTest {
     }
     byte[] snapshot = replica.snapshot();
     ServiceMachine restored = new ServiceMachine(Limits.defaults(), new ReferenceSuspensionRules());
-    restored.restore(new ByteArrayInputStream(snapshot));
+    Replica.restore(restored, snapshot);
     assertThat(Replica.snapshot(restored)).isEqualTo(snapshot);
   }
 

@@ -7,7 +7,6 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +57,7 @@ class IdempotencyKeysTest {
       replica.passTo(replica.time + 5_000);
     }
     String latest = callAndFinish();
-    replica.machine.restore(new ByteArrayInputStream(replica.snapshot()));
+    Replica.restore(replica.machine, replica.snapshot());
     assertThat(replica.machine.find("Counter", "a", "add", "order-7")).contains(latest);
 
     keepOutputs("Counter", Limits.defaults().keyedRetentionMillis());

@@ -24,8 +24,6 @@ import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -142,7 +140,7 @@ class LimitsTest {
             .setHeap(512)
             .setDue(Due.getDefaultInstance()));
     replica.passTo(replica.nextDue);
-    replica.machine.restore(new ByteArrayInputStream(replica.snapshot()));
+    Replica.restore(replica.machine, replica.snapshot());
     replica.start(waiting);
     assertThat(replica.tell(waiting, setState("s", "x".repeat(900))).getStatus())
         .isEqualTo(Status.OK);
@@ -159,10 +157,9 @@ class LimitsTest {
     assertThat(replica.apply(call.toBuilder()).getStatus()).isEqualTo(Status.INVALID);
     assertThat(machine.apply(call, 2).getStatus()).isEqualTo(Status.OK);
 
-    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-    machine.snapshot().writeTo(snapshot);
+    byte[] snapshot = Replica.snapshot(machine);
     ServiceMachine restored = new ServiceMachine(Replica.SMALL, new ReferenceSuspensionRules());
-    restored.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+    Replica.restore(restored, snapshot);
     ServiceCommand second = replica.invoke("Counter/" + key + "2/add").build();
     assertThat(restored.apply(second, 3).getStatus()).isEqualTo(Status.OK);
   }
@@ -173,7 +170,7 @@ class LimitsTest {
       replica.tell(begin("Counter/" + key + "/add"), setState("s", "x".repeat(900)));
     }
     String id = begin("Counter/e/add");
-    replica.machine.restore(new ByteArrayInputStream(replica.snapshot()));
+    Replica.restore(replica.machine, replica.snapshot());
     replica.tell(id, setState("s", "x".repeat(900)));
     assertThat(replica.statusOf(id).getLastError()).startsWith("the state of all objects");
   }

@@ -9,7 +9,6 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.InvokeHeader;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +80,7 @@ class LongInputTest {
   @Test
   void snapshotContainsTheBeginningOfAnInput() throws IOException {
     String id = begin();
-    replica.machine.restore(new ByteArrayInputStream(replica.snapshot()));
+    Replica.restore(replica.machine, replica.snapshot());
     add(id, 2, "cdef", 0);
     assertThat(input(id).getValue().getContent().toStringUtf8()).isEqualTo("abcdef");
   }

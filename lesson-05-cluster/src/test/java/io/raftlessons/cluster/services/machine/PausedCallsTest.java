@@ -58,7 +58,7 @@ class PausedCallsTest {
         ServiceCommand.newBuilder()
             .setPutDeployment(PutDeployment.newBuilder().setDeployment(oneAttempt()).setLimits(1)));
     old.lead(1);
-    assertThat(old.nextDue).as("the leader must say what it supports").isZero();
+
     String id = old.call("Greeter/greet");
     old.start(id);
     old.fail(id, "the bank does not answer");

@@ -27,6 +27,7 @@ import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.Told;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -322,10 +323,14 @@ final class Replica {
   static byte[] snapshot(ServiceMachine machine) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      machine.snapshot().writeTo(out);
+      ServiceSnapshots.write(List.of(machine.state()), out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return out.toByteArray();
+  }
+
+  static void restore(ServiceMachine machine, byte[] snapshot) throws IOException {
+    machine.restore(ServiceSnapshots.read(new ByteArrayInputStream(snapshot)).get(0));
   }
 }

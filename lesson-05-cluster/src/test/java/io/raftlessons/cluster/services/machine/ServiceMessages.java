@@ -88,7 +88,7 @@ public final class ServiceMessages {
   }
 
   /** Calls a handler such as {@code Counter/visits/add}. The id of the callee is completion + 1. */
-  static Frame call(int completion, String target) {
+  public static Frame call(int completion, String target) {
     String[] parts = target.split("/");
     return Frame.of(
         MessageType.CALL,
@@ -129,7 +129,7 @@ public final class ServiceMessages {
         GetPromiseCommand.newBuilder().setKey(name).setResultCompletionId(completion).build());
   }
 
-  static Frame completePromise(int completion, String name, String result) {
+  public static Frame completePromise(int completion, String name, String result) {
     return Frame.of(
         MessageType.COMPLETE_PROMISE,
         CompletePromiseCommand.newBuilder()

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.Replica.LogEntry;
 import io.raftlessons.cluster.services.wire.ServiceReply;
-import io.raftlessons.replication.StateMachine.Snapshot;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,8 +30,7 @@ class ServiceSnapshotsTest {
       byte[] snapshot = Replica.snapshot(whole);
       ServiceMachine restored = restored(snapshot);
       assertThat(Replica.snapshot(restored)).as("seed %d", seed).isEqualTo(snapshot);
-      assertThat(restored.takeEvents().get(0))
-          .isEqualTo(new ServiceEvent.Restored(whole.directory()));
+      assertThat(restored.takeEvents().get(0)).isEqualTo(new ServiceEvent.Restored());
 
       List<LogEntry> rest = original.log.subList(cut, original.log.size());
       List<ServiceReply> replies = apply(whole, rest);
@@ -57,12 +54,12 @@ class ServiceSnapshotsTest {
   @Test
   void snapshotDoesNotChangeWhileLaterCommandsAreApplied() throws IOException {
     RandomHistory history = new RandomHistory(1);
-    Snapshot snapshot = history.play(COMMANDS).machine.snapshot();
+    MachineState state = history.play(COMMANDS).machine.state();
     byte[] before = history.replica.snapshot();
     history.play(2 * COMMANDS);
     assertThat(history.replica.snapshot()).isNotEqualTo(before);
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    snapshot.writeTo(written);
+    ServiceSnapshots.write(List.of(state), written);
     assertThat(written.toByteArray()).isEqualTo(before);
   }
 
@@ -89,14 +86,14 @@ class ServiceSnapshotsTest {
   }
 
   private static void assertRefused(ServiceMachine machine, byte[] snapshot) {
-    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(snapshot)))
+    assertThatThrownBy(() -> Replica.restore(machine, snapshot))
         .isInstanceOf(IOException.class)
         .hasMessageMatching("(?s)snapshot (ends|is damaged).*");
   }
 
   private static ServiceMachine restored(byte[] snapshot) throws IOException {
     ServiceMachine machine = new ServiceMachine(Replica.SMALL, new ReferenceSuspensionRules());
-    machine.restore(new ByteArrayInputStream(snapshot));
+    Replica.restore(machine, snapshot);
     return machine;
   }
 

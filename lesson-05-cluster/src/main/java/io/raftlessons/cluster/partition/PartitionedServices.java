@@ -1,0 +1,185 @@
+package io.raftlessons.cluster.partition;
+
+import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+
+import io.raftlessons.cluster.Group;
+import io.raftlessons.cluster.services.AttemptStart;
+import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.services.ServiceEvent;
+import io.raftlessons.cluster.services.invoker.AttemptOptions;
+import io.raftlessons.cluster.services.invoker.Invoker;
+import io.raftlessons.cluster.services.invoker.ServiceClient;
+import io.raftlessons.cluster.services.machine.ServiceMachine;
+import io.raftlessons.cluster.services.machine.ServiceMachines;
+import io.raftlessons.cluster.services.wire.Divide;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.core.Role;
+import io.raftlessons.membership.ReadLevel;
+import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.runtime.Host;
+import io.raftlessons.snapshots.Raft;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the registered services of a node with its Raft group and its partitions.
+ *
+ * <p>The loop {@code apply} owns this object's state, and the loop {@code services} that of the
+ * invokers and the calls.
+ */
+public final class PartitionedServices {
+  /** Time after which Divide or a read is repeated. */
+  private static final long AGAIN_NANOS = 50_000_000;
+
+  /** How long the leader of a partition may take to answer a read. */
+  private static final long READ_NANOS = 3_000_000_000L;
+
+  private static final Logger log = LoggerFactory.getLogger(PartitionedServices.class);
+
+  private final Raft raft;
+  private final ServiceMachines machines;
+  private final List<Partition> partitions;
+  private final EventLoop apply;
+  private final List<ServiceProcessor> processors = new ArrayList<>();
+  private final List<Invoker> invokers = new ArrayList<>();
+  private final ServiceCalls calls;
+
+  /** Whether {@link #divide} is scheduled. */
+  private boolean dividing;
+
+  /**
+   * Starts the registered services.
+   *
+   * @param group the Raft group, which any node can call
+   * @param options has the limit of attempts for all partitions together
+   */
+  public PartitionedServices(
+      Host host,
+      Raft raft,
+      Group group,
+      Partitions all,
+      ServiceMachines machines,
+      ServiceClient client,
+      AttemptOptions options) {
+    this.raft = raft;
+    this.machines = machines;
+    partitions = all.list();
+    apply = host.loop("apply");
+    EventLoop loop = host.loop("services");
+    List<Group> groups = new ArrayList<>(List.of(group));
+    groups.addAll(partitions);
+    for (Partition partition : partitions) {
+      int place = processors.size() + 1;
+      ServiceProcessor processor = new ServiceProcessor(partition, place, machines, apply);
+      Invoker invoker =
+          new Invoker(
+              loop,
+              processor,
+              (id, then) ->
+                  apply.execute(
+                      () -> {
+                        Optional<AttemptStart> start = machines.at(place).start(id);
+                        start.ifPresent(attempt -> partition.countAttempt());
+                        loop.execute(() -> then.accept(start));
+                      }),
+              client,
+              all::logTime,
+              options.withMaxAttempts(Math.max(1, options.maxAttempts() / partitions.size())));
+      invoker.start();
+      processors.add(processor);
+      invokers.add(invoker);
+    }
+    calls = new ServiceCalls(loop, groups, this::read);
+    apply.execute(() -> all.observe(this::changed));
+  }
+
+  public ServiceCalls calls() {
+    return calls;
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> read(
+      int place, Function<ServiceMachine, T> query) {
+    Supplier<T> answer = () -> query.apply(machines.at(place));
+    return place == GROUP
+        ? raft.read(ReadLevel.LINEARIZABLE, answer)
+        : read(partitions.get(place - 1), answer, apply.now() + READ_NANOS);
+  }
+
+  /**
+   * Repeats a read until a deadline, because partitions change their leaders also without faults.
+   */
+  private <T extends @Nullable Object> CompletableFuture<T> read(
+      Partition partition, Supplier<T> answer, long deadline) {
+    return partition
+        .whenUpToDate(answer, deadline - apply.now())
+        .exceptionallyCompose(
+            failure -> {
+              if (apply.now() + AGAIN_NANOS >= deadline) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              CompletableFuture<Boolean> pause = new CompletableFuture<>();
+              apply.schedule(AGAIN_NANOS, () -> pause.complete(true));
+              return pause.thenCompose(over -> read(partition, answer, deadline));
+            });
+  }
+
+  /** Acts on the commands that the Raft group and the partitions have applied. */
+  private void changed() {
+    ServiceMachine group = machines.at(GROUP);
+    if (group.isEmpty()) {
+      return;
+    }
+    machines.measure();
+    group.takeEvents(); // Nobody runs invocations in the Raft group.
+    calls.registered(group.directory(), group.placement());
+    if (machines.mustBeDivided() && !dividing) {
+      divide();
+    }
+    for (int number = 0; number < partitions.size(); number++) {
+      List<ServiceEvent> events = machines.at(number + 1).takeEvents();
+      if (!events.isEmpty()) {
+        invokers.get(number).accept(events, calls.accept(events));
+      }
+      processors.get(number).changed();
+    }
+  }
+
+  /**
+   * Moves the invocations to the partitions. Only the leader appends the command, because it must
+   * not reach a node of an earlier version, and this node refuses those.
+   */
+  private void divide() {
+    dividing = machines.mustBeDivided();
+    if (dividing) {
+      if (raft.state() == Role.LEADER) {
+        ServiceCommand divide =
+            ServiceCommand.newBuilder().setDivide(Divide.getDefaultInstance()).build();
+        logFailure(raft.apply(ServiceCommands.encode(divide)));
+      }
+      apply.schedule(AGAIN_NANOS, this::divide);
+    }
+  }
+
+  private static void logFailure(CompletableFuture<?> appended) {
+    appended.whenComplete(
+        (result, failure) -> {
+          if (failure != null) {
+            log.debug("a command for registered services must be appended again", failure);
+          }
+        });
+  }
+
+  /** Aborts the attempts, and fails the callers that wait. Their invocations continue. */
+  public void close() {
+    invokers.forEach(Invoker::close);
+    calls.close();
+  }
+}

@@ -1,0 +1,219 @@
+package io.raftlessons.cluster.services.machine;
+
+import io.raftlessons.cluster.services.machine.wire.Message;
+import io.raftlessons.cluster.services.wire.Receive;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.cluster.services.wire.ServiceReply.Status;
+import io.raftlessons.cluster.services.wire.Usage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/**
+ * The machines of registered services on one node: one for the Raft group, which has the
+ * deployments, and one for each partition, which has invocations and objects.
+ *
+ * <p>Each node has all machines, so a message between two of them needs no network. The leader of
+ * the receiver finds the message in the sender's outbox on its own node, and appends a {@link
+ * Receive} with its number. Each node then moves the message when it applies this record.
+ *
+ * <p>A node applies such a record only after the record that has sent the message. So its state
+ * never contains an effect without its cause, and each snapshot is a consistent backup.
+ *
+ * <p>Earlier versions ran all invocations in the Raft group. Its machine still applies their
+ * commands, until the command {@link Divide} moves its invocations to the partitions.
+ *
+ * <p>All methods must be called on one loop, unless they say otherwise.
+ */
+public final class ServiceMachines {
+  /** The place of the Raft group's machine. That of a partition is its number plus 1. */
+  public static final int GROUP = 0;
+
+  /** A message that a record needs, and that its sender has not sent on this node yet. */
+  public record Missing(int sender, long number) {}
+
+  private final long cluster;
+
+  /** By place. */
+  private final List<ServiceMachine> machines;
+
+  private final ServiceMachine group;
+
+  /** What each machine needed after the last batch, by place. Other threads may read it. */
+  private volatile List<Usage> usages = List.of();
+
+  private volatile long heapBytes;
+
+  /**
+   * @param cluster the fingerprint of the cluster
+   * @param limits the limits for all partitions together
+   */
+  public ServiceMachines(
+      long cluster, int partitions, Limits limits, SuspensionRules.Factory rules) {
+    this.cluster = cluster;
+    machines =
+        Stream.generate(() -> new ServiceMachine(limits, rules.create()))
+            .limit(partitions + 1L)
+            .toList();
+    group = machines.get(GROUP);
+  }
+
+  public ServiceMachine at(int place) {
+    return machines.get(place);
+  }
+
+  /** Returns whether a service is registered, but the partitions do not run its calls yet. */
+  public boolean mustBeDivided() {
+    return !group.isEmpty() && !group.placement().isDivided();
+  }
+
+  /** Returns whether a partition has received its first message, and thus accepts commands. */
+  public boolean hasBegun(int place) {
+    return at(place).outboxes().with(GROUP).received() > 0;
+  }
+
+  /** Returns the command that receives all messages for a partition; empty if there are none. */
+  public Optional<ServiceCommand> receiveAll(int place) {
+    Receive.Builder receive = Receive.newBuilder();
+    boolean isNew = false;
+    for (int sender = 0; sender < machines.size() && group.placement().isDivided(); sender++) {
+      long sent = at(sender).outboxes().with(place).sent();
+      isNew |= sent > at(place).outboxes().with(sender).received();
+      receive.addNumbers(sent);
+    }
+    return isNew
+        ? Optional.of(ServiceCommand.newBuilder().setReceive(receive).build())
+        : Optional.empty();
+  }
+
+  /** Returns the message for which a command must wait; empty if it can be applied. */
+  Optional<Missing> missing(int place, ServiceCommand command) {
+    for (int sender = 0; sender < command.getReceive().getNumbersCount(); sender++) {
+      long number = command.getReceive().getNumbers(sender);
+      if (at(sender).outboxes().with(place).sent() < number) {
+        return Optional.of(new Missing(sender, number));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Applies a command for which no message is {@link #missing}. */
+  ServiceReply apply(int place, ServiceCommand command, long logTimeMillis) {
+    if (place != GROUP && !hasBegun(place) && !command.hasReceive()) {
+      // Nodes that have applied Divide would give another answer than those that have not.
+      return Replies.refused(Status.NOT_BEGUN, "the partition does not know the deployments yet");
+    }
+    if (command.hasDivide() && !group.placement().isDivided()) {
+      install(group.stateWithWaiters().divide(cluster, machines.size() - 1));
+    }
+    // The messages of the Raft group come first, because a call may need a new deployment.
+    List<Message> messages = new ArrayList<>();
+    for (int sender = 0; sender < command.getReceive().getNumbersCount(); sender++) {
+      long number = command.getReceive().getNumbers(sender);
+      messages.addAll(at(sender).outboxes().take(place, number));
+      at(place).outboxes().received(sender, number);
+    }
+    return at(place).apply(command, logTimeMillis, messages);
+  }
+
+  /** Updates what {@link #heapBytes} and {@link #usageBeside} return. */
+  public void measure() {
+    usages = machines.stream().map(ServiceMachine::usage).toList();
+    heapBytes = machines.stream().mapToLong(ServiceMachine::heapBytes).sum();
+  }
+
+  /** Returns the estimated heap of all machines in bytes. May be called on any thread. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Returns what the other machines and all outboxes need. May be called on any thread. */
+  public Usage usageBeside(int place) {
+    List<Usage> all = usages;
+    Usage.Builder sum = Usage.newBuilder();
+    for (int other = 0; other < all.size(); other++) {
+      Usage one = all.get(other);
+      sum.setOutboxes(sum.getOutboxes() + one.getOutboxes());
+      if (other != place) {
+        sum.setState(sum.getState() + one.getState())
+            .setJournals(sum.getJournals() + one.getJournals())
+            .setOutputs(sum.getOutputs() + one.getOutputs());
+      }
+    }
+    return sum.build();
+  }
+
+  /** Returns the state of the Raft group, and after the division also those of the partitions. */
+  List<MachineState> states() {
+    return group.placement().isDivided()
+        ? machines.stream().map(ServiceMachine::state).toList()
+        : List.of(group.state());
+  }
+
+  /**
+   * Replaces the states by those of a snapshot of the Raft group.
+   *
+   * @param isNewer says for each place whether the snapshot has applied more of its log
+   */
+  void restore(List<MachineState> states, IntPredicate isNewer) {
+    Placement placement = states.get(GROUP).placement();
+    if (placement.isDivided() && placement.cluster() != cluster) {
+      // The backup of another cluster, which may have had another number of partitions.
+      install(List.of(MachineState.join(states)));
+      for (MachineState sender : states) {
+        sender.channels().forEach(to -> to.outbox().forEach(sent -> group.deliver(sent.value())));
+      }
+    } else if (placement.isDivided() && group.placement().isDivided()) {
+      catchUp(states, place -> place == GROUP || isNewer.test(place));
+    } else {
+      install(states);
+    }
+    measure();
+  }
+
+  private void install(List<MachineState> states) {
+    for (int place = 0; place < machines.size(); place++) {
+      at(place).restore(place < states.size() ? states.get(place) : MachineState.EMPTY);
+    }
+  }
+
+  /**
+   * Checks that this node can take partitions from the snapshot of another node.
+   *
+   * @param isOpen says for each place whether this node's Raft group knows its log
+   * @throws IOException if a partition has received messages that this node's Raft group has not
+   *     sent yet
+   */
+  void requireCauses(List<MachineState> states, IntPredicate isOpen) throws IOException {
+    for (int place = 1; place < states.size(); place++) {
+      long received = states.get(place).channels().get(GROUP).received();
+      if (states.get(GROUP).placement().cluster() != cluster
+          || received > group.outboxes().with(place).sent()
+          || (received > 0 && !isOpen.test(place))) {
+        throw new IOException("the Raft group of this node is behind the snapshot");
+      }
+    }
+  }
+
+  /** Takes some machines from a snapshot. The result is consistent, because both sources are. */
+  void catchUp(List<MachineState> states, IntPredicate isNewer) {
+    if (states.size() != machines.size() || !group.placement().isDivided()) {
+      return; // The partitions in the snapshot have applied no command of registered services.
+    }
+    for (int place = 0; place < machines.size(); place++) {
+      if (isNewer.test(place)) {
+        at(place).restore(states.get(place));
+      }
+    }
+    for (int sender = 0; sender < machines.size(); sender++) {
+      for (int receiver = 0; receiver < machines.size(); receiver++) {
+        at(sender).outboxes().take(receiver, at(receiver).outboxes().with(sender).received());
+      }
+    }
+    measure();
+  }
+}

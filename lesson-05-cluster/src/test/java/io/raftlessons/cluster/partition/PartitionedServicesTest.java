@@ -1,0 +1,272 @@
+package io.raftlessons.cluster.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.log.TestedLog;
+import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.node.Resources;
+import io.raftlessons.cluster.raft.SharedTransport;
+import io.raftlessons.cluster.router.Router;
+import io.raftlessons.cluster.services.invoker.AttemptOptions;
+import io.raftlessons.cluster.services.invoker.ServiceClient;
+import io.raftlessons.cluster.services.machine.Invocation;
+import io.raftlessons.cluster.services.machine.InvocationIds;
+import io.raftlessons.cluster.services.machine.Placement;
+import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
+import io.raftlessons.cluster.services.machine.ServiceMessages;
+import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Handler;
+import io.raftlessons.cluster.services.wire.Invoke;
+import io.raftlessons.cluster.services.wire.PutDeployment;
+import io.raftlessons.cluster.services.wire.Service;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.membership.Configurations;
+import io.raftlessons.replication.SegmentedLogStore;
+import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.Transport;
+import io.raftlessons.sim.SimHost;
+import io.raftlessons.sim.SimWorld;
+import io.raftlessons.snapshots.FileSnapshotStore;
+import io.raftlessons.snapshots.Raft;
+import io.raftlessons.snapshots.SnapshotConfig;
+import io.raftlessons.wire.Configuration;
+import io.raftlessons.wire.Envelope;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests registered services in a simulated cluster, with faults at chosen moments. */
+class PartitionedServicesTest {
+  private static final int PARTITIONS = 4;
+  private static final long SECOND = 1_000_000_000;
+  private static final List<String> FIRST = List.of("n1", "n2", "n3");
+
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private final SimWorld world =
+      new SimWorld(
+          1,
+          List.of("n1", "n2", "n3", "n4"),
+          (host, observer) -> start(host, observer::failed),
+          List.of());
+
+  /** Whether n2 gets no messages about the log of partition 2. */
+  private boolean losing;
+
+  /** Whether the next node that starts is made the only member. */
+  private boolean recovering;
+
+  @BeforeEach
+  void startCluster() {
+    FIRST.forEach(this::boot);
+    finish(nodes.get("n1").services().append(registration(), 10 * SECOND));
+    world.runUntil(world.now() + 10 * SECOND); // The partitions move to their home nodes.
+  }
+
+  @Test
+  void readWaitsWhileItsPartitionChangesItsLeader() {
+    nodes.get("n1").partitions().handOver();
+    CompletableFuture<List<Invocation>> read =
+        nodes
+            .get("n2")
+            .services()
+            .readAll(machine -> machine.invocations(1))
+            .thenApply(all -> all.complete());
+
+    finish(read);
+    assertThat(read.join()).isEmpty();
+  }
+
+  /**
+   * Only n2 remains. It lacks the end of partition 2, in which a call has begun that went on to
+   * partition 0 and from there to partition 3.
+   */
+  @Test
+  void recoveredPartitionsDropTheEffectsOfLostCallsAndGoOn() {
+    losing = true;
+    call("n1", 2, "first");
+    await(() -> running("n1").size() == 3);
+    world.runUntil(world.now() + SECOND);
+    FIRST.forEach(world::crash);
+
+    losing = false;
+    recovering = true;
+    boot("n2");
+    IntStream.range(0, PARTITIONS).forEach(partition -> call("n2", partition, "last"));
+    List<String> expected =
+        IntStream.range(0, PARTITIONS).mapToObj(partition -> target(partition, "last")).toList();
+    assertThat(running("n2")).isEqualTo(expected);
+
+    world.crash("n2");
+    boot("n2");
+    await(() -> running("n2").equals(expected));
+    boot("n4");
+    finish(nodes.get("n2").raft().addVoter("n4", "n4", 0, Duration.ofSeconds(20)));
+    await(() -> running("n4").equals(expected));
+  }
+
+  private void boot(String id) {
+    nodes.remove(id);
+    world.start(id);
+    await(() -> nodes.containsKey(id));
+  }
+
+  private void start(SimHost host, Consumer<Throwable> failed) throws IOException {
+    if (recovering) {
+      recovering = false;
+      recoverAlone(host);
+    }
+    Node.Setup setup =
+        new Node.Setup(
+            Raft.Setup.reference(RaftConfig.defaults(host.id()), SnapshotConfig.defaults()),
+            FIRST.contains(host.id())
+                ? Configurations.ofVoters(FIRST)
+                : Configuration.getDefaultInstance(),
+            SimulatedPartitions.options(PARTITIONS, TestedLog.PARTS),
+            ReferenceSuspensionRules::new,
+            Router.MAX_CALLS,
+            AttemptOptions.DEFAULTS,
+            256L << 20,
+            PartitionedServicesTest::segments);
+    nodes.put(
+        host.id(),
+        Node.start(
+            setup,
+            host,
+            new SharedTransport(lossy(host.transport())),
+            (raft, machine) -> {},
+            Optional.empty(),
+            other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
+            PartitionedServicesTest::handle,
+            new Resources(),
+            failed));
+  }
+
+  private static SegmentedLogStore.Options segments(String directory) {
+    return new SegmentedLogStore.Options(directory, 1 << 18, 1 << 18, 1 << 18);
+  }
+
+  private static void recoverAlone(SimHost host) throws IOException {
+    ChainRecovery.request(host.disk());
+    try (FileStableStore stable = new FileStableStore(host.disk(), "");
+        SegmentedLogStore log =
+            SegmentedLogStore.open(host.disk(), host.loop("prealloc"), segments("log"))) {
+      Raft.recoverCluster(
+          stable,
+          log,
+          FileSnapshotStore.open(
+              host.disk(), host::wallClockMillis, FileSnapshotStore.Options.defaults("")),
+          Configurations.ofVoters(List.of(host.id())));
+    }
+  }
+
+  private Transport lossy(Transport network) {
+    return new Transport() {
+      @Override
+      public void send(Envelope envelope) {
+        if (!losing
+            || !envelope.getTo().equals("n2")
+            || envelope.getSegmentMessage().getPartition() != 2) {
+          network.send(envelope);
+        }
+      }
+
+      @Override
+      public void handle(Consumer<Envelope> handler) {
+        network.handle(handler);
+      }
+
+      @Override
+      public void close() {
+        network.close();
+      }
+    };
+  }
+
+  /** Plays the service: the first handler calls the second one, which calls the last one. */
+  private static ServiceClient.Stream handle(
+      Deployment deployment, String path, String id, ServiceClient.Listener listener) {
+    listener.started(200);
+    if (!path.endsWith("last")) {
+      String next = path.endsWith("first") ? target(0, "second") : target(3, "last");
+      listener.received(ServiceMessages.call(1, next).toBytes(), () -> {});
+    }
+    return new ServiceClient.Stream() {
+      @Override
+      public void send(ByteString bytes) {}
+
+      @Override
+      public void endRequest() {}
+
+      @Override
+      public void abort() {}
+    };
+  }
+
+  private static ServiceCommand registration() {
+    Service.Builder service = Service.newBuilder().setName("Relay");
+    service.setType(Service.Type.VIRTUAL_OBJECT);
+    List.of("first", "second", "last")
+        .forEach(
+            name -> service.addHandlersBuilder().setName(name).setType(Handler.Type.EXCLUSIVE));
+    Deployment.Builder deployment = Deployment.newBuilder().setId("dp_1").addServices(service);
+    return ServiceCommand.newBuilder()
+        .setPutDeployment(PutDeployment.newBuilder().setDeployment(deployment))
+        .build();
+  }
+
+  private static String keyIn(int partition) {
+    Placement placement = new Placement(0, PARTITIONS, new TreeSet<>());
+    return IntStream.range(0, 100)
+        .mapToObj(Integer::toString)
+        .filter(key -> placement.of("Relay", key, "", "") == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String target(int partition, String handler) {
+    return "Relay/" + keyIn(partition) + "/" + handler;
+  }
+
+  private void call(String node, int partition, String handler) {
+    String key = keyIn(partition);
+    Invoke.Builder call =
+        Invoke.newBuilder()
+            .setId(InvocationIds.create("Relay", key, new byte[InvocationIds.UNIQUE_BYTES]))
+            .setService("Relay")
+            .setKey(key)
+            .setHandler(handler);
+    await(() -> !nodes.get(node).services().directory().services().isEmpty());
+    ServiceCommand command = ServiceCommand.newBuilder().setInvoke(call).build();
+    finish(nodes.get(node).services().append(command, 20 * SECOND));
+  }
+
+  /** Returns the targets of the invocations on a node, in the order of the partitions. */
+  private List<String> running(String node) {
+    return IntStream.rangeClosed(1, PARTITIONS)
+        .mapToObj(nodes.get(node).machine().services()::at)
+        .flatMap(machine -> machine.invocations(Integer.MAX_VALUE).stream())
+        .map(Invocation::target)
+        .toList();
+  }
+
+  private void finish(CompletableFuture<?> future) {
+    await(future::isDone);
+    future.join();
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(world.runUntil(world.now() + 30 * SECOND, condition)).isTrue();
+  }
+}

@@ -1,0 +1,38 @@
+// The service with which WriteReleasedData has written these files. ReleasedService plays its part in the test.
+// npm i @restatedev/restate-sdk; node service.mjs PORT (Node 22)
+import * as restate from "@restatedev/restate-sdk";
+
+const hang = () => new Promise(() => {});
+const suspends = { inactivityTimeout: 100 };
+
+const tally = restate.object({
+  name: "Tally",
+  handlers: {
+    add: async (ctx, amount) => {
+      const sum = ((await ctx.get("sum")) ?? 0) + amount;
+      ctx.set("sum", sum);
+      return sum;
+    },
+    slowAdd: hang,
+    forward: restate.handlers.object.exclusive(suspends, (ctx, key) => ctx.objectClient(tally, key).slowAdd(5)),
+    wait: restate.handlers.object.exclusive(suspends, (ctx) => {
+      const awakeable = ctx.awakeable();
+      ctx.set("awakeable", awakeable.id);
+      return awakeable.promise;
+    }),
+    awakeable: restate.handlers.object.shared((ctx) => ctx.get("awakeable")),
+  },
+});
+
+const echo = restate.service({ name: "Echo", handlers: { echo: async (ctx, input) => input, slowEcho: hang } });
+
+const signup = restate.workflow({
+  name: "Signup",
+  handlers: {
+    run: (ctx) => ctx.promise("approval").get(),
+    approve: (ctx, name) => ctx.promise("approval").resolve(name),
+  },
+  options: suspends,
+});
+
+restate.serve({ services: [tally, echo, signup], port: Number(process.argv[2]) });
