@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  * peer: one for the chunks of snapshots, one for all other messages. Messages that are queued while
  * a frame is being sent go into the next frame.
  *
- * <p>Two daemon threads do all the work: one sends to all peers, the other receives from all. A
- * handler that blocks therefore stops all receiving. The queues of the peers fill up, the peers
- * drop messages, and after {@code aliveTimeout} they close the connection.
+ * <p>One daemon thread sends to all peers and receives from all. A handler that blocks therefore
+ * stops all receiving. The queues of the peers fill up, the peers drop messages, and after {@code
+ * aliveTimeout} they close the connection.
  *
  * <p>The addresses of the peers come from the configuration of the group. If a peer opens a stream
  * to this server and advertises another address, it is reached there. Addresses that were set with
@@ -72,8 +72,7 @@ public final class GrpcTransport implements Transport {
   /** A random number, never 0, that distinguishes this process from others with the same id. */
   private final long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 
-  private final NettyThread sending;
-  private final NettyThread receiving;
+  private final NettyThread thread;
   private final PeerService service;
 
   /** Connections to the peers that were added with {@link #addPeer}. */
@@ -111,8 +110,7 @@ public final class GrpcTransport implements Transport {
 
   public GrpcTransport(GrpcOptions options) {
     this.options = options;
-    sending = new NettyThread("send-" + options.localId(), this::threadDied);
-    receiving = new NettyThread("receive-" + options.localId(), this::threadDied);
+    thread = new NettyThread("network-" + options.localId(), this::threadDied);
     service = new PeerService(options, process, this::receive, this::learn, this::peerProcess);
   }
 
@@ -127,10 +125,10 @@ public final class GrpcTransport implements Transport {
       if (listener != null || closed) {
         throw new IllegalStateException("a transport can be started only once");
       }
-      GrpcListener listening = new GrpcListener(options, receiving, service.definition());
+      GrpcListener listening = new GrpcListener(options, thread, service.definition());
       port = listening.start();
       listener = listening;
-      service.start(receiving);
+      service.start(thread);
       peers.values().forEach(peer -> peer.messages().start());
     }
   }
@@ -211,6 +209,11 @@ public final class GrpcTransport implements Transport {
   @Override
   public void whenBroken(Consumer<Throwable> listener) {
     whenBroken = listener;
+  }
+
+  /** Returns a loop on the thread of this transport; empty if that thread has ended. */
+  Optional<NetworkLoop> loop(String name) {
+    return thread.retain() ? Optional.of(new NetworkLoop(name, thread)) : Optional.empty();
   }
 
   private void threadDied(Throwable cause) {
@@ -317,7 +320,7 @@ public final class GrpcTransport implements Transport {
    */
   public void refuseEarlierVersions(String why) {
     refusalOfEarlierVersions = why;
-    receiving.post(() -> service.refuseEarlierVersions(why));
+    thread.post(() -> service.refuseEarlierVersions(why));
     links().forEach(PeerLink::checkVersion);
   }
 
@@ -355,6 +358,9 @@ public final class GrpcTransport implements Transport {
     List<PeerLink> links;
     GrpcListener listening;
     synchronized (lifecycle) {
+      if (closed) {
+        return;
+      }
       closed = true;
       links = links();
       listening = listener;
@@ -368,15 +374,10 @@ public final class GrpcTransport implements Transport {
       for (PeerLink link : links) {
         link.awaitClosed(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
       }
-      sending.shutdown();
-      receiving.shutdown();
-      sending.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
-      receiving.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
-      sending.shutdown();
-      receiving.shutdown();
       Thread.currentThread().interrupt();
     }
+    thread.release(CLOSE_WAIT_SECONDS);
     if (listening != null) {
       listening.stopServices();
     }
@@ -406,7 +407,7 @@ public final class GrpcTransport implements Transport {
   private PeerLink newLink(String id, Address at, boolean added, Lane lane, boolean eager) {
     return new PeerLink(
         options,
-        sending,
+        thread,
         () -> hello(id, lane),
         () -> refusalOfEarlierVersions,
         id,

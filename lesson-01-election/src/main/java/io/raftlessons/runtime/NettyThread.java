@@ -1,12 +1,16 @@
 package io.raftlessons.runtime;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -14,13 +18,19 @@ import java.util.function.Consumer;
  * lock.
  */
 final class NettyThread {
-  private final EventLoopGroup group;
-  private final ScheduledExecutorService executor;
+  /** How long tasks may run before the thread looks at its sockets and timers again. */
+  private static final long TASK_MILLIS = 100;
+
+  private final SingleThreadIoEventLoop loop;
+
+  /** The transport and the loops that use this thread. */
+  private final AtomicInteger users = new AtomicInteger(1);
+
   private volatile boolean shutdown;
 
   /**
-   * @param died called by the thread if it ends before {@link #shutdown}. Netty lets the thread end
-   *     if there is not even enough memory to log an error
+   * @param died called by the thread if it ends before its last {@link #release}. Netty lets the
+   *     thread end if there is not even enough memory to log an error
    */
   NettyThread(String name, Consumer<Throwable> died) {
     // Created in advance, because there may be no memory for it later.
@@ -29,17 +39,21 @@ final class NettyThread {
             "thread "
                 + name
                 + " has ended, so this server has lost its connections to all peers. Restart it");
-    group =
-        new MultiThreadIoEventLoopGroup(
-            1,
-            task -> {
-              Thread thread =
-                  new FastThreadLocalThread(() -> run(task, () -> died.accept(cause)), name);
-              thread.setDaemon(true);
-              return thread;
-            },
-            NioIoHandler.newFactory());
-    executor = group.next();
+    ThreadFactory threads =
+        task -> {
+          Thread thread =
+              new FastThreadLocalThread(() -> run(task, () -> died.accept(cause)), name);
+          thread.setDaemon(true);
+          return thread;
+        };
+    loop =
+        new SingleThreadIoEventLoop(
+            null,
+            threads,
+            NioIoHandler.newFactory(),
+            Integer.MAX_VALUE,
+            RejectedExecutionHandlers.reject(),
+            TASK_MILLIS);
   }
 
   private void run(Runnable task, Runnable died) {
@@ -53,30 +67,48 @@ final class NettyThread {
   }
 
   EventLoopGroup group() {
-    return group;
+    return loop;
   }
 
   ScheduledExecutorService executor() {
-    return executor;
+    return loop;
   }
 
   /** Runs a task on the thread. Returns false if the thread has ended. */
   boolean post(Runnable task) {
     try {
-      executor.execute(task);
+      loop.execute(task);
       return true;
     } catch (RejectedExecutionException e) {
       return false;
     }
   }
 
-  /** Ends the thread after the tasks that were posted. Does not wait for it. */
-  void shutdown() {
-    shutdown = true;
-    group.shutdownGracefully(20, 1000, TimeUnit.MILLISECONDS);
+  boolean isCurrent() {
+    return loop.inEventLoop();
   }
 
-  boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-    return group.awaitTermination(timeout, unit);
+  /** Adds a user. Returns false if the last one has already released this thread. */
+  boolean retain() {
+    return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+  }
+
+  /**
+   * Removes a user. After the last one, the thread ends when the posted tasks have run.
+   *
+   * @param waitSeconds how long another thread waits for this end
+   */
+  void release(long waitSeconds) {
+    if (users.decrementAndGet() == 0) {
+      shutdown = true;
+      Future<?> end = loop.shutdownGracefully(20, 1000, TimeUnit.MILLISECONDS);
+      if (!isCurrent()) {
+        end.awaitUninterruptibly(waitSeconds, TimeUnit.SECONDS);
+      }
+    }
+  }
+
+  void whenEnded(Runnable task) {
+    loop.terminationFuture().addListener(ended -> task.run());
   }
 }

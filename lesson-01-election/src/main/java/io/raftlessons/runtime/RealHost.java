@@ -1,6 +1,8 @@
 package io.raftlessons.runtime;
 
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -32,7 +34,11 @@ public final class RealHost implements Host, AutoCloseable {
 
   private final RandomGenerator random;
   private final CallbackThreads callbacks;
-  private final Map<String, ThreadEventLoop> loops = new TreeMap<>();
+  private final Map<String, EventLoop> loops = new TreeMap<>();
+
+  /** Closes each loop. */
+  private final List<Runnable> closers = new ArrayList<>();
+
   private boolean closed;
 
   /** Creates a host with unpredictable random numbers. */
@@ -66,15 +72,36 @@ public final class RealHost implements Host, AutoCloseable {
   @Override
   public EventLoop loop(String loop) {
     synchronized (loops) {
-      return loops.computeIfAbsent(
-          loop,
-          key -> {
-            ThreadEventLoop made = new ThreadEventLoop(name + "-" + key);
-            if (closed) {
-              made.close();
-            }
-            return made;
-          });
+      return loops.computeIfAbsent(loop, this::start);
+    }
+  }
+
+  private EventLoop start(String loop) {
+    ThreadEventLoop own = new ThreadEventLoop(name + "-" + loop);
+    closers.add(own::close);
+    if (closed) {
+      own.close();
+    }
+    return own;
+  }
+
+  /**
+   * Lets a loop use the thread of a transport. With few processors, waking another thread for each
+   * message costs more than working in parallel gains. The tasks of the loop must never block.
+   *
+   * @throws IllegalStateException if the loop is already in use, or the transport is closed
+   */
+  public void runOnThreadOf(GrpcTransport network, String loop) {
+    synchronized (loops) {
+      if (closed || loops.containsKey(loop)) {
+        throw new IllegalStateException("loop " + loop + " has already started");
+      }
+      NetworkLoop shared =
+          network
+              .loop(name + "-" + loop)
+              .orElseThrow(() -> new IllegalStateException("the transport is closed"));
+      loops.put(loop, shared);
+      closers.add(shared::close);
     }
   }
 
@@ -128,14 +155,12 @@ public final class RealHost implements Host, AutoCloseable {
    */
   @Override
   public void close() {
-    ThreadEventLoop[] all;
+    List<Runnable> all;
     synchronized (loops) {
       closed = true;
-      all = loops.values().toArray(ThreadEventLoop[]::new);
+      all = List.copyOf(closers);
     }
-    for (ThreadEventLoop loop : all) {
-      loop.close();
-    }
+    all.forEach(Runnable::run);
     try {
       if (!callbacks.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("host {}: a callback is still running", name);

@@ -24,10 +24,10 @@ class NettyThreadTest {
   }
 
   @Test
-  void shutdownIsNotReported() throws InterruptedException {
+  void shutdownIsNotReported() {
     assertThat(thread.post(() -> {})).isTrue();
-    thread.shutdown();
-    assertThat(thread.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+    thread.release(20);
+    assertThat(thread.executor().isTerminated()).isTrue();
     assertThat(died).isEmpty();
   }
 }

@@ -57,7 +57,10 @@ final class NodeProcess implements AutoCloseable {
   /** Time after which a shutdown that hangs is aborted. A clean shutdown takes less time. */
   private static final long SHUTDOWN_LIMIT_MILLIS = 2 * HAND_OVER_MILLIS + 800;
 
-  private static final long FAULT_POLL_MILLIS = 100;
+  private static final long FAULT_POLL_MILLIS = 1_000;
+
+  /** Number of processors from which on each loop has a thread of its own. */
+  private static final int MANY_PROCESSORS = 4;
 
   /** Free bytes below which the disk counts as full: a new segment of the log needs 16 MiB. */
   private static final long FULL_BYTES = 16 << 20;
@@ -123,6 +126,9 @@ final class NodeProcess implements AutoCloseable {
       transport = new SharedTransport(grpc, addresses);
       transport.isolate(true); // nothing can be sent before the transport has started
       RealHost host = open.add(new RealHost(name, grpc, disk));
+      if (Runtime.getRuntime().availableProcessors() < MANY_PROCESSORS) {
+        List.of("raft", "log", "group", "router").forEach(loop -> host.runOnThreadOf(grpc, loop));
+      }
 
       // The node
       Optional<S3SnapshotStore> bucket =

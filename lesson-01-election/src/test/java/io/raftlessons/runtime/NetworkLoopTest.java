@@ -1,0 +1,75 @@
+package io.raftlessons.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class NetworkLoopTest {
+  private static final Duration SOON = Duration.ofSeconds(20);
+
+  private final GrpcTransport transport = new GrpcTransport(GrpcOptions.builder("a", 1).build());
+  private final NetworkLoop loop = transport.loop("log").orElseThrow();
+  private final List<String> events = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void close() {
+    loop.close();
+    transport.close();
+  }
+
+  @Test
+  void loopContinuesAfterAFailedTaskAndAfterTheEndOfItsTransport() {
+    loop.execute(
+        () -> {
+          throw new IllegalStateException("thrown by the test");
+        });
+    transport.close();
+    transport.close();
+
+    CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
+    loop.execute(() -> inLoop.complete(loop.inLoop()));
+    assertThat(inLoop).succeedsWithin(SOON).isEqualTo(true);
+    assertThat(loop.inLoop()).isFalse();
+  }
+
+  @Test
+  void onlyTimersThatAreDueAndNotCancelledRun() {
+    CompletableFuture<List<String>> seen = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          loop.schedule(Long.MAX_VALUE, () -> events.add("never"));
+          loop.schedule(-1, () -> events.add("at once"));
+          loop.schedule(0, () -> events.add("cancelled")).cancel();
+          loop.schedule(2_000_000, () -> seen.complete(List.copyOf(events)));
+        });
+    assertThat(seen).succeedsWithin(SOON).isEqualTo(List.of("at once"));
+  }
+
+  @Test
+  void closedLoopDropsItsTasksAndTheOtherLoopsContinue() {
+    NetworkLoop other = transport.loop("router").orElseThrow();
+    loop.whenClosed(() -> events.add("closed"));
+    loop.whenClosed(() -> events.add("cancelled")).cancel();
+    loop.close();
+    loop.execute(() -> events.add("dropped"));
+    loop.whenClosed(() -> events.add("late"));
+
+    CompletableFuture<List<String>> seen = new CompletableFuture<>();
+    other.execute(() -> seen.complete(List.copyOf(events)));
+    assertThat(seen).succeedsWithin(SOON).isEqualTo(List.of("closed", "late"));
+    other.close();
+  }
+
+  @Test
+  void threadEndsWithItsLastUser() {
+    close();
+    assertThat(transport.loop("late")).isEmpty();
+  }
+}
