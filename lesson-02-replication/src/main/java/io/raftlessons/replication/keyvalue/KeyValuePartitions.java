@@ -195,7 +195,9 @@ public final class KeyValuePartitions implements StateMachine {
               .formatted(records.get(0).index(), partition, next[partition] - 1));
     }
     next[partition] += records.size();
-    return partitions.get(partition).apply(records.stream().map(r -> own(partition, r)).toList());
+    List<Command> own = new ArrayList<>(records);
+    own.replaceAll(record -> own(partition, record));
+    return partitions.get(partition).apply(own);
   }
 
   /** Returns the command with an index that no other partition uses, for the ids of sessions. */
@@ -214,12 +216,20 @@ public final class KeyValuePartitions implements StateMachine {
    * be called on any thread.
    */
   public long heapBytes() {
-    return group.heapBytes() + partitions.stream().mapToLong(KeyValueMachine::heapBytes).sum();
+    long sum = group.heapBytes();
+    for (KeyValueMachine partition : partitions) {
+      sum += partition.heapBytes();
+    }
+    return sum;
   }
 
   /** Returns the number of all values. May be called on any thread. */
   public int size() {
-    return group.size() + partitions.stream().mapToInt(KeyValueMachine::size).sum();
+    int sum = group.size();
+    for (KeyValueMachine partition : partitions) {
+      sum += partition.size();
+    }
+    return sum;
   }
 
   @Override

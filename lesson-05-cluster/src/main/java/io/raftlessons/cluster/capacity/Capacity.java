@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.type.TypeReference;
@@ -56,8 +57,17 @@ public final class Capacity {
   private static final TypeReference<TreeMap<String, Long>> BY_NODE = new TypeReference<>() {};
   private static final Logger log = LoggerFactory.getLogger(Capacity.class);
 
-  /** The member that limits the cluster, and the bytes of state for which its heap has room. */
-  private record Limit(String node, long bytes) {}
+  /**
+   * The member that limits the cluster, and the bytes of state for which its heap has room.
+   *
+   * @param smallestHeap the smallest heap in MiB; 0 if a member has not published its heap
+   */
+  private record Limit(
+      Map<String, Long> heaps,
+      Collection<String> members,
+      String node,
+      long bytes,
+      long smallestHeap) {}
 
   private final JsonMapper json = new JsonMapper();
   private final String node;
@@ -68,6 +78,9 @@ public final class Capacity {
   private volatile Map<String, Long> heaps = Map.of();
 
   private volatile Supplier<Collection<String>> members = List::of;
+
+  /** The limit for the heaps and members that were seen last; null before the first call. */
+  private volatile @Nullable Limit limit;
 
   /**
    * @param node the name of this node
@@ -121,21 +134,31 @@ public final class Capacity {
    * which ignores both.
    */
   public void describeTo(ServiceCommand.Builder command) {
-    Map<String, Long> all = new TreeMap<>(heaps);
-    all.keySet().retainAll(members.get());
-    if (!all.isEmpty() && all.size() == members.get().size()) {
-      command.setHeap(Collections.min(all.values()) >> 20).setFull(ratio() >= 1);
+    long smallest = limit().smallestHeap();
+    if (smallest > 0) {
+      command.setHeap(smallest).setFull(ratio() >= 1);
     }
   }
 
   private Limit limit() {
-    Map<String, Long> all = new TreeMap<>(heaps);
-    all.keySet().retainAll(members.get());
+    Limit known = limit;
+    if (known == null || !known.heaps().equals(heaps) || !known.members().equals(members.get())) {
+      known = limit(heaps, members.get());
+      limit = known;
+    }
+    return known;
+  }
+
+  private Limit limit(Map<String, Long> published, Collection<String> names) {
+    Map<String, Long> all = new TreeMap<>(published);
+    all.keySet().retainAll(names);
+    long smallestHeap =
+        all.isEmpty() || all.size() < names.size() ? 0 : Collections.min(all.values()) >> 20;
     all.put(node, heap);
     Map.Entry<String, Long> smallest =
         Collections.min(all.entrySet(), Map.Entry.comparingByValue());
-    return new Limit(
-        smallest.getKey(), Math.max(1, (long) ((smallest.getValue() - EMPTY_NODE) * STATE_SHARE)));
+    long bytes = Math.max(1, (long) ((smallest.getValue() - EMPTY_NODE) * STATE_SHARE));
+    return new Limit(published, names, smallest.getKey(), bytes, smallestHeap);
   }
 
   /**
@@ -207,9 +230,9 @@ public final class Capacity {
 
   /** Returns a sentence that says how full the cluster is and what to do. */
   String describe() {
-    Limit limit = limit();
+    Limit now = limit();
     // The percentage is a multiple of 5, because the page lists each new warning as an event.
     return "the cluster is %d %% full: the heap of %s has room for %d MiB of data. Delete data, or restart the nodes with a larger 'heap'"
-        .formatted(20 * state.getAsLong() / limit.bytes() * 5, limit.node(), limit.bytes() >> 20);
+        .formatted(20 * state.getAsLong() / now.bytes() * 5, now.node(), now.bytes() >> 20);
   }
 }

@@ -79,12 +79,19 @@ final class Exchange {
    * /.../send}.
    */
   static List<String> segments(String path) {
-    String plain =
-        path.replaceFirst("^/+", "")
-            .replaceFirst("(?<=[^/])/$", "")
-            .replaceFirst("^restate/call/", "")
-            .replaceFirst("^restate/send/(.*)", "$1/send");
-    return Arrays.stream(plain.split("/", -1)).map(Exchange::decode).toList();
+    int begin = 0;
+    while (path.startsWith("/", begin)) {
+      begin++;
+    }
+    boolean endsWithOne = path.length() > begin && path.endsWith("/") && !path.endsWith("//");
+    String plain = path.substring(begin, path.length() - (endsWithOne ? 1 : 0));
+    if (plain.startsWith("restate/")) {
+      plain =
+          plain.replaceFirst("^restate/call/", "").replaceFirst("^restate/send/(.*)", "$1/send");
+    }
+    List<String> segments = Arrays.asList(plain.split("/", -1));
+    segments.replaceAll(segment -> segment.contains("%") ? decode(segment) : segment);
+    return segments;
   }
 
   private static String decode(String segment) {

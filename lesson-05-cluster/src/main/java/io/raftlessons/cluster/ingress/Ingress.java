@@ -170,6 +170,8 @@ public final class Ingress implements AutoCloseable {
     builtIn = new Services(client, options);
     registered = services.map(calls -> new RegisteredRoutes(calls, threads, options));
     connector = connector(idle, body);
+    // No handler blocks, so the thread that reads a request may also serve it.
+    server.setDynamic(false);
     server.setHandler(handler(body));
     server.setErrorHandler(new JettyErrors(HttpError.INGRESS));
     server.setStopTimeout(STOP.toMillis());
@@ -233,7 +235,7 @@ public final class Ingress implements AutoCloseable {
         new BodyReader(Limits.longestMessage(Runtime.getRuntime().maxMemory()), body);
     GracefulHandler graceful =
         new GracefulHandler(
-            new Handler.Abstract() {
+            new Handler.Abstract.NonBlocking() {
               @Override
               public boolean handle(Request request, Response response, Callback callback) {
                 // A connection is not idle while one of its requests is being handled. If its body

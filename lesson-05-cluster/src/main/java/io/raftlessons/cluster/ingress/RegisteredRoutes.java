@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RegisteredRoutes {
   private static final int MAX_HEADERS = 64;
   private static final int MAX_KEY = 1024;
+  private static final int LONG_OUTPUT = 64 << 10;
 
   /** Headers that describe the connection and not the call. */
   private static final Set<String> NOT_PASSED =
@@ -171,8 +172,14 @@ final class RegisteredRoutes {
                 throw alreadyStarted(target);
               }
             })
-        .thenAcceptAsync(
-            output -> answer(exchange, target.handler().getOutputContentType(), output), executor);
+        .thenCompose(
+            output -> {
+              Runnable answer =
+                  () -> answer(exchange, target.handler().getOutputContentType(), output);
+              // Another thread is worth waking only if the output takes long to write.
+              return CompletableFuture.runAsync(
+                  answer, output.getSerializedSize() < LONG_OUTPUT ? Runnable::run : executor);
+            });
   }
 
   private static HttpError alreadyStarted(Target workflow) {

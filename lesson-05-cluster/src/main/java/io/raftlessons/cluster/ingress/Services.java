@@ -157,22 +157,24 @@ final class Services {
   }
 
   private static Handler find(List<String> path) {
-    List<Handler> service =
-        HANDLERS.stream().filter(handler -> handler.service().equals(path.get(0))).toList();
-    if (service.isEmpty()) {
-      throw new HttpError(404, HttpError.INGRESS, "there is no such service");
+    for (Handler handler : HANDLERS) {
+      if (handler.service().equals(path.get(0))
+          && path.size() == (handler.keyed() ? 3 : 2)
+          && handler.name().equals(path.get(path.size() - 1))) {
+        return handler;
+      }
     }
-    return service.stream()
-        .filter(handler -> path.size() == (handler.keyed() ? 3 : 2))
-        .filter(handler -> path.get(path.size() - 1).equals(handler.name()))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new HttpError(
-                    404,
-                    HttpError.INGRESS,
-                    "the service has "
-                        + String.join(", ", service.stream().map(Handler::path).toList())));
+    List<String> paths =
+        HANDLERS.stream()
+            .filter(handler -> handler.service().equals(path.get(0)))
+            .map(Handler::path)
+            .toList();
+    throw new HttpError(
+        404,
+        HttpError.INGRESS,
+        paths.isEmpty()
+            ? "there is no such service"
+            : "the service has " + String.join(", ", paths));
   }
 
   private static String answer(Handler handler, Reply reply) {
@@ -231,7 +233,7 @@ final class Services {
     if (values.size() > 1) {
       throw HttpError.badRequest(name + " must occur only once");
     }
-    return values.stream().findFirst();
+    return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
   }
 
   private static String value(Reply reply) {

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.partition.PartitionedServices;
 import io.raftlessons.cluster.partition.Partitions;
+import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
@@ -31,7 +32,6 @@ import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.snapshots.SnapshotStore;
 import io.raftlessons.wire.Configuration;
-import io.raftlessons.wire.Server;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
@@ -174,7 +174,8 @@ public record Node(
     Router router = new Router(host.loop("router"), group);
     open.add(router::close);
     Metadata metadata = new GroupMetadata(router, METADATA_TIMEOUT_NANOS);
-    capacity.publish(metadata, () -> members(raft), host.loop("router"));
+    MemberNames members = new MemberNames(raft);
+    capacity.publish(metadata, members::all, host.loop("router"));
 
     // The partitions
     LogNode.Identity self = new LogNode.Identity(name, cluster, LogNode.diskId(copiesDisk, random));
@@ -220,12 +221,8 @@ public record Node(
     }
   }
 
-  private static List<String> members(Raft raft) {
-    return raft.getConfiguration().latest().getServersList().stream().map(Server::getId).toList();
-  }
-
   /** Returns the names of all members of the cluster. */
   List<String> members() {
-    return members(raft);
+    return new MemberNames(raft).all();
   }
 }

@@ -28,6 +28,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each request has a connection of its own, because a long output would delay other calls on the
  * same connection. Servers in Node.js even refuse other calls while they send more than 10 MB.
  *
- * <p>The client starts its threads with the first request, because most nodes never send one: only
- * the leader calls services, and the node that registers a service asks it for its handlers.
+ * <p>The client starts its threads with the first request, because many clusters have no registered
+ * services.
  */
 public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private static final String PROTOCOL = "application/vnd.restate.invocation.v6";
@@ -106,6 +107,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
             connector,
             new ClientConnectionFactoryOverHTTP2.HTTP2(http2),
             HttpClientConnectionFactory.HTTP11);
+    // No listener blocks, so the thread that reads from a service may also call them.
+    transport.setInvocationType(InvocationType.NON_BLOCKING);
     transport.setConnectionPoolFactory(
         destination -> {
           DuplexConnectionPool pool = new DuplexConnectionPool(destination, MAX_CONNECTIONS);

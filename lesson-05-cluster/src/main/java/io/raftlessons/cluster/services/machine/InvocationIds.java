@@ -6,7 +6,6 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 
 /**
  * Creates and reads the ids of invocations. An id is {@code inv_} and 16 bytes in hexadecimal: 4
@@ -18,7 +17,6 @@ public final class InvocationIds {
 
   private static final String PREFIX = "inv_";
   private static final int UNIQUE_AT = PREFIX.length() + 2 * Integer.BYTES;
-  private static final Pattern ID = Pattern.compile(PREFIX + "[0-9a-f]{32}");
 
   private InvocationIds() {}
 
@@ -53,7 +51,11 @@ public final class InvocationIds {
   }
 
   public static boolean isValid(String id) {
-    return ID.matcher(id).matches();
+    boolean valid = id.length() == UNIQUE_AT + 2 * UNIQUE_BYTES && id.startsWith(PREFIX);
+    for (int at = PREFIX.length(); valid && at < id.length(); at++) {
+      valid = "0123456789abcdef".indexOf(id.charAt(at)) >= 0;
+    }
+    return valid;
   }
 
   /**

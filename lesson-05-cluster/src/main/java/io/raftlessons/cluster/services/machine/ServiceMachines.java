@@ -122,8 +122,14 @@ public final class ServiceMachines {
 
   /** Updates what {@link #heapBytes} and {@link #usageBeside} return. */
   public void measure() {
-    usages = machines.stream().map(ServiceMachine::usage).toList();
-    heapBytes = machines.stream().mapToLong(ServiceMachine::heapBytes).sum();
+    List<Usage> all = new ArrayList<>(machines.size());
+    long sum = 0;
+    for (ServiceMachine machine : machines) {
+      all.add(machine.usage());
+      sum += machine.heapBytes();
+    }
+    usages = all;
+    heapBytes = sum;
   }
 
   /** Returns the estimated heap of all machines in bytes. May be called on any thread. */
