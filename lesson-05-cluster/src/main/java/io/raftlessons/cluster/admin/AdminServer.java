@@ -191,6 +191,7 @@ public final class AdminServer implements AutoCloseable {
       ObjectNode health = JSON.valueToTree(node.health());
       body.setAll(health.without(List.of("status", "time_ms", "last_snapshot_index")));
       body.set("requests", JSON.valueToTree(metrics.requests()));
+      history.sample();
       body.put("started_ms", history.startedMillis());
       body.set("events", JSON.valueToTree(history.after(Long.parseLong(after))));
     }

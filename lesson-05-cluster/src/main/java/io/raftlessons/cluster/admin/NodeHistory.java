@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The latest events of a node, for the cluster page. A thread compares the node's state with the
- * previous one several times per second, so an event is at most that late. Thread-safe.
+ * previous one each second, and whenever the page asks. Thread-safe.
  */
 public final class NodeHistory implements AutoCloseable {
   public enum Kind {
@@ -62,7 +62,7 @@ public final class NodeHistory implements AutoCloseable {
       @JsonInclude(Include.NON_ABSENT) OptionalInt partition) {}
 
   private static final int MAX_EVENTS = 300;
-  private static final long PERIOD_MILLIS = 200;
+  private static final long PERIOD_MILLIS = 1_000;
   private static final long LONG_WAIT_MILLIS = 1_000;
   private static final Logger LOG = LoggerFactory.getLogger(NodeHistory.class);
 

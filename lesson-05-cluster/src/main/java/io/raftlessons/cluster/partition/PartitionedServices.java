@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Connects the registered services of a node with its Raft group and its partitions.
  *
- * <p>The loop {@code apply} owns this object's state, and the loop {@code services} that of the
- * invokers and the calls.
+ * <p>The loop {@code apply} owns this object's state, the loop {@code services} that of the
+ * invokers, and the loop {@code router} that of the calls.
  */
 public final class PartitionedServices {
   /** Time after which Divide or a read is repeated. */
@@ -97,7 +97,7 @@ public final class PartitionedServices {
       processors.add(processor);
       invokers.add(invoker);
     }
-    calls = new ServiceCalls(loop, groups, this::read);
+    calls = new ServiceCalls(host.loop("router"), groups, this::read);
     apply.execute(() -> all.observe(this::changed));
   }
 

@@ -7,6 +7,7 @@ import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
+import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
@@ -15,13 +16,13 @@ import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
-import io.raftlessons.wire.Server;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /** The partitions of a node. */
 public final class Partitions implements Partition.Siblings {
   private static final long PUBLISH_NANOS = 100_000_000;
+
+  /** The time between two publications while nothing happens. */
+  private static final long IDLE_NANOS = 1_000_000_000;
 
   /** How long another node may take to send its snapshot. */
   private static final long CATCH_UP_NANOS = 60_000_000_000L;
@@ -52,6 +56,12 @@ public final class Partitions implements Partition.Siblings {
 
   /** The value of {@link NodeSnapshots#neededFrom} at the last trim; for the loop {@code log}. */
   private long[] trimmed = {};
+
+  /** The timer of the next publication; for the loop {@code log}. */
+  private EventLoop.Timer publication = () -> {};
+
+  /** Whether something has changed since the last publication, so that the next one comes soon. */
+  private final AtomicBoolean isActive = new AtomicBoolean();
 
   /** Runs after each batch of the Raft group or of a partition, on the loop {@code apply}. */
   private Runnable observer = () -> {};
@@ -125,6 +135,7 @@ public final class Partitions implements Partition.Siblings {
             logs.receive(message);
           }
         });
+    MemberNames members = new MemberNames(raft);
     OpeningDelay delay = new OpeningDelay(options.log(), random);
     apply.execute(
         () -> {
@@ -142,7 +153,7 @@ public final class Partitions implements Partition.Siblings {
                           random,
                           delay,
                           copies,
-                          () -> recovering ? List.of() : voters(),
+                          () -> recovering ? List.of() : members.voters(),
                           partitions.get(number),
                           Math.max(1, next[number]),
                           now));
@@ -207,15 +218,6 @@ public final class Partitions implements Partition.Siblings {
     apply.schedule(PUBLISH_NANOS, () -> applyRest(ends, applied));
   }
 
-  /** Returns the nodes that vote in the Raft group now, in a fixed order. */
-  private List<String> voters() {
-    return raft.getConfiguration().latest().getServersList().stream()
-        .filter(server -> server.getSuffrage() == Server.Suffrage.VOTER)
-        .map(Server::getId)
-        .sorted()
-        .toList();
-  }
-
   /** Acts on a change of the Raft group's state, or on a snapshot. */
   private void changed() {
     partitions.forEach(Partition::changed);
@@ -233,6 +235,9 @@ public final class Partitions implements Partition.Siblings {
       }
     }
     observer.run();
+    if (!isActive.getAndSet(true)) {
+      host.loop("log").execute(() -> publishAfter(PUBLISH_NANOS));
+    }
   }
 
   /** Runs the observer now, and again after each change. Call this on the loop {@code apply}. */
@@ -296,6 +301,7 @@ public final class Partitions implements Partition.Siblings {
 
   /** Publishes the state of the partitions and trims their logs at regular intervals. */
   private void publish() {
+    isActive.set(false);
     long[] persisted = snapshots.newest();
     Optional<long[]> archived = snapshots.archived();
     for (int number = 0; number < partitions.size(); number++) {
@@ -311,7 +317,12 @@ public final class Partitions implements Partition.Siblings {
       trimmed = needed;
       logs.trim(needed);
     }
-    host.loop("log").schedule(PUBLISH_NANOS, this::publish);
+    publishAfter(IDLE_NANOS);
+  }
+
+  private void publishAfter(long nanos) {
+    publication.cancel();
+    publication = host.loop("log").schedule(nanos, this::publish);
   }
 
   private static long last(long[] ends, int partition) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotSchedule {
   /** The time between two checks whether a snapshot is due. */
-  private static final long CHECK_NANOS = 200_000_000;
+  private static final long CHECK_NANOS = 1_000_000_000;
 
   private static final long PAUSE_NANOS = 1_000_000_000;
 

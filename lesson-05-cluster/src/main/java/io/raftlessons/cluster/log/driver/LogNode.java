@@ -162,8 +162,15 @@ public final class LogNode {
       run(partition, step -> {});
     }
     if (!stopped) {
-      loop.schedule(config.heartbeatNanos() / 4, this::tick);
+      // After the steps have ended, so that each heartbeat is due again at the next tick. An idle
+      // node thus sends all its heartbeats together.
+      loop.execute(
+          () -> loop.schedule(config.heartbeatNanos() / (isOpening() ? 4 : 1), this::tick));
     }
+  }
+
+  private boolean isOpening() {
+    return partitions.stream().anyMatch(partition -> partition.openingSince().isPresent());
   }
 
   /** Handles a message from another node. May be called on any thread. */

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import com.google.common.hash.Hashing;
 import io.raftlessons.cluster.services.wire.Invoke;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -53,7 +54,7 @@ public record Placement(long cluster, int partitions, SortedSet<Integer> earlier
     }
     int prefix =
         call.getIdempotencyKey().isEmpty()
-            ? InvocationIds.hash(call.getId())
+            ? Hashing.murmur3_32_fixed().hashUnencodedChars(call.getId()).asInt()
             : prefix(call.getService(), "", call.getHandler(), call.getIdempotencyKey());
     return call.toBuilder().setId(InvocationIds.withPrefix(prefix, call.getId())).build();
   }
