@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +58,13 @@ class AdminHttpTest {
   }
 
   @Test
-  void wrongSchemeIsNamed() throws IOException {
+  void wrongSchemeIsNamed() throws Exception {
+    // On a busy machine, loading the classes of TLS takes longer than a connection may take.
+    SSLEngine first = SSLContext.getDefault().createSSLEngine();
+    first.setUseClientMode(true);
+    first.wrap(
+        ByteBuffer.allocate(0), ByteBuffer.allocate(first.getSession().getPacketBufferSize()));
+
     assertThat(reason("http", "\u0015\u0003\u0003\u0000\u0002\u0002P"))
         .isEqualTo("this port uses TLS: write https:// instead of http://");
     assertThat(reason("https", "HTTP/1.1 400 Bad Request\r\n\r\n"))
