@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Grades the student's files in this JVM and prints the score. The lesson is the one in whose
@@ -21,10 +22,16 @@ public final class GradeLesson {
   /** The tag of the test method that runs this command. */
   static final String TAG = "mine";
 
+  /** System property that is true if an exercise is graded by its short tests only. */
+  static final String ONLY_SHORT = "grade.short";
+
   private final Lesson lesson = Lesson.current();
   private final Path directory = Path.of("target/score").toAbsolutePath();
   private final List<GradedTest> tests = Score.sorted(GradedTests.of(lesson));
   private final PrintStream out;
+
+  /** The error stream of the console. A run of tests replaces {@code System.err}. */
+  private final PrintStream progress = System.err;
 
   private GradeLesson(PrintStream out) {
     this.out = out;
@@ -67,28 +74,71 @@ public final class GradeLesson {
     }
     String names = System.getProperty("test", "");
     if (!names.isEmpty()) {
-      return grade(GradedTests.named(tests, names), ScoreText::ofPart);
+      return grade(GradedTests.named(tests, names), grades -> true, ScoreText::ofPart);
     }
     return exercise == null
         ? gradeAll()
         : grade(
             tests.stream().filter(test -> test.exercises().contains(exercise)).toList(),
+            this::needsLongTests,
             ScoreText::ofAlone);
   }
 
   /**
    * Runs some tests and prints which of them failed. The files of the last score stay unchanged.
    */
-  private boolean grade(List<GradedTest> some, Function<ScoreText, List<String>> report)
+  private boolean grade(
+      List<GradedTest> wanted,
+      Predicate<List<Grade>> afterShortTests,
+      Function<ScoreText, List<String>> report)
       throws IOException {
-    GradeRun run = new GradeRun(some);
+    GradeRun run = new GradeRun(wanted, afterShortTests);
+    List<GradedTest> some = wanted.subList(0, run.grades().size());
     GradeDetails details = details(run, some);
     report.apply(new ScoreText(score(some, run.grades()), true, details)).forEach(out::println);
     return details.lines().stream().allMatch(line -> line.grade().state() == State.PASSED);
   }
 
+  /** Returns whether the verdict on an exercise still depends on the tests that take seconds. */
+  private boolean needsLongTests(List<Grade> grades) {
+    if (Boolean.getBoolean(ONLY_SHORT)
+        || grades.stream().anyMatch(grade -> grade.state() == State.FAILED)) {
+      return false;
+    }
+    printFirstVerdict(grades);
+    return true;
+  }
+
+  /**
+   * Prints the result of the short tests, so that the student need not wait for the simulation.
+   * Prints nothing while an exercise is not started, because the simulation does not run then.
+   */
+  private void printFirstVerdict(List<Grade> grades) {
+    if (grades.isEmpty() || grades.stream().anyMatch(grade -> grade.state() == State.NOT_STARTED)) {
+      return;
+    }
+    List<String> red =
+        grades.stream().filter(grade -> grade.state() == State.FAILED).map(Grade::test).toList();
+    String verdict =
+        tests.stream()
+            .filter(test -> red.contains(test.id()))
+            .findFirst()
+            .map(
+                first ->
+                    "%d of %d tests red, first \"%s\""
+                        .formatted(red.size(), grades.size(), first.inWords()))
+            .orElse("no test is red");
+    progress.println("Rules and scenarios: " + verdict + ". Running the long tests ...");
+  }
+
   private boolean gradeAll() throws IOException {
-    GradeRun run = new GradeRun(tests);
+    GradeRun run =
+        new GradeRun(
+            tests,
+            grades -> {
+              printFirstVerdict(grades);
+              return true;
+            });
     GradeDetails details = details(run, tests);
     Score score = score(tests, run.grades());
     List<String> text = new ScoreText(score, true, details).lines();

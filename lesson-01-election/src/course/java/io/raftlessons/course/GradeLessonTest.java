@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +40,22 @@ class GradeLessonTest {
   /** Runs some graded tests on the solution with one mistake in it, and returns the report. */
   private List<String> report(String tests, String right, String wrong) throws IOException {
     write(right, wrong);
+    return report(Map.of("test", tests));
+  }
+
+  /** Grades the written file with these system properties, and returns what the console shows. */
+  private List<String> report(Map<String, String> settings) {
+    Map<String, String> properties =
+        new HashMap<>(
+            Map.of("raft.impl", "mine", "raft.exercises", directory.toString(), "test", ""));
+    properties.putAll(settings);
+    PrintStream err = System.err;
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     try (PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8)) {
-      StudentImplementation.with(
-          Map.of("raft.impl", "mine", "raft.exercises", directory.toString(), "test", tests),
-          () -> run(out));
+      System.setErr(out);
+      StudentImplementation.with(properties, () -> run(out));
+    } finally {
+      System.setErr(err);
     }
     return said.toString(StandardCharsets.UTF_8).lines().toList();
   }
@@ -93,6 +105,25 @@ class GradeLessonTest {
                 "VotingTest", "lastLogIndex >= log.lastIndex()", "lastLogIndex > log.lastIndex()"))
         .element(1)
         .isEqualTo("only a candidate with an up to date log gets a vote (exercise 1.5, rule RV-2)");
+  }
+
+  @Test
+  void exerciseThatFailsAShortTestIsReportedWithoutTheLongTests() throws IOException {
+    write("lastLogIndex >= log.lastIndex()", "lastLogIndex > log.lastIndex()");
+
+    assertThat(report(Map.of("ex", "1.5")))
+        .startsWith("1.5 is not right yet.")
+        .noneMatch(line -> line.contains("long tests"));
+  }
+
+  @Test
+  void resultOfTheShortTestsIsPrintedBeforeTheScore() throws IOException {
+    write("lastLogIndex >= log.lastIndex()", "lastLogIndex > log.lastIndex()");
+
+    List<String> lines = report(Map.of("grade.seeds", "1"));
+
+    assertThat(lines.get(0)).matches("Rules and scenarios: \\d+ of \\d+ tests red, first \".+");
+    assertThat(lines.get(1)).startsWith("Lesson 1: ");
   }
 
   @Test

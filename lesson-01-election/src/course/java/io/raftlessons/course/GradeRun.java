@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Runs graded tests one after the other in this JVM, with the student's files as they are on the
@@ -36,6 +37,16 @@ final class GradeRun {
 
   /** Runs the tests in this order. Nothing that the tests print reaches the console. */
   GradeRun(List<GradedTest> tests) {
+    this(tests, grades -> true);
+  }
+
+  /**
+   * Runs the tests in this order, and may stop before the first test that is not short.
+   *
+   * @param afterShortTests receives the grades of the short tests, and returns whether the other
+   *     tests run
+   */
+  GradeRun(List<GradedTest> tests, Predicate<List<Grade>> afterShortTests) {
     Map<String, byte[]> classes = new TreeMap<>();
     Set<String> open = new TreeSet<>();
     try {
@@ -63,7 +74,7 @@ final class GradeRun {
             StudentImplementation.OPEN,
             String.join(",", open) + ","),
         () -> {
-          run(tests, loader);
+          run(tests, loader, afterShortTests);
           return true;
         });
   }
@@ -77,9 +88,14 @@ final class GradeRun {
     MAY_USE_LOADED.set(true);
   }
 
-  private void run(List<GradedTest> tests, ClassLoader loader) {
+  private void run(
+      List<GradedTest> tests, ClassLoader loader, Predicate<List<Grade>> afterShortTests) {
     StudentPrints prints = new StudentPrints();
+    long shortTests = tests.stream().takeWhile(test -> test.section().isShort()).count();
     for (GradedTest test : tests) {
+      if (grades.size() == shortTests && !afterShortTests.test(grades())) {
+        break;
+      }
       List<String> before = new ArrayList<>();
       Grade grade = run(test, loader, () -> before.addAll(prints.take()));
       if (grade.state() == State.FAILED) {
@@ -108,8 +124,8 @@ final class GradeRun {
    */
   private static Grade run(GradedTest test, ClassLoader loader, Runnable whenItFails) {
     long seconds = Long.getLong(SECONDS, 0);
-    boolean isShort = test.section() == Section.RULES || test.section() == Section.SCENARIOS;
-    long most = isShort && seconds > 4 ? seconds / 4 : seconds;
+
+    long most = test.section().isShort() && seconds > 4 ? seconds / 4 : seconds;
     return StudentImplementation.with(
         Map.of(SECONDS, Long.toString(most)),
         () -> TestRun.of(test.id(), loader, whenItFails).grade());

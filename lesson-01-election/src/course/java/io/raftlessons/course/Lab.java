@@ -1,6 +1,9 @@
 package io.raftlessons.course;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlessons.script.ScriptException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -67,7 +70,7 @@ public final class Lab {
       case "rehearse":
         return rehearse();
       default:
-        return gradeOnce(args);
+        return gradeOnce(args, System.out);
     }
   }
 
@@ -81,7 +84,7 @@ public final class Lab {
     Starter.write(Lesson.current(), solution, exercise -> true);
     System.setProperty("raft.exercises", solution.toString());
     System.setProperty("grade.seeds", "4");
-    return gradeOnce(List.of("*"));
+    return gradeOnce(List.of("*"), System.out);
   }
 
   /** Adds the methods of an exercise, or of all exercises, to the student's files. */
@@ -103,10 +106,13 @@ public final class Lab {
     return Assignment.find(Assignment.of(Lesson.current()), ExerciseId.known(id).toString());
   }
 
-  /** Prints the reference's methods of an exercise if the student's ones are right. */
+  /** Prints the reference's methods of an exercise if the student's ones pass the short tests. */
   private static boolean solution(String id, boolean now) throws IOException {
     Assignment exercise = exercise(id);
-    if (!now && !gradeOnce(List.of(id))) {
+    System.setProperty(GradeLesson.ONLY_SHORT, "true");
+    ByteArrayOutputStream report = new ByteArrayOutputStream();
+    if (!now && !gradeOnce(List.of(id), new PrintStream(report, true, UTF_8))) {
+      System.out.print(report.toString(UTF_8));
       System.out.printf("./lab solution %s --now prints the solution anyway.%n", id);
       return false;
     }
@@ -127,7 +133,7 @@ public final class Lab {
     PrintStream out = System.out; // after an endless test, System.out stays captured
     do {
       try {
-        grade(new ArrayList<>(args));
+        grade(new ArrayList<>(args), out);
       } catch (CompilerErrors e) {
         System.out.println(e.getMessage());
       }
@@ -136,9 +142,9 @@ public final class Lab {
   }
 
   /** Grades the student's files in a JVM that does nothing else. */
-  private static boolean gradeOnce(List<String> args) throws IOException {
+  private static boolean gradeOnce(List<String> args, PrintStream out) throws IOException {
     GradeRun.useLoadedClassesOnce();
-    return grade(new ArrayList<>(args));
+    return grade(new ArrayList<>(args), out);
   }
 
   /**
@@ -147,12 +153,12 @@ public final class Lab {
    * @param args the id of an exercise that is graded alone, and the names of graded tests; both are
    *     optional
    */
-  private static boolean grade(List<String> args) throws IOException {
+  private static boolean grade(List<String> args, PrintStream out) throws IOException {
     System.setProperty("raft.impl", "mine");
     if (!args.isEmpty() && Character.isDigit(args.get(0).charAt(0))) {
       System.setProperty("ex", args.remove(0));
     }
     System.setProperty("test", String.join(",", args));
-    return GradeLesson.run(System.out);
+    return GradeLesson.run(out);
   }
 }

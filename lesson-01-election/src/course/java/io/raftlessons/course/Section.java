@@ -29,6 +29,11 @@ public enum Section {
     return points;
   }
 
+  /** Returns whether each test of this section takes only milliseconds. */
+  boolean isShort() {
+    return this == RULES || this == SCENARIOS;
+  }
+
   /** Returns the name of the section in a report. */
   String inWords() {
     return name().toLowerCase(Locale.ROOT);
