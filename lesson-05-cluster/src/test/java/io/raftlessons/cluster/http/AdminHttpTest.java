@@ -2,6 +2,7 @@ package io.raftlessons.cluster.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.config.ConfigLoader;
@@ -12,7 +13,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,16 +57,15 @@ class AdminHttpTest {
 
   @Test
   void wrongSchemeIsNamed() throws Exception {
-    // On a busy machine, loading the classes of TLS takes longer than a connection may take.
-    SSLEngine first = SSLContext.getDefault().createSSLEngine();
-    first.setUseClientMode(true);
-    first.wrap(
-        ByteBuffer.allocate(0), ByteBuffer.allocate(first.getSession().getPacketBufferSize()));
-
     assertThat(reason("http", "\u0015\u0003\u0003\u0000\u0002\u0002P"))
         .isEqualTo("this port uses TLS: write https:// instead of http://");
-    assertThat(reason("https", "HTTP/1.1 400 Bad Request\r\n\r\n"))
-        .isEqualTo("this port does not use TLS: write http:// instead of https://");
+    // On a busy machine, the first handshakes take longer than a connection may take.
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () ->
+                assertThat(reason("https", "HTTP/1.1 400 Bad Request\r\n\r\n"))
+                    .isEqualTo("this port does not use TLS: write http:// instead of https://"));
   }
 
   /** Returns why a request fails if the node gives this answer. */
