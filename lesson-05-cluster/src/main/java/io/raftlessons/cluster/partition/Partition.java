@@ -22,7 +22,6 @@ import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.cluster.services.machine.ServiceMachines.Missing;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
@@ -156,11 +155,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   private final Queue<Committed> unapplied = new ArrayDeque<>();
 
   /**
-   * The message for which the next record waits; null if there is none. For the loop {@code apply}.
-   */
-  private @Nullable Missing missing;
-
-  /**
    * Commands of registered services below this LSN have no effect; 0 unless a recovery has lost a
    * message for this partition. Used only on the loop {@code apply}.
    */
@@ -287,8 +281,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     return led;
   }
 
-  @Nullable Missing missing() {
-    return missing;
+  /** Returns whether the next record waits for a message. Called on the loop {@code apply}. */
+  boolean waitsForMessage() {
+    return !unapplied.isEmpty();
   }
 
   /**
@@ -543,7 +538,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    */
   boolean applyCommitted() {
     int before = unapplied.size();
-    missing = null;
+
     while (!unapplied.isEmpty()) {
       Committed first = unapplied.element();
       byte[] result = null;
@@ -553,7 +548,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
         if (first.lsn() < droppedBelow && ServiceCommands.decode(command.data()).isPresent()) {
           command = new Command(first.lsn(), 0, new byte[0]);
         }
-        result = machine.apply(number, command, waits -> missing = waits).orElse(null);
+        result = machine.apply(number, command).orElse(null);
         if (result == null) {
           break;
         }

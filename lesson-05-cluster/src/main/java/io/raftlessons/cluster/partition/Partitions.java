@@ -210,8 +210,8 @@ public final class Partitions implements Partition.Siblings {
       applied.complete(null);
       return;
     }
-    // If all of them wait, no record can send the messages any more.
-    if (IntStream.of(unfinished).allMatch(number -> partitions.get(number).missing() != null)) {
+    // If all unfinished partitions wait, no record can send their messages any more.
+    if (IntStream.of(unfinished).allMatch(number -> partitions.get(number).waitsForMessage())) {
       IntStream.of(unfinished).forEach(number -> partitions.get(number).dropBelow(ends[number]));
       applyAll();
     }
@@ -228,8 +228,8 @@ public final class Partitions implements Partition.Siblings {
   public void applyAll() {
     boolean more = true;
     while (more) {
-      more =
-          false; // A record of one partition may have sent the message for which another one waits.
+      // A record of one partition may have sent the message for which another one waits.
+      more = false;
       for (Partition partition : partitions) {
         more |= partition.applyCommitted();
       }

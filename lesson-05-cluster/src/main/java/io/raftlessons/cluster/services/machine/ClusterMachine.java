@@ -3,7 +3,6 @@ package io.raftlessons.cluster.services.machine;
 import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
 
 import io.raftlessons.cluster.services.ServiceCommands;
-import io.raftlessons.cluster.services.machine.ServiceMachines.Missing;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.replication.StateMachine;
@@ -140,17 +139,14 @@ public final class ClusterMachine implements StateMachine {
    * sent on this node yet.
    *
    * @param record has its LSN as the index
-   * @param waits is called instead, with this message
    * @return the result; empty if the record must wait
    */
-  public Optional<byte[]> apply(int partition, Command record, Consumer<Missing> waits) {
+  public Optional<byte[]> apply(int partition, Command record) {
     ServiceCommand command = ServiceCommands.decode(record.data()).orElse(null);
     if (command == null) {
       return Optional.of(keys.apply(partition, List.of(record)).get(0));
     }
-    Optional<Missing> missing = services.missing(partition + 1, command);
-    if (missing.isPresent()) {
-      waits.accept(missing.get());
+    if (services.mustWait(partition + 1, command)) {
       return Optional.empty();
     }
     // The key-value machines count the records of the partition.

@@ -33,9 +33,6 @@ public final class ServiceMachines {
   /** The place of the Raft group's machine. That of a partition is its number plus 1. */
   public static final int GROUP = 0;
 
-  /** A message that a record needs, and that its sender has not sent on this node yet. */
-  public record Missing(int sender, long number) {}
-
   private final long cluster;
 
   /** By place. */
@@ -90,18 +87,18 @@ public final class ServiceMachines {
         : Optional.empty();
   }
 
-  /** Returns the message for which a command must wait; empty if it can be applied. */
-  Optional<Missing> missing(int place, ServiceCommand command) {
+  /** Returns whether a command receives a message that is not sent on this node yet. */
+  boolean mustWait(int place, ServiceCommand command) {
     for (int sender = 0; sender < command.getReceive().getNumbersCount(); sender++) {
       long number = command.getReceive().getNumbers(sender);
       if (at(sender).outboxes().with(place).sent() < number) {
-        return Optional.of(new Missing(sender, number));
+        return true;
       }
     }
-    return Optional.empty();
+    return false;
   }
 
-  /** Applies a command for which no message is {@link #missing}. */
+  /** Applies a command for which {@link #mustWait} is false. */
   ServiceReply apply(int place, ServiceCommand command, long logTimeMillis) {
     if (place != GROUP && !hasBegun(place) && !command.hasReceive()) {
       // Nodes that have applied Divide would give another answer than those that have not.

@@ -117,7 +117,7 @@ public final class LocalPartitions {
   }
 
   ServiceReply apply(Logged record) {
-    assertThat(machines.missing(record.place(), record.command())).isEmpty();
+    assertThat(machines.mustWait(record.place(), record.command())).isFalse();
     log.add(record);
     return machines.apply(record.place(), record.command(), record.time());
   }

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.services.machine.LocalPartitions.Logged;
-import io.raftlessons.cluster.services.machine.ServiceMachines.Missing;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
@@ -141,9 +140,9 @@ class MessagesTest {
     callerOfB();
     ServiceCommand receive = receiveAt(2).command();
 
-    assertThat(follower.machines.missing(2, receive)).contains(new Missing(1, 1));
+    assertThat(follower.machines.mustWait(2, receive)).isTrue();
     node.log.subList(known, node.log.size()).forEach(follower::apply);
-    assertThat(follower.machines.missing(2, receive)).isEmpty();
+    assertThat(follower.machines.mustWait(2, receive)).isFalse();
   }
 
   @Test
