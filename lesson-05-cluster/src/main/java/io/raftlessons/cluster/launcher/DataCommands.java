@@ -293,7 +293,7 @@ final class DataCommands extends BaseCommand {
     if (json) {
       out().println(answer.toPrettyString());
     } else if (id == null) {
-      list(answer.path("invocations"));
+      list(answer.path("invocations"), answer.path("silent_partitions").isEmpty());
       warnIfIncomplete(answer);
     } else {
       show(answer);
@@ -310,12 +310,12 @@ final class DataCommands extends BaseCommand {
     }
   }
 
-  private void list(JsonNode invocations) {
+  private void list(JsonNode invocations, boolean isComplete) {
     Table table = new Table("ID", "TARGET", "STATUS", "ENTRIES", "FAILURES", "LAST ERROR");
     for (JsonNode one : invocations) {
       table.row(one, "id", "target", "status", "entries", "failures", "last_error");
     }
-    out().print(invocations.isEmpty() ? "no call is in progress\n" : table);
+    out().print(invocations.isEmpty() && isComplete ? "no call is in progress\n" : table);
   }
 
   private void show(JsonNode invocation) {
