@@ -7,6 +7,7 @@ import io.raftlessons.wire.Stored;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,6 +61,15 @@ public abstract class AbstractSequencer implements Sequencer {
   private long committedAt;
 
   private boolean deposed;
+
+  /** Whether the copies may have changed since {@link #count} has looked at them. */
+  private boolean mustCount = true;
+
+  /** The result of {@link #confirmedAt} at the last {@link #count}. */
+  private long lastConfirmedAt;
+
+  /** How many copies that count were sealed at the last {@link #count}. */
+  private long sealedCopies;
 
   /** All copies must learn without delay that the records below this LSN are committed. */
   private long announced;
@@ -136,6 +146,7 @@ public abstract class AbstractSequencer implements Sequencer {
     if (copy == null) {
       return;
     }
+    mustCount = true;
     if (copy.disk != disk) {
       copy.onNewDisk(disk, base);
     }
@@ -150,11 +161,12 @@ public abstract class AbstractSequencer implements Sequencer {
   @Override
   public void send(LogStep step) {
     if (leads()) {
-      long enough = highestOfEnough(copy -> copy.acknowledged);
-      if (enough > commit || commit == records.tail()) {
+      if (commit == records.tail()) {
         committedAt = step.now();
       }
-      commit = Math.max(commit, enough); // SQ-1
+      if (mustCount) {
+        count(step.now());
+      }
       deposed = isDeposed(step.now());
     }
     if (deposed) {
@@ -166,11 +178,23 @@ public abstract class AbstractSequencer implements Sequencer {
     dropRecords();
   }
 
+  /** Evaluates the answers of the copies. */
+  private void count(long now) {
+    mustCount = false;
+    long enough = highestOfEnough(copy -> copy.acknowledged);
+    if (enough > commit) {
+      commit = enough; // SQ-1
+      committedAt = now;
+    }
+    lastConfirmedAt = confirmedAt();
+    sealedCopies = counted().filter(copy -> copy.sealed).count();
+  }
+
   private boolean isDeposed(long now) {
     Segment current = led;
     return current != null
-        && (counted().filter(copy -> copy.sealed).count() >= rules.copiesToSeal(current) // SQ-5
-            || now - confirmedAt() > config.electionTimeoutNanos()); // SQ-4
+        && (sealedCopies >= rules.copiesToSeal(current) // SQ-5
+            || now - lastConfirmedAt > config.electionTimeoutNanos()); // SQ-4
   }
 
   /** Returns the copies that count. The copy on another disk than before does not (SQ-1). */
@@ -224,7 +248,10 @@ public abstract class AbstractSequencer implements Sequencer {
 
   /** Drops the records that every node has, and the oldest committed ones if memory is short. */
   private void dropRecords() {
-    long needed = copies.values().stream().mapToLong(copy -> copy.acknowledged).min().orElse(base);
+    long needed = commit;
+    for (CopyProgress copy : copies.values()) {
+      needed = Math.min(needed, copy.acknowledged);
+    }
     while (records.first() < commit
         && (records.first() < needed || records.bytes() > config.maxUncommittedBytes() / 2)) {
       records.dropFirst();
@@ -246,6 +273,7 @@ public abstract class AbstractSequencer implements Sequencer {
   @Override
   public void lead(Segment segment, long now) {
     led = segment;
+    mustCount = true;
     ledSince = now;
     committedAt = now;
   }
@@ -265,17 +293,15 @@ public abstract class AbstractSequencer implements Sequencer {
     // Replace such a segment at once: the user can delete the data of the removed node only when no
     // segment needs it.
     boolean left = !voters.containsAll(current.disks().keySet());
-    boolean others =
-        copies.entrySet().stream()
-            .anyMatch(
-                copy ->
-                    voters.contains(copy.getKey())
-                        && !keepsUp(current, copy.getKey(), copy.getValue())
-                        && copy.getValue().answersSteadily(now, STEADY_NANOS));
+    boolean others = false;
+    for (Map.Entry<String, CopyProgress> copy : copies.entrySet()) {
+      others |=
+          !keepsUp(current, copy.getKey(), copy.getValue())
+              && voters.contains(copy.getKey())
+              && copy.getValue().answersSteadily(now, STEADY_NANOS);
+    }
     boolean stuck = now - committedAt > config.electionTimeoutNanos();
-    return left
-        || counted().anyMatch(copy -> copy.sealed)
-        || (others && (stuck || now - ledSince > MIN_AGE_NANOS));
+    return left || sealedCopies > 0 || (others && (stuck || now - ledSince > MIN_AGE_NANOS));
   }
 
   @Override

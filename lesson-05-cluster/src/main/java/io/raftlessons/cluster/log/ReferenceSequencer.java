@@ -53,8 +53,7 @@ public class ReferenceSequencer extends AbstractSequencer {
 
   @Override
   public void answerReads() {
-    long confirmedAt = confirmedAt();
-    while (!reads.isEmpty() && reads.element().since() <= confirmedAt) {
+    while (!reads.isEmpty() && reads.element().since() <= confirmedAt()) {
       PendingRead read = reads.remove();
       read.ready().accept(read.index());
     }

@@ -5,6 +5,7 @@ import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Server;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Lists the members of the Raft group. Each write needs the lists, so they are kept. Thread-safe.
@@ -48,6 +49,6 @@ public final class MemberNames {
         .filter(which)
         .map(Server::getId)
         .sorted()
-        .toList();
+        .collect(Collectors.toUnmodifiableList()); // List.copyOf need not copy such a list.
   }
 }

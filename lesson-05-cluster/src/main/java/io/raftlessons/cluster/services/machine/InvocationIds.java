@@ -53,7 +53,8 @@ public final class InvocationIds {
   public static boolean isValid(String id) {
     boolean valid = id.length() == UNIQUE_AT + 2 * UNIQUE_BYTES && id.startsWith(PREFIX);
     for (int at = PREFIX.length(); valid && at < id.length(); at++) {
-      valid = "0123456789abcdef".indexOf(id.charAt(at)) >= 0;
+      char digit = id.charAt(at);
+      valid = (digit >= '0' && digit <= '9') || (digit >= 'a' && digit <= 'f');
     }
     return valid;
   }
