@@ -43,7 +43,7 @@ final class GrpcListener {
             .channelFactory(
                 () ->
                     new HandshakeMonitor.ServerSocket(options.localId(), options.tls().isPresent()))
-            .executor(receiving.executor())
+            .directExecutor()
             .flowControlWindow(PeerLink.WINDOW_BYTES)
             .maxInboundMessageSize(
                 Math.max(options.maxMessageBytes(), PeerLink.FRAME_BYTES)
