@@ -21,6 +21,10 @@ public final class ClusterConfig {
    */
   ClusterConfig(Map<String, String> values) {
     this.values = new TreeMap<>(values);
+    long third = get(Settings.ELECTION_TIMEOUT).toMillis() / 3;
+    if (third < get(Settings.HEARTBEAT_INTERVAL).toMillis()) {
+      this.values.putIfAbsent(Settings.HEARTBEAT_INTERVAL.name(), third + "ms");
+    }
     checkTimes();
     checkAdvertisedAddress();
     checkCredentials();

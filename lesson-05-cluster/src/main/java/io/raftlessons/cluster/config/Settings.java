@@ -125,10 +125,10 @@ public final class Settings {
   public static final Setting<Duration> HEARTBEAT_INTERVAL =
       add(
           "heartbeat-interval",
-          "60ms",
+          "100ms",
           ValueType.time("5ms", "30s"),
           "The time between two heartbeats of the leader. "
-              + "At most half of the election timeout.");
+              + "At most half of the election timeout. By default at most a third of it.");
 
   public static final Setting<Integer> DEFAULT_NUM_PARTITIONS =
       add(

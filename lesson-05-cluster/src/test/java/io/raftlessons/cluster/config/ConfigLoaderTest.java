@@ -213,6 +213,7 @@ class ConfigLoaderTest {
 
   @Test
   void electionTimeoutBelowTwoHeartbeatsIsRefused() {
+    flags.put("heartbeat-interval", "60ms");
     flags.put("election-timeout", "119ms");
     assertThatThrownBy(this::load).hasMessageContaining("at most half of election-timeout (119ms)");
     flags.put("election-timeout", "120ms");
@@ -367,5 +368,12 @@ class ConfigLoaderTest {
     assertThat(found.get(Settings.ELECTION_TIMEOUT)).isEqualTo(Duration.ofSeconds(1));
     assertThat(found.port(2, Listener.INGRESS)).isEqualTo(1234);
     assertThat(found.dataDirectory()).isEqualTo(given.dataDirectory());
+  }
+
+  @Test
+  void defaultHeartbeatFitsAShortElectionTimeout() {
+    ClusterConfig config = ConfigLoader.load(Map.of("election-timeout", "150ms"), Map.of());
+
+    assertThat(config.get(Settings.HEARTBEAT_INTERVAL)).hasMillis(50);
   }
 }
