@@ -38,8 +38,8 @@
     <!-- Number of JVMs that run the test classes of a module at the same time. Many tests wait for timeouts, so two JVMs would leave two processors idle a third of the time. -->
     <test.forks>3</test.forks>
     <test.heap>768m</test.heap>
-    <!-- Most test JVMs run only briefly. Without the second JIT compiler they need half the processor time. The profiles long and bench use both compilers. -->
-    <test.jit>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jit>
+    <!-- Most test JVMs run only briefly. Without the second JIT compiler they need half the processor time. Huge pages exist only on Linux. The profiles long and bench use both compilers. -->
+    <test.jit>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jit>
     <!-- More options for the test JVMs. -->
     <test.jvmArgs/>
     <!-- JaCoCo adds the option for its agent here. -->

@@ -176,7 +176,7 @@ start_java() { # option for the archive of classes, other options, arguments
   cd "$lesson" || exit 1
   # shellcheck disable=SC2086 # options are words without spaces
   exec "$java" "$archive" -Xlog:disable -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8 \
-    -Dtest.seconds=12 -Dsim.log=WARN $others \
+    -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dtest.seconds=12 -Dsim.log=WARN $others \
     -cp "$(cat "$state/classpath")" io.raftlessons.course.Lab "$@"
 }
 
