@@ -93,15 +93,31 @@ public final class RealHost implements Host, AutoCloseable {
    */
   public void runOnThreadOf(GrpcTransport network, String loop) {
     synchronized (loops) {
-      if (closed || loops.containsKey(loop)) {
-        throw new IllegalStateException("loop " + loop + " has already started");
-      }
+      requireUnused(loop);
       NetworkLoop shared =
           network
               .loop(name + "-" + loop)
               .orElseThrow(() -> new IllegalStateException("the transport is closed"));
       loops.put(loop, shared);
       closers.add(shared::close);
+    }
+  }
+
+  /**
+   * Lets a loop use the thread of another loop.
+   *
+   * @throws IllegalStateException if the loop is already in use
+   */
+  public void runOnThreadOf(String other, String loop) {
+    synchronized (loops) {
+      requireUnused(loop);
+      loops.put(loop, loop(other));
+    }
+  }
+
+  private void requireUnused(String loop) {
+    if (closed || loops.containsKey(loop)) {
+      throw new IllegalStateException("loop " + loop + " has already started");
     }
   }
 

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.node.NodeMain;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,11 +18,8 @@ final class NodeCommand {
   private static final List<String> SMALL_JVM =
       List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
-  /**
-   * Number of processors from which on the nodes use the JVM's optimizing compiler. On a smaller
-   * machine, the compilers of three nodes would slow down all requests in the first minutes.
-   */
-  private static final int MANY_PROCESSORS = 4;
+  /** The file in which Linux says when it uses huge pages. */
+  private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
   /**
    * Netty and the S3 client load native code. Java 24 and later print a warning without this
@@ -50,8 +48,9 @@ final class NodeCommand {
       arguments.add(NodeMain.MINE + "=" + parts.numbers());
     }
     List<String> options = new ArrayList<>(jvmOptions(config));
-    if (Runtime.getRuntime().availableProcessors() < MANY_PROCESSORS) {
-      // The first option, so that those of the user override it.
+    if (NodeMain.hasFewProcessors()) {
+      // The optimizing compilers of three nodes would slow down all requests in the first minutes.
+      // This is the first option, so that those of the user override it.
       options.add(0, "-XX:TieredStopAtLevel=1");
     }
     ProcessBuilder command = java(options, classPath, NodeMain.class.getName(), arguments);
@@ -80,8 +79,20 @@ final class NodeCommand {
       // It suits a small heap on a machine that three nodes share. The JVM accepts one collector.
       options.add("-XX:+UseSerialGC");
     }
+    if (hasHugePagesOnRequest()) {
+      options.add(
+          "-XX:+UseTransparentHugePages"); // In a virtual machine, calls get a fifth faster.
+    }
     options.addAll(config.get(Settings.JVM_OPTIONS));
     return options;
+  }
+
+  private static boolean hasHugePagesOnRequest() {
+    try {
+      return Files.readString(HUGE_PAGES).contains("[madvise]");
+    } catch (IOException notLinux) {
+      return false;
+    }
   }
 
   /**

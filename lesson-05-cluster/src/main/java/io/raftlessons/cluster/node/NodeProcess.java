@@ -59,9 +59,6 @@ final class NodeProcess implements AutoCloseable {
 
   private static final long FAULT_POLL_MILLIS = 1_000;
 
-  /** Number of processors from which on each loop has a thread of its own. */
-  private static final int MANY_PROCESSORS = 4;
-
   /** Free bytes below which the disk counts as full: a new segment of the log needs 16 MiB. */
   private static final long FULL_BYTES = 16 << 20;
 
@@ -126,8 +123,9 @@ final class NodeProcess implements AutoCloseable {
       transport = new SharedTransport(grpc, addresses);
       transport.isolate(true); // nothing can be sent before the transport has started
       RealHost host = open.add(new RealHost(name, grpc, disk));
-      if (Runtime.getRuntime().availableProcessors() < MANY_PROCESSORS) {
+      if (NodeMain.hasFewProcessors()) {
         List.of("raft", "log", "group", "router").forEach(loop -> host.runOnThreadOf(grpc, loop));
+        host.runOnThreadOf("apply", "services");
       }
 
       // The node
@@ -168,6 +166,7 @@ final class NodeProcess implements AutoCloseable {
                                 () -> {
                                   if (!machine.services().at(ServiceMachines.GROUP).isEmpty()) {
                                     versions.refuseEarlierVersions();
+                                    serviceClient.startSoon();
                                   }
                                 }));
                 operators.serve(raft, archive);

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,6 +18,7 @@ import org.eclipse.jetty.client.DuplexConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpClientTransport;
 import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.Response.CompleteListener;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.client.transport.HttpClientConnectionFactory;
 import org.eclipse.jetty.client.transport.HttpClientTransportDynamic;
@@ -33,6 +35,8 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Talks HTTP/2 or HTTP/1.1 to services. An HTTP/2 stream is open in both directions until the
@@ -41,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each request has a connection of its own, because a long output would delay other calls on the
  * same connection. Servers in Node.js even refuse other calls while they send more than 10 MB.
  *
- * <p>The client starts its threads with the first request, because many clusters have no registered
- * services.
+ * <p>The client starts its threads only when they are needed, because many clusters have no
+ * registered services.
  */
 public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private static final String PROTOCOL = "application/vnd.restate.invocation.v6";
@@ -61,9 +65,12 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   /** The most connections to a service. The setting for the number of calls is the real limit. */
   private static final int MAX_CONNECTIONS = 100_000;
 
-  private final long pingMillis;
+  private static final Logger LOG = LoggerFactory.getLogger(JettyServiceClient.class);
 
-  /** Null until the first request. */
+  private final long pingMillis;
+  private final AtomicBoolean isStarting = new AtomicBoolean();
+
+  /** Null until the first request or {@link #startSoon}. */
   private @Nullable HttpClient client;
 
   private boolean closed;
@@ -79,6 +86,18 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
    */
   JettyServiceClient(long pingMillis) {
     this.pingMillis = pingMillis;
+  }
+
+  /** Starts the client in the background, so that the first request need not wait for it. */
+  public void startSoon() {
+    if (!isStarting.getAndSet(true)) {
+      CompletableFuture.runAsync(this::started)
+          .exceptionally(
+              failure -> {
+                LOG.debug("the first request will start the client for services", failure);
+                return null;
+              });
+    }
   }
 
   private synchronized HttpClient started() {
@@ -118,6 +137,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     HttpClient client = new HttpClient(transport);
     QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 1);
     threads.setName("services");
+    threads.setReservedThreads(0); // Otherwise Jetty wakes another thread for each answer.
     client.setExecutor(threads);
     Scheduler timers = new ScheduledExecutorScheduler("services-timers", true);
     client.setScheduler(timers);
@@ -130,6 +150,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     client.setFollowRedirects(false);
     client.setMaxRequestsQueuedPerDestination(MAX_QUEUED);
     client.setUserAgentField(null);
+    client.setUseInputDirectByteBuffers(false); // Jetty allocates a buffer for most answers.
     try {
       client.start();
     } catch (Exception e) {
@@ -161,8 +182,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
             .onResponseHeaders(response -> listener.started(response.getStatus()))
             .onResponseContentSource((response, source) -> read(source, listener, end));
     // Jetty reports the result only when the request has ended, too.
-    request.send(result -> end.accept(reasonOf(result)));
-    return new JettyStream(request, body);
+    return new JettyStream(
+        request, body, result -> end.accept(reasonOf(result)), new AtomicBoolean());
   }
 
   private Request request(Deployment deployment, String uri) {
@@ -262,7 +283,12 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     }
   }
 
-  private record JettyStream(Request request, AsyncRequestContent body) implements Stream {
+  /**
+   * Sends the head of the request with the first bytes of the body, so that both share a packet.
+   */
+  private record JettyStream(
+      Request request, AsyncRequestContent body, CompleteListener whenEnded, AtomicBoolean isSent)
+      implements Stream {
     @Override
     public void send(ByteString bytes) {
       if (bytes.size() < LONG_BYTES) {
@@ -270,6 +296,9 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
       } else {
         // The buffers share the memory of the journal. One buffer for all bytes would be a copy.
         bytes.asReadOnlyByteBufferList().forEach(part -> body.write(part, Callback.NOOP));
+      }
+      if (!isSent.getAndSet(true)) {
+        request.send(whenEnded);
       }
     }
 

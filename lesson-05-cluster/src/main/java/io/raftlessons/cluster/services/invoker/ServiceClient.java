@@ -6,7 +6,7 @@ import io.raftlessons.cluster.services.wire.Deployment;
 /** Opens streams to services. No method blocks. */
 public interface ServiceClient {
   /**
-   * Sends the head of a request. Both directions of the stream stay open.
+   * Opens a stream. The caller must then {@link Stream#send} the first bytes of the request.
    *
    * @param path for example {@code /invoke/Counter/add}
    * @param id the invocation's id, for the log of the service
