@@ -27,7 +27,7 @@ Usage: ./lab [COMMAND]
   ./lab                  grades all exercises of this lesson
   ./lab $n.3              says which method to write in exercise $n.3, and then grades it
   ./lab start $n.3        puts this method into your file. start --all adds those of all exercises
-  ./lab solution $n.3     prints the reference's method when yours is right, or with --now
+  ./lab solution $n.3     prints the reference's method when yours passes, or with --now
   ./lab watch [$n.3]      grades again whenever you save a file, until you press Ctrl-C
   ./lab debug [$n.3]      waits for a debugger before it grades
   ./lab duplicateVotesCountOnce

@@ -111,10 +111,16 @@ public final class GradeLesson {
 
   /**
    * Prints the result of the short tests, so that the student need not wait for the simulation.
-   * Prints nothing while an exercise is not started, because the simulation does not run then.
+   * Prints nothing if the simulation does not run: while an exercise is not started, or after an
+   * endless test.
    */
   private void printFirstVerdict(List<Grade> grades) {
-    if (grades.isEmpty() || grades.stream().anyMatch(grade -> grade.state() == State.NOT_STARTED)) {
+    if (grades.isEmpty()
+        || grades.stream()
+            .anyMatch(
+                grade ->
+                    grade.state() == State.NOT_STARTED
+                        || grade.why().contains(TestTimeLimit.GIVEN_UP))) {
       return;
     }
     List<String> red =

@@ -144,6 +144,29 @@ class GradeLessonTest {
         .contains(ExerciseId.of("1.5"));
   }
 
+  /** The loop cannot be stopped, so it needs a JVM of its own. */
+  @Test
+  void solutionReportsAnEndlessLoop() throws IOException, InterruptedException {
+    write("    return lastLogTerm >", "    while (lastLogTerm >= 0) {}\n    return lastLogTerm >");
+    Process lab =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Dtest.seconds=2",
+                "-Draft.exercises=" + directory,
+                "-cp",
+                MutantCompiler.classPath(),
+                Lab.class.getName(),
+                "solution",
+                "1.5")
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(new String(lab.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .contains("1.5 is not right yet.", TestTimeLimit.GIVEN_UP, "--now");
+    assertThat(lab.waitFor()).isEqualTo(1);
+  }
+
   @Test
   void solutionMayUseEveryLibraryOfTheLesson() throws IOException {
     String right = "step.becomeLeader();";

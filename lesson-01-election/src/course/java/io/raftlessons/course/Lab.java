@@ -110,10 +110,11 @@ public final class Lab {
   private static boolean solution(String id, boolean now) throws IOException {
     Assignment exercise = exercise(id);
     System.setProperty(GradeLesson.ONLY_SHORT, "true");
+    PrintStream out = System.out; // after an endless test, System.out stays captured
     ByteArrayOutputStream report = new ByteArrayOutputStream();
     if (!now && !gradeOnce(List.of(id), new PrintStream(report, true, UTF_8))) {
-      System.out.print(report.toString(UTF_8));
-      System.out.printf("./lab solution %s --now prints the solution anyway.%n", id);
+      out.print(report.toString(UTF_8));
+      out.printf("./lab solution %s --now prints the solution anyway.%n", id);
       return false;
     }
     for (ExerciseMethod method : exercise.methods()) {
