@@ -246,8 +246,12 @@ class LimitsTest {
                       .pollInterval(Duration.ofMillis(200))
                       .until(
                           () -> {
+                            if (slow.getInputStream().available() > 0) {
+                              return true; // The node has closed the connection, so a write would
+                                           // fail.
+                            }
                             slow.getOutputStream().write('1');
-                            return slow.getInputStream().available() > 0;
+                            return false;
                           }));
       drops.join();
       byte[] answer = new byte[12];
