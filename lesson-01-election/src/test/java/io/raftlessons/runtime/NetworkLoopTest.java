@@ -72,4 +72,16 @@ class NetworkLoopTest {
     close();
     assertThat(transport.loop("late")).isEmpty();
   }
+
+  @Test
+  void loopCanUseTheThreadOfAnotherLoop() {
+    try (RealHost host = new RealHost("a", transport)) {
+      host.runOnThreadOf("apply", "services");
+
+      CompletableFuture<Boolean> shared = new CompletableFuture<>();
+      host.loop("services").execute(() -> shared.complete(host.loop("apply").inLoop()));
+
+      assertThat(shared).succeedsWithin(SOON).isEqualTo(true);
+    }
+  }
 }

@@ -110,7 +110,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     return client;
   }
 
-  /** Returns whether a request was sent and the client is not closed. */
+  /** Returns whether the client has started and is not closed. */
   synchronized boolean isStarted() {
     return client != null && client.isRunning();
   }
