@@ -68,7 +68,7 @@ public abstract class AbstractSequencer implements Sequencer {
   /** The result of {@link #confirmedAt} at the last {@link #count}. */
   private long lastConfirmedAt;
 
-  /** How many copies that count were sealed at the last {@link #count}. */
+  /** The number of sealed copies among the {@link #counted} ones, at the last {@link #count}. */
   private long sealedCopies;
 
   /** All copies must learn without delay that the records below this LSN are committed. */

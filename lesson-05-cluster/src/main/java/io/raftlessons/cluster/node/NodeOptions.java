@@ -75,7 +75,7 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         count,
         new LogConfig(
             electionTimeout,
-            config.get(Settings.HEARTBEAT_INTERVAL).toNanos(),
+            config.get(Settings.HEARTBEAT_INTERVAL).toNanos() / 2,
             defaults.graceNanos(),
             defaults.maxUncommittedRecords(),
             defaults.maxUncommittedBytes(),

@@ -162,10 +162,9 @@ public final class LogNode {
       run(partition, step -> {});
     }
     if (!stopped) {
-      // After the steps have ended, so that each heartbeat is due again at the next tick. An idle
-      // node thus sends all its heartbeats together.
-      loop.execute(
-          () -> loop.schedule(config.heartbeatNanos() / (isOpening() ? 4 : 1), this::tick));
+      // An idle node sends all its heartbeats together.
+      long heartbeat = config.heartbeatNanos();
+      loop.schedule(isOpening() ? heartbeat / 4 : 2 * heartbeat, this::tick);
     }
   }
 
