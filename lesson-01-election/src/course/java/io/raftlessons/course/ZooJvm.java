@@ -26,7 +26,14 @@ import org.jspecify.annotations.Nullable;
 final class ZooJvm implements AutoCloseable {
   private static final SecureRandom NONCES = new SecureRandom();
   private static final List<String> SMALL_AND_QUICK =
-      List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-ea");
+      List.of(
+          "-Xmx512m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages",
+          "-Xlog:pagesize=off",
+          "-ea");
 
   /** How many times its time limit a test may take if it gets too little processor time. */
   private static final int PATIENCE = 3;
