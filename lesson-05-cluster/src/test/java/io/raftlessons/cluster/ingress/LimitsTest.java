@@ -247,8 +247,7 @@ class LimitsTest {
                       .until(
                           () -> {
                             if (slow.getInputStream().available() > 0) {
-                              return true; // The node has closed the connection, so a write would
-                                           // fail.
+                              return true; // A write could find the connection closed.
                             }
                             slow.getOutputStream().write('1');
                             return false;
