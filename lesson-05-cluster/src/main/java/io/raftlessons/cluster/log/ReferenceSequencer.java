@@ -53,7 +53,11 @@ public class ReferenceSequencer extends AbstractSequencer {
 
   @Override
   public void answerReads() {
-    while (!reads.isEmpty() && reads.element().since() <= confirmedAt()) {
+    if (reads.isEmpty()) {
+      return;
+    }
+    long confirmedAt = confirmedAt();
+    while (!reads.isEmpty() && reads.element().since() <= confirmedAt) {
       PendingRead read = reads.remove();
       read.ready().accept(read.index());
     }
