@@ -22,7 +22,7 @@ public final class GradeLesson {
   /** The tag of the test method that runs this command. */
   static final String TAG = "mine";
 
-  /** System property that is true if an exercise is graded by its short tests only. */
+  /** System property that is true if only the rules and scenarios of an exercise are tested. */
   static final String ONLY_SHORT = "grade.short";
 
   private final Lesson lesson = Lesson.current();
@@ -111,8 +111,8 @@ public final class GradeLesson {
 
   /**
    * Prints the result of the short tests, so that the student need not wait for the simulation.
-   * Prints nothing if the simulation does not run: while an exercise is not started, or after an
-   * endless test.
+   * Prints nothing if the simulation will be skipped, because an exercise is not started or a test
+   * did not end.
    */
   private void printFirstVerdict(List<Grade> grades) {
     if (grades.isEmpty()

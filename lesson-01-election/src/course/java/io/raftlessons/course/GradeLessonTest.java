@@ -43,7 +43,7 @@ class GradeLessonTest {
     return report(Map.of("test", tests));
   }
 
-  /** Grades the written file with these system properties, and returns what the console shows. */
+  /** Grades the student's file with these system properties, and returns the printed lines. */
   private List<String> report(Map<String, String> settings) {
     Map<String, String> properties =
         new HashMap<>(
@@ -144,7 +144,7 @@ class GradeLessonTest {
         .contains(ExerciseId.of("1.5"));
   }
 
-  /** The loop cannot be stopped, so it needs a JVM of its own. */
+  /** Runs the command in another JVM, because a thread in an endless loop cannot be stopped. */
   @Test
   void solutionReportsAnEndlessLoop() throws IOException, InterruptedException {
     write("    return lastLogTerm >", "    while (lastLogTerm >= 0) {}\n    return lastLogTerm >");

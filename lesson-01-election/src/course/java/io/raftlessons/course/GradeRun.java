@@ -124,7 +124,6 @@ final class GradeRun {
    */
   private static Grade run(GradedTest test, ClassLoader loader, Runnable whenItFails) {
     long seconds = Long.getLong(SECONDS, 0);
-
     long most = test.section().isShort() && seconds > 4 ? seconds / 4 : seconds;
     return StudentImplementation.with(
         Map.of(SECONDS, Long.toString(most)),

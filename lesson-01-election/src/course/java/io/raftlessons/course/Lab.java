@@ -106,7 +106,7 @@ public final class Lab {
     return Assignment.find(Assignment.of(Lesson.current()), ExerciseId.known(id).toString());
   }
 
-  /** Prints the reference's methods of an exercise if the student's ones pass the short tests. */
+  /** Prints the solution of an exercise if the student's code passes its rules and scenarios. */
   private static boolean solution(String id, boolean now) throws IOException {
     Assignment exercise = exercise(id);
     System.setProperty(GradeLesson.ONLY_SHORT, "true");

@@ -50,7 +50,7 @@ final class NodeCommand {
     List<String> options = new ArrayList<>(jvmOptions(config));
     if (NodeMain.hasFewProcessors()) {
       // The optimizing compilers of three nodes would slow down all requests in the first minutes.
-      // This is the first option, so that those of the user override it.
+      // The JVM uses the last value of an option, so the user's options must follow this one.
       options.add(0, "-XX:TieredStopAtLevel=1");
     }
     ProcessBuilder command = java(options, classPath, NodeMain.class.getName(), arguments);
@@ -80,8 +80,8 @@ final class NodeCommand {
       options.add("-XX:+UseSerialGC");
     }
     if (hasHugePagesOnRequest()) {
-      options.add(
-          "-XX:+UseTransparentHugePages"); // In a virtual machine, calls get a fifth faster.
+      // In a virtual machine, translating the addresses of small pages slows down every call.
+      options.add("-XX:+UseTransparentHugePages");
     }
     options.addAll(config.get(Settings.JVM_OPTIONS));
     return options;

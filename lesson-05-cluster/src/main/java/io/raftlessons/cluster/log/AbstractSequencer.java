@@ -62,13 +62,13 @@ public abstract class AbstractSequencer implements Sequencer {
 
   private boolean deposed;
 
-  /** Whether the copies may have changed since {@link #count} has looked at them. */
+  /** Whether a copy has answered, or leadership has begun, since the last {@link #countAnswers}. */
   private boolean mustCount = true;
 
-  /** The result of {@link #confirmedAt} at the last {@link #count}. */
+  /** The value of {@link #confirmedAt}, cached by {@link #countAnswers}. */
   private long lastConfirmedAt;
 
-  /** The number of sealed copies among the {@link #counted} ones, at the last {@link #count}. */
+  /** How many copies of the segment are sealed, cached by {@link #countAnswers}. */
   private long sealedCopies;
 
   /** All copies must learn without delay that the records below this LSN are committed. */
@@ -165,7 +165,7 @@ public abstract class AbstractSequencer implements Sequencer {
         committedAt = step.now();
       }
       if (mustCount) {
-        count(step.now());
+        countAnswers(step.now());
       }
       deposed = isDeposed(step.now());
     }
@@ -178,8 +178,8 @@ public abstract class AbstractSequencer implements Sequencer {
     dropRecords();
   }
 
-  /** Evaluates the answers of the copies. */
-  private void count(long now) {
+  /** Advances the commit, and updates the values that depend on the answers of the copies. */
+  private void countAnswers(long now) {
     mustCount = false;
     long enough = highestOfEnough(copy -> copy.acknowledged);
     if (enough > commit) {

@@ -5,8 +5,8 @@ package io.raftlessons.cluster.log;
  *
  * @param electionTimeoutNanos how long a node waits for its leader before it opens a new segment;
  *     the exact time is random, up to twice as long
- * @param heartbeatNanos the time without a message after which a writer sends a heartbeat in its
- *     next step. An idle node has a step every two of these times
+ * @param heartbeatNanos a writer sends a heartbeat to a node if it has sent nothing for this long.
+ *     An idle writer checks this only once in twice this time
  * @param graceNanos how long the slower nodes may take to store the first records of a segment.
  *     After that the segment is opened without them
  * @param maxUncommittedRecords how many records may wait for their commit

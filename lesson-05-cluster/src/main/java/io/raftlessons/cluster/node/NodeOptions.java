@@ -75,6 +75,7 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         count,
         new LogConfig(
             electionTimeout,
+            // An idle writer sends its heartbeats at twice this interval.
             config.get(Settings.HEARTBEAT_INTERVAL).toNanos() / 2,
             defaults.graceNanos(),
             defaults.maxUncommittedRecords(),

@@ -281,7 +281,10 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     return led;
   }
 
-  /** Returns whether the next record waits for a message. Called on the loop {@code apply}. */
+  /**
+   * Returns whether the next committed record waits for a message from another partition. Called on
+   * the loop {@code apply}.
+   */
   boolean waitsForMessage() {
     return !unapplied.isEmpty();
   }
@@ -538,7 +541,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    */
   boolean applyCommitted() {
     int before = unapplied.size();
-
     while (!unapplied.isEmpty()) {
       Committed first = unapplied.element();
       byte[] result = null;

@@ -70,7 +70,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private final long pingMillis;
   private final AtomicBoolean isStarting = new AtomicBoolean();
 
-  /** Null until the first request or {@link #startSoon}. */
+  /** Jetty's client; null until a request or {@link #startSoon} has started it. */
   private @Nullable HttpClient client;
 
   private boolean closed;
