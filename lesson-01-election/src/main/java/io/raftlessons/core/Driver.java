@@ -44,22 +44,25 @@ public final class Driver {
    */
   private record Store<W extends Write>(
       Class<W> kind, Writer<W> writer, BiConsumer<Step, W> persisted) {
-    private List<W> own(List<Write> writes) {
-      return writes.stream().filter(kind::isInstance).map(kind::cast).toList();
-    }
-
     void write(List<Write> writes) throws IOException {
-      List<W> own = own(writes);
-      for (W write : own) {
-        writer.write(write);
+      boolean written = false;
+      for (Write write : writes) {
+        if (kind.isInstance(write)) {
+          writer.write(kind.cast(write));
+          written = true;
+        }
       }
-      if (!own.isEmpty()) {
+      if (written) {
         writer.sync();
       }
     }
 
     void persisted(Step step, List<Write> writes) {
-      own(writes).forEach(write -> persisted.accept(step, write));
+      for (Write write : writes) {
+        if (kind.isInstance(write)) {
+          persisted.accept(step, kind.cast(write));
+        }
+      }
     }
   }
 
@@ -159,7 +162,7 @@ public final class Driver {
 
   /** Starts to receive messages and to set alarms. May be called from any thread. */
   public void start() {
-    transport.whenBroken(this::failSoon);
+    transport.whenBroken(this::transportBroke);
     transport.handle(message -> raft.execute(() -> receive(message)));
     raft.execute(() -> input("start", core::onTime));
   }
@@ -265,7 +268,7 @@ public final class Driver {
   }
 
   private void collect(Write write) {
-    if (stores.stream().noneMatch(store -> store.kind().isInstance(write))) {
+    if (!hasStore(write)) {
       throw new IllegalStateException("no store for " + write.getClass().getSimpleName());
     }
     if (write instanceof SaveHardState && watch.isLate(raft.now())) {
@@ -273,6 +276,15 @@ public final class Driver {
       commit.remove(SaveHardState.class::isInstance);
     }
     commit.add(write);
+  }
+
+  private boolean hasStore(Write write) {
+    for (Store<?> store : stores) {
+      if (store.kind().isInstance(write)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void sendAfterSync(Envelope envelope) {
@@ -344,6 +356,14 @@ public final class Driver {
     alarmAt = Long.MAX_VALUE;
     alarm = null;
     input("time", core::onTime);
+  }
+
+  private void transportBroke(Throwable cause) {
+    if (raft.inLoop()) {
+      fail(cause); // The raft loop ends with the thread of the transport, and runs no further task.
+    } else {
+      failSoon(cause);
+    }
   }
 
   /** Posts {@link #fail} to the raft loop. May be called from any thread. */

@@ -6,12 +6,14 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One daemon thread that does network I/O and runs tasks. State that only this thread uses needs no
@@ -25,6 +27,12 @@ final class NettyThread {
 
   /** The transport and the loops that use this thread. */
   private final AtomicInteger users = new AtomicInteger(1);
+
+  /** Completed by the thread as its last action. */
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /** The thread; null until the first task has started it. */
+  private volatile @Nullable Thread thread;
 
   private volatile boolean shutdown;
 
@@ -41,10 +49,11 @@ final class NettyThread {
                 + " has ended, so this server has lost its connections to all peers. Restart it");
     ThreadFactory threads =
         task -> {
-          Thread thread =
+          Thread created =
               new FastThreadLocalThread(() -> run(task, () -> died.accept(cause)), name);
-          thread.setDaemon(true);
-          return thread;
+          created.setDaemon(true);
+          thread = created;
+          return created;
         };
     loop =
         new SingleThreadIoEventLoop(
@@ -60,8 +69,12 @@ final class NettyThread {
     try {
       task.run();
     } finally {
-      if (!shutdown) {
-        died.run();
+      try {
+        if (!shutdown) {
+          died.run();
+        }
+      } finally {
+        ended.complete(true);
       }
     }
   }
@@ -85,7 +98,7 @@ final class NettyThread {
   }
 
   boolean isCurrent() {
-    return loop.inEventLoop();
+    return Thread.currentThread() == thread;
   }
 
   /** Adds a user. Returns false if the last one has already released this thread. */
@@ -108,7 +121,8 @@ final class NettyThread {
     }
   }
 
+  /** Runs a task when the thread ends, after it has reported an unexpected end. */
   void whenEnded(Runnable task) {
-    loop.terminationFuture().addListener(ended -> task.run());
+    var unused = ended.thenRun(task);
   }
 }

@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The host of a server in production: one thread per loop, started at the loop's first use.
- * Callbacks run one at a time, in the order in which they were posted. If one of them blocks, the
- * following ones run on another thread. All threads are daemons.
+ * The host of a server in production: one thread per loop, started at the loop's first use. If the
+ * machine {@link #hasFewProcessors}, the loop {@code raft} uses the thread of a {@link
+ * GrpcTransport}. Callbacks run one at a time, in the order in which they were posted. If one of
+ * them blocks, the following ones run on another thread. All threads are daemons.
  *
  * <p>{@link #close} ends the loops and the callbacks, which this host created. The caller owns the
  * transport and the disk, and closes the transport before or after the host.
@@ -77,12 +79,33 @@ public final class RealHost implements Host, AutoCloseable {
   }
 
   private EventLoop start(String loop) {
+    if (loop.equals("raft") && hasFewProcessors() && transport instanceof GrpcTransport network) {
+      return startOn(network, loop).orElseGet(() -> startThread(loop));
+    }
+    return startThread(loop);
+  }
+
+  private EventLoop startThread(String loop) {
     ThreadEventLoop own = new ThreadEventLoop(name + "-" + loop);
     closers.add(own::close);
     if (closed) {
       own.close();
     }
     return own;
+  }
+
+  /** Starts a loop on the thread of a transport. Returns empty if it or this host is closed. */
+  private Optional<EventLoop> startOn(GrpcTransport network, String loop) {
+    Optional<NetworkLoop> shared = closed ? Optional.empty() : network.loop(name + "-" + loop);
+    shared.ifPresent(started -> closers.add(started::close));
+    return shared.map(EventLoop.class::cast);
+  }
+
+  /**
+   * Returns whether this machine is so small that threads and compilers mostly hinder each other.
+   */
+  public static boolean hasFewProcessors() {
+    return Runtime.getRuntime().availableProcessors() < 4;
   }
 
   /**
@@ -94,12 +117,10 @@ public final class RealHost implements Host, AutoCloseable {
   public void runOnThreadOf(GrpcTransport network, String loop) {
     synchronized (loops) {
       requireUnused(loop);
-      NetworkLoop shared =
-          network
-              .loop(name + "-" + loop)
-              .orElseThrow(() -> new IllegalStateException("the transport is closed"));
-      loops.put(loop, shared);
-      closers.add(shared::close);
+      loops.put(
+          loop,
+          startOn(network, loop)
+              .orElseThrow(() -> new IllegalStateException("the transport is closed")));
     }
   }
 

@@ -1,11 +1,19 @@
 package io.raftlessons.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.core.StepObserver;
+import io.raftlessons.election.ElectionNode;
+import io.raftlessons.election.ReferenceElection;
+import io.raftlessons.wire.HardState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,6 +90,49 @@ class NetworkLoopTest {
       host.loop("services").execute(() -> shared.complete(host.loop("apply").inLoop()));
 
       assertThat(shared).succeedsWithin(SOON).isEqualTo(true);
+    }
+  }
+
+  @Test
+  void raftLoopUsesTheThreadOfTheTransportOnlyWithFewProcessors() {
+    try (RealHost host = new RealHost("a", transport)) {
+      CompletableFuture<Boolean> shared = new CompletableFuture<>();
+      host.loop("raft").execute(() -> shared.complete(loop.inLoop()));
+
+      assertThat(shared).succeedsWithin(SOON).isEqualTo(RealHost.hasFewProcessors());
+    }
+  }
+
+  @Test
+  void raftLoopRunsAlthoughTheTransportWasClosedBeforeItsFirstUse() {
+    close();
+    try (RealHost host = new RealHost("a", transport)) {
+      CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
+      host.loop("raft").execute(() -> inLoop.complete(host.loop("raft").inLoop()));
+
+      assertThat(inLoop).succeedsWithin(SOON).isEqualTo(true);
+    }
+  }
+
+  @Test
+  void serverStopsAndReportsTheCauseIfTheThreadOfItsTransportEnds() {
+    try (RealHost host = new RealHost("a", transport)) {
+      host.runOnThreadOf(transport, "raft");
+      ElectionNode node =
+          ElectionNode.start(
+              RaftConfig.builder("a").build(),
+              List.of("a", "b", "c"),
+              HardState.getDefaultInstance(),
+              new InmemStableStore(),
+              host,
+              ReferenceElection::new,
+              StepObserver.NONE);
+
+      loop.execute(
+          () -> ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 0, TimeUnit.SECONDS));
+
+      await().atMost(SOON).until(() -> node.failure().isPresent());
+      assertThat(node.failure().orElseThrow()).hasMessageContaining("network-a has ended");
     }
   }
 }

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.Main;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.node.NodeMain;
+import io.raftlessons.runtime.RealHost;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ final class NodeCommand {
       arguments.add(NodeMain.MINE + "=" + parts.numbers());
     }
     List<String> options = new ArrayList<>(jvmOptions(config));
-    if (NodeMain.hasFewProcessors()) {
+    if (RealHost.hasFewProcessors()) {
       // The optimizing compilers of three nodes would slow down all requests in the first minutes.
       // The JVM uses the last value of an option, so the user's options must follow this one.
       options.add(0, "-XX:TieredStopAtLevel=1");

@@ -100,13 +100,6 @@ public final class NodeMain implements Callable<Integer> {
     System.exit(command.execute(args));
   }
 
-  /**
-   * Returns whether this machine is so small that threads and compilers mostly hinder each other.
-   */
-  public static boolean hasFewProcessors() {
-    return Runtime.getRuntime().availableProcessors() < 4;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (supervised) {

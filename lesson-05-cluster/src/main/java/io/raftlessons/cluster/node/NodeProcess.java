@@ -123,8 +123,8 @@ final class NodeProcess implements AutoCloseable {
       transport = new SharedTransport(grpc, addresses);
       transport.isolate(true); // nothing can be sent before the transport has started
       RealHost host = open.add(new RealHost(name, grpc, disk));
-      if (NodeMain.hasFewProcessors()) {
-        List.of("raft", "log", "group", "router").forEach(loop -> host.runOnThreadOf(grpc, loop));
+      if (RealHost.hasFewProcessors()) {
+        List.of("log", "group", "router").forEach(loop -> host.runOnThreadOf(grpc, loop));
         host.runOnThreadOf("apply", "services");
       }
 
