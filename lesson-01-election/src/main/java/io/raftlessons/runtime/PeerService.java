@@ -215,7 +215,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
     learned.accept(from, hello.address());
     call.sendHeaders(StreamHeader.answer(process));
     call.sendMessage(FrameAck.getDefaultInstance());
-    call.request(2);
+    call.request(Integer.MAX_VALUE); // The receiver never asks for a pause.
     return stream;
   }
 
@@ -349,7 +349,6 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
           warn(envelope);
         }
       }
-      call.request(1);
     }
 
     private void warn(Envelope envelope) {

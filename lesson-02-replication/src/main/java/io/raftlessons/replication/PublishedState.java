@@ -35,18 +35,13 @@ final class PublishedState implements StepObserver {
 
   @Override
   public void stepped(RaftCore core, Object input, Effects effects) {
-    Indexes now =
+    indexes =
         new Indexes(
             log.lastIndex(), log.lastTerm(), replication.commitIndex(), replication.lastApplied());
-    if (!now.equals(indexes)) {
-      indexes = now;
-    }
     if (leaderHeardAt.isPresent() || !core.leader().isEmpty()) {
       leaderHeardAt = OptionalLong.of(core.leaderHeardAt());
     }
-    if (!reads.counts().equals(readCounts)) {
-      readCounts = reads.counts();
-    }
+    readCounts = reads.counts();
     next.stepped(core, input, effects);
   }
 

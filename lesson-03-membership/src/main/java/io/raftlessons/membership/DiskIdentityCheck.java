@@ -241,7 +241,11 @@ final class DiskIdentityCheck {
    * acknowledgements do not matter yet, and their disk is recorded when they get their vote.
    */
   static long disksLacking(Configuration configuration) {
-    return configuration.getServersList().stream().filter(DiskIdentityCheck::lacksDisk).count();
+    long lacking = 0;
+    for (Server server : configuration.getServersList()) {
+      lacking += lacksDisk(server) ? 1 : 0;
+    }
+    return lacking;
   }
 
   /** Returns how many of these disks are known, including the one of this server. */

@@ -43,10 +43,11 @@ final class OutgoingSnapshots {
    * @param mayLoadAt the earliest time at which a chunk may be read
    */
   long wakeAt(long mayLoadAt) {
-    return byFollower.values().stream()
-        .mapToLong(sending -> sending.wakeAt(mayLoadAt))
-        .min()
-        .orElse(Long.MAX_VALUE);
+    long earliest = Long.MAX_VALUE;
+    for (Outgoing sending : byFollower.values()) {
+      earliest = Math.min(earliest, sending.wakeAt(mayLoadAt));
+    }
+    return earliest;
   }
 
   /** Implements {@link Snapshots#sending}. */
