@@ -126,6 +126,8 @@
                 <jvmFlag>-XX:MetaspaceSize=64m</jvmFlag>
                 <jvmFlag>-XX:+ExitOnOutOfMemoryError</jvmFlag>
                 <jvmFlag>-XX:-UsePerfData</jvmFlag>
+                <jvmFlag>-XX:Tier3InvocationThreshold=16</jvmFlag>
+                <jvmFlag>-XX:Tier0InvokeNotifyFreqLog=4</jvmFlag>
                 <jvmFlag>-Dlogback.configurationFile=logback.xml</jvmFlag>
               </jvmFlags>
               <!-- The user has no name in the image. Its group is root, because the directories of a new volume belong to root. -->
