@@ -228,12 +228,7 @@ public final class Driver {
    * so that another server can lead (in the spirit of thesis 6.2).
    */
   private boolean syncHangs() {
-    if (!commit.isSyncing()) {
-      return false;
-    }
-    long now = raft.now();
-    watch.look(now);
-    return core.role() == Role.LEADER && watch.hangs(now);
+    return core.role() == Role.LEADER && commit.isSyncing() && watch.hangs(raft.now());
   }
 
   private void run(Object what, Input input) {
@@ -331,7 +326,7 @@ public final class Driver {
     if (stopped) {
       return;
     }
-    watch.heard();
+
     input(
         "synced",
         now -> {

@@ -29,10 +29,10 @@ class DriverFailureTest extends DriverFixture {
     }
 
     @Test
-    void leaderWithHungSyncStepsDownAfterTheMinimumElectionTimeout() {
+    void leaderWithHungSyncStepsDownAfterTwentyElectionTimeouts() {
       lead();
       write("a");
-      host.advance(149);
+      host.advance(2999);
       assertThat(core.role()).isEqualTo(Role.LEADER);
       assertThat(journal).contains("send heartbeat");
 
@@ -45,27 +45,15 @@ class DriverFailureTest extends DriverFixture {
       assertThat(failures).isEmpty();
     }
 
-    @Test
-    void leaderWhoseSyncsEndInTimeKeepsLeading() {
-      lead();
-      for (int i = 0; i < 20; i++) {
-        write("a");
-        host.advance(140);
-        endSync();
-      }
-      host.advance(1000);
-      assertThat(core.role()).isEqualTo(Role.LEADER);
-    }
-
     /** The time of each sync is measured from its own start. */
     @Test
-    void manyShortSyncsInARowDoNotDeposeTheLeader() {
+    void manySlowSyncsInARowDoNotDeposeTheLeader() {
       lead();
       write("a");
-      for (int i = 0; i < 20; i++) {
-        host.advance(70);
+      for (int i = 0; i < 3; i++) {
+        host.advance(1400);
         write("b");
-        host.advance(70);
+        host.advance(1400);
         endSync();
       }
       assertThat(core.role()).isEqualTo(Role.LEADER);
@@ -75,7 +63,7 @@ class DriverFailureTest extends DriverFixture {
     void followerWithHungSyncSendsItsRepliesAfterTheSync() {
       part.onMessage = (step, message) -> step.sendAfterSync("reply", body());
       write("a");
-      host.advance(1000);
+      host.advance(3000);
       host.deliver(heartbeat("s2", 1));
       assertThat(core.leader()).isEqualTo("s2");
       assertThat(inputs).doesNotContain("hung sync");
@@ -88,16 +76,10 @@ class DriverFailureTest extends DriverFixture {
   @Nested
   class SlowDisk {
     @BeforeEach
-    void syncSlowlyThreeTimes() {
+    void answerEachMessage() {
       part.onTime = step -> part.wakeAt = step.now() + 10 * MS;
       part.wakeAt = host.raft().now();
       part.onMessage = (step, message) -> step.sendAfterSync("reply", body());
-      for (int i = 0; i < 3; i++) {
-        write("a");
-        host.advance(200);
-        endSync();
-      }
-      journal.clear();
     }
 
     @Test

@@ -159,7 +159,7 @@ class EnqueueTimeoutTest {
   @Test
   void waitingCommandFailsWhenTheLeaderStepsDown() {
     CompletableFuture<Applied> waiting = replica.apply(command('c'), Duration.ZERO);
-    host.advance(400);
+    host.advance(3100);
     host.loop("callbacks").run();
     assertThat(replica.state()).isNotEqualTo(Role.LEADER);
     assertThat(outcome(waiting)).startsWith("NotLeader");

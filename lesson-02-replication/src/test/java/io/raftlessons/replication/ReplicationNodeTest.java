@@ -252,7 +252,7 @@ class ReplicationNodeTest {
     f.host.advance(25);
     f.apply("the disk hangs with this");
     f.host.raft().run();
-    f.host.advance(149);
+    f.host.advance(2999);
     assertThat(f.node.failure()).isEmpty();
     CompletableFuture<Applied> call = f.apply("a");
     f.host.advance(1);

@@ -168,30 +168,32 @@ class SlowDisksTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void leaderWhoseDiskHangsIsReplaced(long seed) {
+  void groupKeepsItsLeaderIfAllDisksStallOnce(long seed) {
     Group group = new Group(seed);
     assertThat(group.world.runUntil(5 * SECOND, () -> group.applied > 10)).isTrue();
-    replacesLeaderWhoseDiskHangs(group);
+    int elections = group.elections.elections();
+
+    group.setSyncTimeouts(4, 5);
+    group.world.runUntil(group.world.now() + SECOND / 2);
+    group.setSyncTimeouts(0.001, 0.01);
+    group.world.runUntil(group.world.now() + 3 * SECOND);
+
+    assertThat(group.applied).isGreaterThan(40);
+    assertThat(group.elections.elections()).isEqualTo(elections);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void leaderWhoseDiskHangsIsReplacedSoonIfTheDisksAreNoLongerSlow(long seed) {
+  void leaderWhoseDiskHangsCommitsWithItsFollowersUntilItIsReplaced(long seed) {
     Group group = new Group(seed);
-    group.setSyncTimeouts(1.5, 3);
-    group.world.runUntil(40 * SECOND);
-    group.setSyncTimeouts(0.001, 0.01);
-    group.world.runUntil(50 * SECOND);
-    replacesLeaderWhoseDiskHangs(group);
-  }
-
-  private static void replacesLeaderWhoseDiskHangs(Group group) {
+    assertThat(group.world.runUntil(5 * SECOND, () -> group.applied > 10)).isTrue();
     String before = group.leader();
-    group.world.diskFaults(before).hangSyncProbability = 1;
     int applied = group.applied;
-    long hangs = group.world.now();
-    group.world.runUntil(hangs + 2 * SECOND, () -> group.applied > applied + 5);
-    assertThat(group.applied).isGreaterThan(applied + 5);
-    assertThat(group.leader()).isNotEqualTo(before);
+
+    group.world.diskFaults(before).hangSyncProbability = 1;
+    group.world.runUntil(group.world.now() + 5 * SECOND);
+
+    assertThat(group.applied - applied).as("commands applied of 50").isGreaterThan(40);
+    assertThat(group.leader()).isNotIn(before, "");
   }
 }
