@@ -40,6 +40,7 @@ public record NodeArchive(String classPath, String options) {
   private static final List<String> FAST =
       List.of(
           "-XX:TieredStopAtLevel=1",
+          "-XX:Tier3InvocationThreshold=200", // the JVM's default, which compiles less at the start
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote");
 
