@@ -215,7 +215,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
     learned.accept(from, hello.address());
     call.sendHeaders(StreamHeader.answer(process));
     call.sendMessage(FrameAck.getDefaultInstance());
-    call.request(Integer.MAX_VALUE); // The receiver never asks for a pause.
+    call.request(2);
     return stream;
   }
 
@@ -349,6 +349,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
           warn(envelope);
         }
       }
+      call.request(1);
     }
 
     private void warn(Envelope envelope) {
