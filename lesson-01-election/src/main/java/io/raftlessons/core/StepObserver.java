@@ -2,7 +2,8 @@ package io.raftlessons.core;
 
 /**
  * Sees every step of a core, on the raft loop, after the step and before its effects are carried
- * out. The simulator checks and records runs through it. An observer must not change anything.
+ * out. The simulator checks and records runs through it. An observer must not change anything, and
+ * must not block.
  */
 public interface StepObserver {
   /**

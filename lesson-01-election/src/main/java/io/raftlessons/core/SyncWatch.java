@@ -8,12 +8,14 @@ package io.raftlessons.core;
 final class SyncWatch {
   /**
    * A disk hangs if a sync takes this number of election timeouts. A busy disk often stalls for one
-   * or two. An election would not help then, because the followers can commit without the leader's
-   * disk.
+   * or two timeouts, and an election would then only delay the group further.
    */
   private static final int HUNG_TIMEOUTS = 20;
 
+  /** The minimum election timeout, in nanoseconds. */
   private final long timeout;
+
+  /** When the latest sync began, in nanoseconds of the raft loop. */
   private long startedAt;
 
   /**

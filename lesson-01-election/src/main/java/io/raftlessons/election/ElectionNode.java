@@ -146,18 +146,14 @@ public final class ElectionNode {
    * server reports itself as a follower without a leader. Idempotent.
    */
   public CompletableFuture<@Nullable Void> shutdown() {
-    host.loop("raft")
-        .execute(
-            () -> {
-              stop();
-              host.loop("io").execute(this::lastWriteEnded);
-            });
+    host.loop("raft").execute(this::stop);
     return stopped;
   }
 
   private void stop() {
     driver.stop();
     standing.stopped();
+    host.loop("io").execute(this::lastWriteEnded);
   }
 
   private void lastWriteEnded() {

@@ -352,7 +352,10 @@ public final class GrpcTransport implements Transport {
     return service.copies();
   }
 
-  /** Closes all connections. Waits at most a few seconds for each connection and thread to end. */
+  /**
+   * Closes all connections. Waits at most a few seconds for each connection and thread to end. If
+   * loops of a {@link RealHost} use the thread of this transport, the thread ends with that host.
+   */
   @Override
   public void close() {
     List<PeerLink> links;
@@ -377,10 +380,10 @@ public final class GrpcTransport implements Transport {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    thread.release(CLOSE_WAIT_SECONDS);
     if (listening != null) {
-      listening.stopServices();
+      thread.whenEnded(listening::stopServices);
     }
+    thread.release(CLOSE_WAIT_SECONDS);
   }
 
   private StreamHeader hello(String to, Lane lane) {

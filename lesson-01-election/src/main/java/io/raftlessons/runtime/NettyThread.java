@@ -121,7 +121,7 @@ final class NettyThread {
     }
   }
 
-  /** Runs a task when the thread ends, after it has reported an unexpected end. */
+  /** Runs a task when the thread ends. An unexpected end is reported before the task runs. */
   void whenEnded(Runnable task) {
     var unused = ended.thenRun(task);
   }

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The host of a server in production: one thread per loop, started at the loop's first use. If the
  * machine {@link #hasFewProcessors}, the loop {@code raft} uses the thread of a {@link
- * GrpcTransport}. Callbacks run one at a time, in the order in which they were posted. If one of
- * them blocks, the following ones run on another thread. All threads are daemons.
+ * GrpcTransport}, so its tasks must not block. Callbacks run one at a time, in the order in which
+ * they were posted. If one of them blocks, the following ones run on another thread. All threads
+ * are daemons.
  *
  * <p>{@link #close} ends the loops and the callbacks, which this host created. The caller owns the
  * transport and the disk, and closes the transport before or after the host.
@@ -94,7 +95,10 @@ public final class RealHost implements Host, AutoCloseable {
     return own;
   }
 
-  /** Starts a loop on the thread of a transport. Returns empty if it or this host is closed. */
+  /**
+   * Starts a loop on the thread of a transport. Returns empty if that thread has ended or this host
+   * is closed.
+   */
   private Optional<EventLoop> startOn(GrpcTransport network, String loop) {
     Optional<NetworkLoop> shared = closed ? Optional.empty() : network.loop(name + "-" + loop);
     shared.ifPresent(started -> closers.add(started::close));
@@ -102,7 +106,8 @@ public final class RealHost implements Host, AutoCloseable {
   }
 
   /**
-   * Returns whether this machine is so small that threads and compilers mostly hinder each other.
+   * Returns whether this machine has fewer than four processors. Then threads and compilers mostly
+   * hinder each other.
    */
   public static boolean hasFewProcessors() {
     return Runtime.getRuntime().availableProcessors() < 4;

@@ -133,6 +133,7 @@ class NetworkLoopTest {
 
       await().atMost(SOON).until(() -> node.failure().isPresent());
       assertThat(node.failure().orElseThrow()).hasMessageContaining("network-a has ended");
+      assertThat(node.shutdown()).succeedsWithin(SOON);
     }
   }
 }

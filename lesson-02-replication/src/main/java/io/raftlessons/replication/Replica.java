@@ -336,11 +336,7 @@ public final class Replica extends AbstractReplicationNode {
 
   @Override
   public CompletableFuture<@Nullable Void> shutdown() {
-    raft.execute(
-        () -> {
-          stop();
-          io.execute(this::lastWriteEnded);
-        });
+    raft.execute(this::stop);
     return stopped;
   }
 
@@ -348,6 +344,7 @@ public final class Replica extends AbstractReplicationNode {
     driver.stop();
     standing.stopped();
     calls.stop();
+    io.execute(this::lastWriteEnded);
   }
 
   private void lastWriteEnded() {
