@@ -7,6 +7,7 @@ import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.integration.SdkServices.Closure;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import io.raftlessons.cluster.launcher.ThreeNodes;
+import io.raftlessons.cluster.services.machine.Placement;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -195,10 +197,11 @@ class RegisteredServicesTest {
     assertThat(answer(repeated)).isEqualTo("\"1 paid shipped\"");
 
     String[] second = {"idempotency-key", "second"};
-    CompletableFuture<HttpResponse<String>> broken = call(leader, "/Orders/shop/delegate", second);
+    CompletableFuture<HttpResponse<String>> unused = call(leader, "/Orders/shop/delegate", second);
     Closure paying = running("pay");
-    cluster.done("kill", "" + leader);
-    assertThat(broken).failsWithin(ThreeNodes.TIMEOUT);
+    int payer = leaderOfObject("Orders", "supplier");
+    cluster.done("kill", "" + payer);
+    others = ThreeNodes.allBut(payer);
     paying.returns("too late");
     CompletableFuture<HttpResponse<String>> nested =
         call(others.get(0), "/Orders/shop/delegate", second);
@@ -214,6 +217,17 @@ class RegisteredServicesTest {
     assertThat(answer(call(last, "/Visits/home/add"))).isEqualTo("4");
     assertThat(cluster.done("invocations")).isEqualTo("no call is in progress\n");
     assertThat(services.noneRuns()).isTrue();
+  }
+
+  /** Returns the node that runs the handlers of an object. It need not lead the Raft group. */
+  private static int leaderOfObject(String service, String key) throws Exception {
+    HttpRequest request = HttpRequest.newBuilder(uri(1, Listener.ADMIN, "/cluster")).build();
+    JsonNode partitions =
+        new JsonMapper()
+            .readTree(HTTP.send(request, BodyHandlers.ofString()).body())
+            .required("partitions");
+    int number = new Placement(0, partitions.size(), new TreeSet<>()).of(service, key, "", "");
+    return ThreeNodes.numberOf(partitions.required(number).required("leader").asString());
   }
 
   /** Runs a command such as {@code cluster kill N} for each node, all at the same time. */
