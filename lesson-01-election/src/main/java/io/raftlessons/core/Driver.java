@@ -293,8 +293,8 @@ public final class Driver {
   /**
    * Sends a part of an AppendEntries reply at once, so that the leader does not take a follower
    * with a slow disk for dead. The part says that this follower heard the leader, and at what time.
-   * It acknowledges no entries. The part is sent only if the current term is on disk, and only
-   * until the disk counts as hung.
+   * The part acknowledges no entries. The part is sent only if the current term is on disk, and
+   * only until the disk counts as hung.
    */
   private void sayAlive(Envelope answer) {
     AppendEntriesReply reply = answer.getAppendEntriesReply();

@@ -1,9 +1,8 @@
 package io.raftlessons.core;
 
 /**
- * Measures how long the sync in flight takes. The I/O loop records when a sync ended. The raft loop
- * may process that event late because it is busy, and such a delay does not count as time of the
- * disk.
+ * Measures how long the sync in flight takes. The I/O loop records the end of the sync itself, so
+ * that a busy raft loop is not mistaken for a slow disk.
  */
 final class SyncWatch {
   /**

@@ -28,7 +28,7 @@ final class NettyThread {
   /** The transport and the loops that use this thread. */
   private final AtomicInteger users = new AtomicInteger(1);
 
-  /** Completed by the thread as its last action. */
+  /** Completes when the network thread ends, and runs the tasks of {@link #whenEnded}. */
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   /** The thread; null until the first task has started it. */

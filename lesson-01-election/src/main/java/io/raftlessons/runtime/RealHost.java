@@ -106,8 +106,8 @@ public final class RealHost implements Host, AutoCloseable {
   }
 
   /**
-   * Returns whether this machine has fewer than four processors. Then threads and compilers mostly
-   * hinder each other.
+   * Returns whether this machine has fewer than four processors. On such a machine, the threads of
+   * a server and of the JIT compiler compete for processor time.
    */
   public static boolean hasFewProcessors() {
     return Runtime.getRuntime().availableProcessors() < 4;
