@@ -2,7 +2,6 @@ package io.raftlessons.cluster.partition;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.raftlessons.cluster.CallException;
 import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.Group;
@@ -22,7 +21,6 @@ import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.EventLoop;
@@ -95,8 +93,11 @@ final class Partition implements Group, Member, PartitionLog.Listener {
      */
     void catchUp(int partition, String node);
 
-    /** Returns the log time of the Raft group, in milliseconds. May be called on any thread. */
-    long logTime();
+    /**
+     * Returns the log time of the Raft group in milliseconds; empty until this node has learned it.
+     * May be called on any thread.
+     */
+    OptionalLong logTime();
   }
 
   private final int number;
@@ -106,6 +107,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   private final ClusterMachine machine;
   private final KeyValuePartitions machines;
   private final Capacity capacity;
+  private final RecordStamps stamps;
   private final EventLoop apply;
   private final PartitionOptions options;
   private final Siblings siblings;
@@ -188,6 +190,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     this.machine = machine;
     machines = machine.keys();
     this.capacity = capacity;
+    stamps = new RecordStamps(number, machine, capacity);
     this.apply = apply;
     this.siblings = siblings;
     this.options = options;
@@ -295,7 +298,8 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    */
   void dropBelow(long end) {
     log.warn(
-        "partition {} needs a lost message: its records {} to {} have no effect on registered services",
+        "partition {} needs a lost message: its records {} to {} have no effect on registered"
+            + " services",
         number,
         next,
         end - 1);
@@ -408,7 +412,13 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       return CompletableFuture.completedFuture(refusal.get());
     }
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    ByteString record = record(command);
+    // With the wall clock, one wrong clock would expire all keys and fire the timers of all calls.
+    OptionalLong time = siblings.logTime();
+    if (time.isEmpty()) {
+      fail(answer, Outcome.NOT_DONE, "this node does not know log time yet");
+      return answer;
+    }
+    ByteString record = stamps.record(command, time.getAsLong());
     logs.call(
         number,
         call -> {
@@ -422,25 +432,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
           }
         });
     return answer;
-  }
-
-  private ByteString record(byte[] command) {
-    long time = host.wallClockMillis();
-    byte[] stored = command;
-    Optional<ServiceCommand> service = ServiceCommands.decode(command);
-    if (service.isPresent()) {
-      // All nodes must apply the same limits, so the record says how full the leader's memory is.
-      ServiceCommand.Builder described =
-          service.get().toBuilder().setOthers(machine.services().usageBeside(number + 1));
-      capacity.describeTo(described);
-      stored = ServiceCommands.encode(described.build());
-      time = siblings.logTime(); // One wrong clock must not fire the timers of all calls.
-    }
-    return PartitionRecord.newBuilder()
-        .setTime(time)
-        .setCommand(UnsafeByteOperations.unsafeWrap(stored))
-        .build()
-        .toByteString();
   }
 
   @Override

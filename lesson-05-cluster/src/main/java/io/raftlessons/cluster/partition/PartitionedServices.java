@@ -91,7 +91,7 @@ public final class PartitionedServices {
                         loop.execute(() -> then.accept(start));
                       }),
               client,
-              all::logTime,
+              () -> all.logTime().orElseGet(host::wallClockMillis),
               options.withMaxAttempts(Math.max(1, options.maxAttempts() / partitions.size())));
       invoker.start();
       processors.add(processor);

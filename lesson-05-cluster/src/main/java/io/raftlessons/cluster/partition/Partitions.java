@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -251,8 +252,8 @@ public final class Partitions implements Partition.Siblings {
   }
 
   @Override
-  public long logTime() {
-    return raft.logTime().map(Instant::toEpochMilli).orElseGet(host::wallClockMillis);
+  public OptionalLong logTime() {
+    return raft.logTime().stream().mapToLong(Instant::toEpochMilli).findAny();
   }
 
   /** Replaces the state of the partitions by a snapshot of another node, where that is newer. */

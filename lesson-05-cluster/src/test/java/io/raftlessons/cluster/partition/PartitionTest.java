@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -70,8 +71,8 @@ class PartitionTest {
     public void catchUp(int partition, String node) {}
 
     @Override
-    public long logTime() {
-      return 0;
+    public OptionalLong logTime() {
+      return OptionalLong.of(1);
     }
   }
 

@@ -1,0 +1,32 @@
+package io.raftlessons.cluster.partition;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.log.wire.PartitionRecord;
+import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import java.util.Optional;
+
+/**
+ * Turns a command into a record of a partition's log. The leader adds the time and the limits to
+ * the record, because all nodes must apply the command with the same ones. Thread-safe.
+ */
+record RecordStamps(int partition, ClusterMachine machine, Capacity capacity) {
+  ByteString record(byte[] command, long logTimeMillis) {
+    byte[] stored = command;
+    Optional<ServiceCommand> service = ServiceCommands.decode(command);
+    if (service.isPresent()) {
+      ServiceCommand.Builder described =
+          service.get().toBuilder().setOthers(machine.services().usageBeside(partition + 1));
+      capacity.describeTo(described);
+      stored = ServiceCommands.encode(described.build());
+    }
+    return PartitionRecord.newBuilder()
+        .setTime(logTimeMillis)
+        .setCommand(UnsafeByteOperations.unsafeWrap(stored))
+        .build()
+        .toByteString();
+  }
+}
