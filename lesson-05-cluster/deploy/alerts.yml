@@ -88,6 +88,25 @@ groups:
           summary: "Requests take {{ $value | humanizeDuration }} on average."
           action: "Compare the nodes' CPU usage and the latency of their disks."
 
+  - name: raft-services
+    rules:
+      # Every node reports the calls of the whole cluster, so these rules take the maximum.
+      - alert: RaftCallsKeepFailing
+        expr: max by (cluster_name, service, handler) (raft_service_failing_calls) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} calls of {{ $labels.service }}/{{ $labels.handler }} keep failing."
+          action: "'cluster invocations' shows their errors. Start or repair the service before the calls pause."
+
+      - alert: RaftCallsPaused
+        expr: max by (cluster_name, service, handler) (raft_service_paused_calls) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} calls of {{ $labels.service }}/{{ $labels.handler }} are paused, and nothing retries them."
+          action: "'cluster invocations --status paused' shows their errors. Repair the service, then add --resume to that command."
+
   - name: raft-data
     rules:
       - alert: RaftNodeFallsBehind

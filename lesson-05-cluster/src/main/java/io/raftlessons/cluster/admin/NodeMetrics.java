@@ -17,6 +17,7 @@ import io.raftlessons.cluster.admin.Health.Disk;
 import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.Mode;
+import io.raftlessons.cluster.services.monitor.CallReport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,9 +36,12 @@ public final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics collections = new JvmGcMetrics();
+  private final ServiceMetrics services = new ServiceMetrics(registry);
+  private final Supplier<CallReport> calls;
 
   /** Registers the metrics of the node and starts to collect them. */
   public NodeMetrics(NodeView node) {
+    calls = node::calls;
     ClusterView now = node.cluster();
     registry
         .config()
@@ -226,6 +230,7 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** Returns all metrics in Prometheus' text format. */
   String scrape() {
+    services.update(calls.get());
     return registry.scrape();
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.admin;
 
+import io.raftlessons.cluster.services.monitor.CallReport;
 import java.util.Optional;
 
 /** The state of a node that the admin server shows. Thread-safe; no method blocks. */
@@ -11,6 +12,11 @@ public interface NodeView {
   /** Returns how full the memory of the cluster is. From 1 on, it accepts no more data. */
   default double full() {
     return 0;
+  }
+
+  /** Returns the numbers of the calls of registered services. */
+  default CallReport calls() {
+    return CallReport.EMPTY;
   }
 
   /** Returns the reason why this node cannot serve clients; empty if it can. */

@@ -2,6 +2,8 @@ package io.raftlessons.cluster.ingress;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftlessons.cluster.ingress.RequestTimers.Served;
+import io.raftlessons.cluster.services.monitor.HandlerName;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +36,7 @@ final class Exchange {
   private final @Nullable HttpError noBody;
   private final Response response;
   private final Runnable stored;
-  private Services.@Nullable Handler handler;
+  private Served served = Served.NONE;
   private int status = 200;
   private byte[] result = {};
 
@@ -197,12 +199,16 @@ final class Exchange {
 
   /** Remembers the built-in handler that serves the request, for the metrics. */
   void servedBy(Services.Handler handler) {
-    this.handler = handler;
+    served = new Served(new HandlerName(handler.service(), handler.name()), true);
   }
 
-  /** Returns the built-in handler that serves the request; null if there is none. */
-  Services.@Nullable Handler handler() {
-    return handler;
+  /** Remembers the registered handler that serves the request, for the metrics. */
+  void servedBy(RegisteredRoutes.Target target) {
+    served = new Served(new HandlerName(target.service(), target.handler().getName()), false);
+  }
+
+  Served served() {
+    return served;
   }
 
   int status() {

@@ -1,8 +1,6 @@
 package io.raftlessons.cluster.ingress;
 
-import io.micrometer.core.instrument.Meter.MeterProvider;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
 import io.raftlessons.cluster.CallException;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.http.HttpConnector;
@@ -19,11 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
@@ -77,12 +73,6 @@ public final class Ingress implements AutoCloseable {
   /** How long a client may take to read its answer. */
   private static final Duration READ_ANSWER = Duration.ofSeconds(60);
 
-  /** The metric counts for each of these times how many calls took at most that long. */
-  private static final Duration[] BUCKETS =
-      LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000)
-          .mapToObj(Duration::ofMillis)
-          .toArray(Duration[]::new);
-
   /**
    * The address and the limits of a node's client API.
    *
@@ -118,7 +108,7 @@ public final class Ingress implements AutoCloseable {
   }
 
   private final Options options;
-  private final MeterProvider<Timer> timers;
+  private final RequestTimers timers;
   private final QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 4);
   private final Router client;
   private final Services builtIn;
@@ -165,7 +155,7 @@ public final class Ingress implements AutoCloseable {
     this.options = options;
     this.loop = loop;
     this.client = client;
-    timers = timers(registry);
+    timers = new RequestTimers(registry);
     threads.setName("ingress");
     builtIn = new Services(client, options);
     registered = services.map(calls -> new RegisteredRoutes(calls, threads, options));
@@ -282,28 +272,9 @@ public final class Ingress implements AutoCloseable {
           if (failure != null) {
             answer(exchange, error(failure));
           }
-          record(timers, exchange, System.nanoTime() - begin);
+          timers.record(exchange.served(), exchange.status(), System.nanoTime() - begin);
           exchange.send(writer, callback);
         });
-  }
-
-  /** Returns the metric {@code raft.ingress.requests}. */
-  static MeterProvider<Timer> timers(MeterRegistry registry) {
-    return Timer.builder("raft.ingress.requests")
-        .description("Answered calls and their duration")
-        .serviceLevelObjectives(BUCKETS)
-        .withRegistry(registry);
-  }
-
-  /** Records an answered request. Keys are not used as tags, because their number is unlimited. */
-  static void record(MeterProvider<Timer> timers, Exchange exchange, long nanos) {
-    Services.Handler handler = exchange.handler();
-    timers
-        .withTags(
-            "service", handler == null ? "none" : handler.service(),
-            "handler", handler == null ? "none" : handler.name(),
-            "status", Integer.toString(exchange.status()))
-        .record(nanos, TimeUnit.NANOSECONDS);
   }
 
   private static void answer(Exchange exchange, HttpError error) {

@@ -132,6 +132,7 @@ final class RegisteredRoutes {
   }
 
   private CompletableFuture<?> call(Exchange exchange, Target target) {
+    exchange.servedBy(target);
     if (target.handler().getIngressPrivate()) {
       throw HttpError.badRequest(
           "only other services can call %s/%s, because it is private"

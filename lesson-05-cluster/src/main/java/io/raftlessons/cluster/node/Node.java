@@ -21,6 +21,7 @@ import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
 import io.raftlessons.cluster.services.machine.ServiceMachines;
 import io.raftlessons.cluster.services.machine.SuspensionRules;
+import io.raftlessons.cluster.services.monitor.CallMonitor;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
@@ -49,6 +50,7 @@ import java.util.function.Function;
  * @param log the log of the Raft server
  * @param machine the state machine of the Raft server
  * @param group the Raft group, which any node can call
+ * @param monitor reports calls of registered services that fail, once it is started
  * @param client executes the calls of clients
  */
 public record Node(
@@ -59,6 +61,7 @@ public record Node(
     Capacity capacity,
     Partitions partitions,
     ServiceCalls services,
+    CallMonitor monitor,
     Router client) {
   /** Name of the directory with the log of the Raft server, below the node's directory. */
   static final String LOG = "log";
@@ -203,7 +206,16 @@ public record Node(
     // The calls of clients
     Router calls =
         new Router(host.loop("router"), partitions.groups(), division::of, setup.maxCalls());
-    return new Node(log, machine, raft, group, capacity, partitions, registered.calls(), calls);
+    return new Node(
+        log,
+        machine,
+        raft,
+        group,
+        capacity,
+        partitions,
+        registered.calls(),
+        registered.monitor(),
+        calls);
   }
 
   /** Fails if the newest readable snapshot does not fit into the heap. */

@@ -197,6 +197,7 @@ final class NodeProcess implements AutoCloseable {
               movedFrom,
               grpc,
               versions);
+      node.monitor().start();
       NodeMetrics metrics = open.add(new NodeMetrics(view));
       ServiceAdmin admin =
           new ServiceAdmin(

@@ -13,6 +13,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
+import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.core.Standing;
 import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.membership.Configurations;
@@ -119,6 +120,11 @@ record RaftView(
   }
 
   @Override
+  public CallReport calls() {
+    return node.monitor().report();
+  }
+
+  @Override
   public Optional<String> notReady() {
     if (raft().failure().isPresent()) {
       return Optional.of("this node stopped: " + raft().failure().get().getMessage());
@@ -144,6 +150,7 @@ record RaftView(
       problems.add(ReachablePorts.NO_FSYNC);
     }
     node.capacity().warning().ifPresent(problems::add);
+    problems.addAll(calls().problems());
     archive.flatMap(copies -> copies.status().warning()).ifPresent(problems::add);
     tls.flatMap(own -> own.problem(Instant.now())).ifPresent(problems::add);
     return problems;

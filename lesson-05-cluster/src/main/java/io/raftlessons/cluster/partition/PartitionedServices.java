@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.invoker.Invoker;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.machine.ServiceMachines;
+import io.raftlessons.cluster.services.monitor.CallMonitor;
 import io.raftlessons.cluster.services.wire.Divide;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.core.Role;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,7 @@ public final class PartitionedServices {
   private final List<ServiceProcessor> processors = new ArrayList<>();
   private final List<Invoker> invokers = new ArrayList<>();
   private final ServiceCalls calls;
+  private final CallMonitor monitor;
 
   /** Whether {@link #divide} is scheduled. */
   private boolean dividing;
@@ -73,6 +76,12 @@ public final class PartitionedServices {
     this.machines = machines;
     partitions = all.list();
     apply = host.loop("apply");
+    monitor =
+        new CallMonitor(
+            apply,
+            IntStream.rangeClosed(1, partitions.size()).mapToObj(machines::at).toList(),
+            number -> partitions.get(number).led() != null,
+            all::logTime);
     EventLoop loop = host.loop("services");
     List<Group> groups = new ArrayList<>(List.of(group));
     groups.addAll(partitions);
@@ -87,7 +96,10 @@ public final class PartitionedServices {
                   apply.execute(
                       () -> {
                         Optional<AttemptStart> start = machines.at(place).start(id);
-                        start.ifPresent(attempt -> partition.countAttempt());
+                        if (start.isPresent()) {
+                          partition.countAttempt();
+                          monitor.attemptStarts(place - 1, id);
+                        }
                         loop.execute(() -> then.accept(start));
                       }),
               client,
@@ -103,6 +115,10 @@ public final class PartitionedServices {
 
   public ServiceCalls calls() {
     return calls;
+  }
+
+  public CallMonitor monitor() {
+    return monitor;
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> read(
@@ -147,6 +163,7 @@ public final class PartitionedServices {
       List<ServiceEvent> events = machines.at(number + 1).takeEvents();
       if (!events.isEmpty()) {
         invokers.get(number).accept(events, calls.accept(events));
+        monitor.accept(number, events);
       }
       processors.get(number).changed();
     }

@@ -37,6 +37,21 @@ class DeployMetricsTest {
         .containsAll(metrics(String.join("\n", dashboard.findValuesAsString("expr"))));
   }
 
+  @Test
+  void metricsOfCallsNameServiceAndHandler() {
+    try (NodeMetrics metrics = new NodeMetrics(new FakeNode())) {
+      String labels =
+          "{cluster_name=\"test\",handler=\"pay\",node_name=\"node-1\",service=\"Bank\"";
+      assertThat(metrics.scrape())
+          .contains(
+              "raft_service_calls_total" + labels + ",status=\"succeeded\"} 1.0",
+              "raft_service_calls_total" + labels + ",status=\"failed\"} 2.0",
+              "raft_service_failed_attempts_total" + labels + "} 3.0",
+              "raft_service_failing_calls" + labels + "} 4.0",
+              "raft_service_paused_calls" + labels + "} 5.0");
+    }
+  }
+
   private static Set<String> metrics(String text) {
     Set<String> names = new TreeSet<>();
     METRIC.matcher(text).results().forEach(found -> names.add(found.group()));

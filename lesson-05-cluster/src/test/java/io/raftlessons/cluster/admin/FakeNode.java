@@ -8,6 +8,8 @@ import io.raftlessons.cluster.admin.Health.Disk;
 import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.partition.PartitionStatus;
+import io.raftlessons.cluster.services.monitor.CallReport;
+import io.raftlessons.cluster.services.monitor.HandlerName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,5 +72,11 @@ public final class FakeNode implements NodeView {
   @Override
   public Optional<String> notReady() {
     return leader.isPresent() ? Optional.empty() : Optional.of("no leader is known");
+  }
+
+  @Override
+  public CallReport calls() {
+    HandlerName name = new HandlerName("Bank", "pay");
+    return new CallReport(List.of(new CallReport.Counts(name, 1, 2, 3, 4, 5)), List.of());
   }
 }

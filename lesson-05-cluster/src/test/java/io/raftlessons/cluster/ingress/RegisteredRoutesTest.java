@@ -4,6 +4,7 @@ import static io.raftlessons.cluster.ingress.IngressFixture.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.Timer;
 import io.raftlessons.cluster.security.HttpSecurity;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.FailureMetadata;
@@ -51,6 +52,18 @@ class RegisteredRoutesTest {
   @AfterEach
   void close() {
     ingress.close();
+  }
+
+  @Test
+  void metricNamesRegisteredHandlersButNoUnknownOnes() {
+    ingress.post("/Visits/anna/add/send", "");
+    ingress.post("/Greeter/whisper", "");
+    ingress.post("/Visits/anna/unknown", "");
+
+    assertThat(ingress.registry.get("raft.ingress.requests").timers())
+        .map(Timer::getId)
+        .map(id -> id.getTag("service") + "/" + id.getTag("handler") + " " + id.getTag("status"))
+        .containsExactlyInAnyOrder("Visits/add 202", "Greeter/whisper 400", "none/none 404");
   }
 
   @Test

@@ -1,0 +1,74 @@
+package io.raftlessons.cluster.admin;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.raftlessons.cluster.services.monitor.CallReport;
+import io.raftlessons.cluster.services.monitor.CallReport.Counts;
+import io.raftlessons.cluster.services.monitor.HandlerName;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
+
+/** The metrics of the calls of registered services, by service and handler. Thread-safe. */
+final class ServiceMetrics {
+  private final MeterRegistry registry;
+
+  /** The numbers that the meters of each handler read. */
+  private final Map<HandlerName, AtomicReference<Counts>> latest = new TreeMap<>();
+
+  ServiceMetrics(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  /** Sets the values of the meters, and registers the meters of new handlers. */
+  synchronized void update(CallReport report) {
+    for (Counts counts : report.handlers()) {
+      latest.computeIfAbsent(counts.name(), name -> register(counts)).set(counts);
+    }
+  }
+
+  private AtomicReference<Counts> register(Counts first) {
+    AtomicReference<Counts> counts = new AtomicReference<>(first);
+    Tags tags = Tags.of("service", first.name().service(), "handler", first.name().handler());
+    String ended = "calls that this node has run to their end";
+    counter("calls", ended, tags.and("status", "succeeded"), counts, Counts::succeeded);
+    counter("calls", ended, tags.and("status", "failed"), counts, Counts::failed);
+    counter(
+        "failed.attempts",
+        "attempts of this node after which the call was retried or paused",
+        tags,
+        counts,
+        Counts::failedAttempts);
+    gauge("failing.calls", "calls in the cluster that keep failing", tags, counts, Counts::failing);
+    gauge("paused.calls", "calls in the cluster that are paused", tags, counts, Counts::paused);
+    return counts;
+  }
+
+  private void counter(
+      String name,
+      String what,
+      Tags tags,
+      AtomicReference<Counts> counts,
+      ToLongFunction<Counts> value) {
+    FunctionCounter.builder(
+            "raft.service." + name, counts, now -> (double) value.applyAsLong(now.get()))
+        .description(what)
+        .tags(tags)
+        .register(registry);
+  }
+
+  private void gauge(
+      String name,
+      String what,
+      Tags tags,
+      AtomicReference<Counts> counts,
+      ToLongFunction<Counts> value) {
+    Gauge.builder("raft.service." + name, () -> value.applyAsLong(counts.get()))
+        .description(what)
+        .tags(tags)
+        .register(registry);
+  }
+}

@@ -1,0 +1,30 @@
+package io.raftlessons.cluster.services.monitor;
+
+import java.util.List;
+
+/**
+ * What a node knows about the calls of registered services. Immutable.
+ *
+ * @param handlers a limited number of handlers. A handler of one report is in all later reports
+ * @param problems one sentence about paused calls and one about failing calls, if there are any
+ */
+public record CallReport(List<Counts> handlers, List<String> problems) {
+  public static final CallReport EMPTY = new CallReport(List.of(), List.of());
+
+  /**
+   * The numbers of one handler.
+   *
+   * @param succeeded calls that this node has run and that have ended with a result
+   * @param failed calls that this node has run and that have ended with an error
+   * @param failedAttempts attempts of this node after which the call was retried or paused
+   * @param failing calls in the whole cluster that keep failing and are still retried
+   * @param paused calls in the whole cluster that wait for an operator
+   */
+  public record Counts(
+      HandlerName name,
+      long succeeded,
+      long failed,
+      long failedAttempts,
+      long failing,
+      long paused) {}
+}

@@ -1,0 +1,76 @@
+package io.raftlessons.cluster.services.monitor;
+
+import io.raftlessons.cluster.services.machine.Invocation;
+import io.raftlessons.cluster.services.machine.wire.InvocationState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Counts the calls that are paused or keep failing at one moment, by handler. */
+final class StuckCalls {
+  /** Failures in a row from which a call keeps failing. The default retries need 8 s for them. */
+  private static final int MANY_FAILURES = 5;
+
+  /** Time without progress after which one failure is enough, because retries may be rare. */
+  private static final long NO_PROGRESS_MILLIS = 60_000;
+
+  /** Number of handlers that a sentence names. */
+  private static final int MAX_NAMED = 10;
+
+  final SortedMap<HandlerName, Long> failing = new TreeMap<>();
+  final SortedMap<HandlerName, Long> paused = new TreeMap<>();
+
+  /**
+   * Counts a call if it is stuck.
+   *
+   * @param logTime the log time in milliseconds; empty if this node does not know it
+   */
+  void add(Invocation call, OptionalLong logTime) {
+    if (call.isPaused()) {
+      paused.merge(HandlerName.of(call), 1L, Long::sum);
+    } else if (keepsFailing(call.state(), logTime)) {
+      failing.merge(HandlerName.of(call), 1L, Long::sum);
+    }
+  }
+
+  private static boolean keepsFailing(InvocationState call, OptionalLong logTime) {
+    // A call that has suspended after a retry still has its failures, but its service works.
+    if (call.getFailures() == 0 || call.getStatus() != InvocationState.Status.READY) {
+      return false;
+    }
+    return call.getFailures() >= MANY_FAILURES
+        || logTime.orElse(0) - call.getLastProgress() >= NO_PROGRESS_MILLIS;
+  }
+
+  /**
+   * Returns the sentences for {@code GET /health}. They contain no numbers of calls, so that all
+   * nodes report the same sentence and the cluster page does not list it again every second. They
+   * contain no errors of services, because that route needs no token.
+   */
+  List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    if (!paused.isEmpty()) {
+      problems.add(
+          "calls of %s are paused, and nothing retries them. 'cluster invocations --status paused' shows their errors. Repair the service, then add --resume to that command, or --cancel to end the calls"
+              .formatted(names(paused.keySet())));
+    }
+    if (!failing.isEmpty()) {
+      problems.add(
+          "calls of %s keep failing. 'cluster invocations' shows their errors. Start or repair the service; the calls are retried until their retry policy pauses or ends them"
+              .formatted(names(failing.keySet())));
+    }
+    return List.copyOf(problems);
+  }
+
+  private static String names(Set<HandlerName> handlers) {
+    return handlers.stream()
+            .limit(MAX_NAMED)
+            .map(name -> FailureLog.oneLine(name.toString()))
+            .collect(Collectors.joining(", "))
+        + (handlers.size() > MAX_NAMED ? " and of other handlers" : "");
+  }
+}

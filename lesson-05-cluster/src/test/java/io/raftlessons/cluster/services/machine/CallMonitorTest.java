@@ -1,0 +1,233 @@
+package io.raftlessons.cluster.services.machine;
+
+import static io.raftlessons.cluster.services.machine.ServiceMessages.error;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.raftlessons.cluster.router.VirtualLoop;
+import io.raftlessons.cluster.services.monitor.CallMonitor;
+import io.raftlessons.cluster.services.monitor.CallReport.Counts;
+import io.raftlessons.cluster.services.monitor.HandlerName;
+import io.raftlessons.cluster.services.wire.Control.Action;
+import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Handler;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Lets a monitor watch one partition, whose leader and services are the test. */
+class CallMonitorTest {
+  private static final HandlerName GREET = new HandlerName("Greeter", "greet");
+
+  private final Logger logger =
+      (Logger) LoggerFactory.getLogger(CallMonitor.class.getPackageName());
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final Replica replica = new Replica();
+  private final VirtualLoop loop = new VirtualLoop();
+  private boolean leads = true;
+  private CallMonitor monitor = newMonitor();
+
+  @BeforeEach
+  void listen() {
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(log);
+  }
+
+  private CallMonitor newMonitor() {
+    CallMonitor created =
+        new CallMonitor(
+            loop, List.of(replica.machine), number -> leads, () -> OptionalLong.of(replica.time));
+    created.start();
+    return created;
+  }
+
+  /** Waits for the delay of a call, and starts its next attempt. */
+  private String attempt(String id) {
+    long notBefore = replica.statusOf(id).getNotBefore();
+    if (notBefore > 0) {
+      replica.passTo(notBefore);
+    }
+    replica.start(id);
+    monitor.attemptStarts(0, id);
+    return id;
+  }
+
+  private String fail(String id, int times) {
+    for (int i = 0; i < times; i++) {
+      replica.tell(attempt(id), error("database is down"));
+    }
+    return id;
+  }
+
+  private void pass(int seconds) {
+    monitor.accept(0, replica.events);
+    replica.events.clear();
+    loop.advance(Duration.ofSeconds(seconds).toNanos());
+  }
+
+  private List<Counts> counts() {
+    pass(1);
+    return monitor.report().handlers();
+  }
+
+  private List<String> problems() {
+    pass(1);
+    return monitor.report().problems();
+  }
+
+  private List<String> lines() {
+    pass(1);
+    return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  @Test
+  void callThatFailsUntilItPausesLogsItsFirstFailureAndItsPause() {
+    String id = fail(replica.call("Greeter/greet"), 1);
+    assertThat(lines()).hasSize(1);
+    fail(id, 69);
+
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 70, 0, 1));
+    assertThat(lines())
+        .containsExactly(
+            "call %s of Greeter/greet has failed and will be retried. Error: database is down"
+                .formatted(id),
+            "call %s of Greeter/greet is paused after failure 70; 'cluster invocations %s --resume' continues it. Error: database is down"
+                .formatted(id, id));
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .contains("Greeter/greet are paused", "--resume");
+  }
+
+  @Test
+  void problemEndsWhenTheResumedCallSucceeds() {
+    String id = fail(replica.call("Greeter/greet"), 70);
+    assertThat(problems()).hasSize(1);
+    replica.control(id, Action.RESUME, "");
+    replica.finish(attempt(id), "hello");
+
+    assertThat(problems()).isEmpty();
+    assertThat(counts()).containsExactly(new Counts(GREET, 1, 0, 70, 0, 0));
+  }
+
+  @Test
+  void callKeepsFailingFromItsFifthFailureOn() {
+    String id = fail(replica.call("Greeter/greet"), 4);
+    assertThat(problems()).isEmpty();
+    fail(id, 1);
+
+    assertThat(problems()).singleElement().asString().contains("Greeter/greet keep failing");
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 5, 1, 0));
+  }
+
+  @Test
+  void callOfAnUnreachableServiceKeepsFailingAfterAMinuteAndHidesItsKey() {
+    replica.fail(attempt(replica.call("Counter/anna/add")), "connection refused");
+    replica.time += 60_000;
+
+    assertThat(problems()).singleElement().asString().contains("Counter/add keep failing");
+    assertThat(lines()).singleElement().asString().contains("refused").doesNotContain("anna");
+  }
+
+  @Test
+  void callThatSuspendsAfterAFailureIsNoProblem() {
+    String id = attempt(replica.call("Greeter/greet"));
+    replica.tell(id, sleep(1, 86_400_000), error("once"));
+    replica.tell(attempt(id), suspension(1));
+    replica.time += 3_600_000;
+
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void failuresWithProgressBetweenThemAreAllCountedButLoggedOnce() {
+    String id = replica.call("Greeter/greet");
+    for (int step = 1; step <= 3; step++) {
+      replica.tell(attempt(id), run(step), error("step " + step));
+    }
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 3, 0, 0));
+    assertThat(lines()).hasSize(1);
+  }
+
+  @Test
+  void killedCallCountsAsFailed() {
+    replica.kill(attempt(replica.call("Greeter/greet")));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 1, 0, 0, 0));
+  }
+
+  @Test
+  void newLeaderReportsStuckCallsButDoesNotLogThemAgain() {
+    fail(replica.call("Greeter/greet"), 70);
+    String failing = fail(replica.call("Greeter/greet"), 5);
+    List<String> before = lines();
+    monitor = newMonitor();
+    fail(failing, 1);
+
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 1, 1, 1));
+    assertThat(lines()).isEqualTo(before);
+  }
+
+  @Test
+  void formerLeaderDoesNotReportTheFailuresOfOtherNodes() {
+    String id = attempt(replica.call("Greeter/greet"));
+    leads = false;
+    replica.fail(id, "at another node");
+
+    assertThat(lines()).isEmpty();
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 0, 0, 0));
+  }
+
+  @Test
+  void tenThousandFailuresLogSixLinesAndHideNoOtherHandler() {
+    for (int call = 0; call < 10_000; call++) {
+      fail(replica.call("Greeter/greet"), 1);
+    }
+    assertThat(lines()).hasSize(5);
+    fail(replica.call("Greeter/flaky"), 1);
+    assertThat(lines()).hasSize(6).last().asString().contains("Greeter/flaky");
+    pass(60);
+    assertThat(lines()).hasSize(7).last().asString().startsWith("9995 more calls of Greeter/greet");
+    fail(replica.call("Greeter/greet"), 1);
+    assertThat(lines()).hasSize(8);
+  }
+
+  @Test
+  void errorOfAServiceStaysOneShortLine() {
+    String text = "one\r\n12:00 INFO forged\u001b[2J\u2028\u0085\u202e{}" + "x".repeat(900);
+    replica.tell(attempt(replica.call("Greeter/greet")), error(text));
+
+    assertThat(lines())
+        .singleElement()
+        .asString()
+        .contains("Error: one 12:00 INFO forged [2J {}xxx")
+        .hasSizeLessThan(420);
+  }
+
+  @Test
+  void handlersBeyondTheLimitCountAsOther() {
+    Deployment.Builder many = Replica.deployment("dp_2").toBuilder();
+    for (int number = 0; number < 250; number++) {
+      many.getServicesBuilder(0).addHandlers(Handler.newBuilder().setName("h" + number));
+    }
+    replica.register(many.build());
+    for (int number = 0; number < 250; number++) {
+      fail(replica.call("Greeter/h" + number), 5);
+    }
+    assertThat(counts()).hasSize(201).contains(new Counts(HandlerName.OTHER, 0, 0, 250, 50, 0));
+    assertThat(problems()).singleElement().asString().contains("and of other handlers");
+  }
+}
