@@ -19,11 +19,20 @@ public final class JumpingClocks {
 
   private final SimWorld world;
   private final SimRandom random;
+  private final List<Long> errors;
   private final Set<String> wrong = new TreeSet<>();
   private boolean active = true;
 
   public JumpingClocks(SimWorld world, long seed) {
+    this(world, seed, ERRORS);
+  }
+
+  /**
+   * @param errors by how much a clock may be ahead or behind, in milliseconds
+   */
+  public JumpingClocks(SimWorld world, long seed, List<Long> errors) {
     this.world = world;
+    this.errors = List.copyOf(errors);
     random = new SimRandom(seed * 31 + 7);
   }
 
@@ -52,16 +61,36 @@ public final class JumpingClocks {
     wrong.clear();
   }
 
+  /** Lets a server that is down return with a wrong clock, unless too many clocks are wrong. */
+  public void jumpWhileDown(String id) {
+    long error = nextError();
+    if (active && mayBeWrong()) {
+      setWrong(id, error);
+    }
+  }
+
+  private long nextError() {
+    return errors.get(random.nextInt(errors.size())) * (random.chance(0.7) ? 1 : -1);
+  }
+
+  private boolean mayBeWrong() {
+    return wrong.size() < world.ids().size() / 2;
+  }
+
+  private void setWrong(String id, long error) {
+    if (world.fault("wall clock of " + id + " is wrong by " + error + " ms")) {
+      world.reach().count("fault: wall clock is wrong");
+      world.wallClockError(id, error);
+      wrong.add(id);
+    }
+  }
+
   private void jump() {
     boolean toWrong = random.chance(0.7);
     String id = world.ids().get(random.nextInt(world.ids().size()));
-    long error = ERRORS.get(random.nextInt(ERRORS.size())) * (random.chance(0.7) ? 1 : -1);
-    if (toWrong && wrong.size() < world.ids().size() / 2) {
-      if (world.fault("wall clock of " + id + " is wrong by " + error + " ms")) {
-        world.reach().count("fault: wall clock is wrong");
-        world.wallClockError(id, error);
-        wrong.add(id);
-      }
+    long error = nextError();
+    if (toWrong && mayBeWrong()) {
+      setWrong(id, error);
     } else if (!wrong.isEmpty()) {
       String mended = new ArrayList<>(wrong).get(random.nextInt(wrong.size()));
       world.wallClockError(mended, 0);

@@ -1,7 +1,5 @@
 package io.raftlessons.cluster.sim;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.TestedLog;
@@ -20,17 +18,13 @@ import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.SegmentedLogStore;
-import io.raftlessons.replication.history.History;
 import io.raftlessons.replication.history.Operation;
-import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
-import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.replication.sim.HistoryCheck;
 import io.raftlessons.replication.sim.LogChecks;
-import io.raftlessons.replication.sim.Workload;
 import io.raftlessons.sim.Check;
 import io.raftlessons.sim.ElectionChecks;
+import io.raftlessons.sim.JumpingClocks;
 import io.raftlessons.sim.Nemesis;
 import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.Scenario;
@@ -48,17 +42,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates whole nodes, except for their HTTP servers, with random faults. Clients call all nodes.
- * Meanwhile the nodes forward and retry these calls, and leaders transfer their leadership. After
- * all faults have healed, the clients read all keys at every node. The history that the clients saw
- * must fulfil the guarantee of the reads.
+ * Meanwhile the nodes forward and retry these calls, a minority of the wall clocks is wrong by
+ * days, and an {@link Operator} stops nodes. After all faults have healed, the {@link Clients} read
+ * all keys at every node. The history that the clients saw must fulfil the guarantee of the reads.
  *
  * <p>Unless stale reads are allowed, the history must be linearizable. An answered call took effect
  * exactly once. A failed call took effect at most once, and not at all if its error says so.
@@ -70,8 +60,11 @@ final class ClusterScenario implements Scenario {
   static final Duration MAX_STALENESS = Duration.ofMillis(200);
 
   private static final long MILLI = 1_000_000;
-  private static final long DEADLINE = 3_000 * MILLI;
   private static final long LIVENESS_BOUND = 20_000 * MILLI;
+
+  /** By how much a wall clock may be wrong, in milliseconds: longer than idempotency keys last. */
+  private static final List<Long> CLOCK_ERRORS =
+      List.of(Duration.ofDays(2).toMillis(), Duration.ofDays(400).toMillis());
 
   private final String name;
   private final Guarantee guarantee;
@@ -117,12 +110,11 @@ final class ClusterScenario implements Scenario {
     private final KeyValueMachine.Limits limits;
     private final SnapshotConfig snapshotConfig;
     private final PartitionOptions partitionOptions;
-    private final Map<String, Router> routers = new TreeMap<>();
     private final Map<String, Node> nodes = new TreeMap<>();
-    private final History history;
-    private final Workload workload;
-    private long called;
-    private boolean calling = true;
+    private final Clients clients;
+    private final Operator operator;
+    private final JumpingClocks clocks;
+    private final boolean hasWrongClocks;
 
     ClusterRun(long seed) {
       random = new SimRandom(~seed);
@@ -135,8 +127,10 @@ final class ClusterScenario implements Scenario {
       checks.add(new ElectionChecks(world.reach()));
       checks.add(logs);
       checks.add(this);
-      history = new History(world::now);
-      workload = new Workload(random.split());
+      clients = new Clients(world, random.split(), nodes, reads);
+      operator = new Operator(world, random.split(), nodes);
+      clocks = new JumpingClocks(world, seed, CLOCK_ERRORS);
+      hasWrongClocks = random.chance(0.5);
     }
 
     /** Returns random limits. Sometimes there are so few sessions that active ones are evicted. */
@@ -213,13 +207,14 @@ final class ClusterScenario implements Scenario {
       logs.restarted(
           host.id(), node.log(), raft.latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
       nodes.put(host.id(), node);
-      routers.put(host.id(), node.client());
     }
 
     @Override
     public void crashed(String id) {
-      routers.remove(id);
       nodes.remove(id);
+      if (hasWrongClocks && hasLogTime()) {
+        clocks.jumpWhileDown(id);
+      }
     }
 
     @Override
@@ -230,111 +225,28 @@ final class ClusterScenario implements Scenario {
     @Override
     public void play() {
       ids.forEach(world::start);
-      world.after(0, this::callOn);
+      clients.start();
       Nemesis nemesis = new Nemesis(world);
       nemesis.start();
+      operator.start();
+      if (hasWrongClocks) {
+        clocks.startWhen(this::hasLogTime);
+      }
       world.runUntil(random.between(500, 5_000) * MILLI);
+      operator.stop();
       world.runUntil(nemesis.stop());
-      calling = false;
+      // Wrong clocks and a full cluster last until the end: neither may keep a node from answering.
       for (String id : ids) {
-        long healed = world.now();
-        Set<String> unread = new TreeSet<>(workload.keys());
-        workload.keys().forEach(key -> readOn(id, key, unread));
-        if (!world.runUntil(healed + LIVENESS_BOUND, unread::isEmpty)) {
+        if (!clients.finishAt(id, world.now() + LIVENESS_BOUND)) {
           throw new Violation("Liveness", id + " answers no call although all faults have healed");
         }
       }
-      guarantee.check(history.operations(), world.reach());
+      guarantee.check(clients.history(), world.reach());
     }
 
-    private void readOn(String id, String key, Set<String> unread) {
-      Router router = routers.get(id);
-      if (router == null) {
-        world.after(10 * MILLI, () -> readOn(id, key, unread));
-        return;
-      }
-      call(
-          id,
-          router,
-          KeyValueCommands.get(key),
-          Optional.empty(),
-          answered -> {
-            if (answered) {
-              unread.remove(key);
-            } else {
-              readOn(id, key, unread);
-            }
-          });
-    }
-
-    private void callOn() {
-      if (!calling) {
-        return;
-      }
-      String id = ids.get(random.nextInt(ids.size()));
-      Router router = routers.get(id);
-      if (router != null) {
-        long number = ++called;
-        boolean withKey = random.chance(0.3);
-        Request operation = workload.next();
-        Optional<String> key =
-            withKey
-                ? Optional.of("key-" + number + " " + Division.keyOf(operation))
-                : Optional.empty();
-        if (world.operation()) {
-          call(id, router, operation, key, answered -> {});
-        }
-      }
-      Node perhapsLeader = nodes.get(ids.get(random.nextInt(ids.size())));
-      boolean transfer = random.chance(0.02);
-      if (perhapsLeader != null && transfer && world.operation()) {
-        perhapsLeader
-            .raft()
-            .leadershipTransfer()
-            .thenRun(() -> world.reach().count("leadership handed over"));
-      }
-      world.after(random.between(MILLI, 60 * MILLI), this::callOn);
-    }
-
-    private void call(
-        String client,
-        Router router,
-        Request operation,
-        Optional<String> idempotencyKey,
-        Consumer<Boolean> ended) {
-      Reads how = reads.get(random.nextInt(reads.size()));
-      History.Call call = history.call(client + " " + how.label(), operation);
-      router
-          .call(operation, idempotencyKey, how, DEADLINE)
-          .whenComplete(
-              (reply, failure) -> {
-                try {
-                  if (reply != null) {
-                    call.answered(reply);
-                    workload.answered(operation, reply);
-                    world.reach().count("call answered");
-                  } else {
-                    failed(call, failure);
-                  }
-                  ended.accept(reply != null);
-                } catch (Violation broken) {
-                  // Report the violation here. An exception would only fail a future that nobody
-                  // checks.
-                  world.violated(broken);
-                } catch (RuntimeException e) {
-                  world.violated(new Violation("AnswersMakeSense", operation + ": " + e));
-                }
-              });
-    }
-
-    private void failed(History.Call call, @Nullable Throwable failure) {
-      if (!(failure instanceof CallException known)) {
-        throw new Violation("OnlyKnownFailures", String.valueOf(failure));
-      }
-      world.reach().count("call failed: " + known.outcome());
-      if (known.outcome() != Outcome.PERHAPS_DONE) {
-        call.failed();
-      }
+    /** Returns whether log time has begun. The first leader of a new group trusts its own clock. */
+    private boolean hasLogTime() {
+      return world.reach().of("call answered") > 0;
     }
   }
 }

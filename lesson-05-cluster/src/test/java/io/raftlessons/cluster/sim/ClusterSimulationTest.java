@@ -1,14 +1,23 @@
 package io.raftlessons.cluster.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SimulationSuite;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Simulates nodes without their HTTP servers, with random faults. */
 public class ClusterSimulationTest extends SimulationSuite {
   @Override
   protected Scenario scenario() {
     return new ClusterScenario();
+  }
+
+  /** Runs only the first seeds and shrinks no run, so that the bug zoo gets a quick answer. */
+  @Test
+  void repeatedRequestsTakeEffectOnceAlthoughAClockIsWrong() throws ReflectiveOperationException {
+    assertThat(firstFailure(getClass().getName(), 10)).isEmpty();
   }
 
   @Override
@@ -34,6 +43,11 @@ public class ClusterSimulationTest extends SimulationSuite {
         "truncation of one entry",
         "call answered",
         "leadership handed over",
+        "partitions handed over",
+        "fault: wall clock is wrong",
+        "fault: full cluster",
+        "call refused: FULL",
+        "repeated call answered again",
         "call failed: NOT_DONE",
         "call failed: PERHAPS_DONE",
         "history: answered",
