@@ -25,9 +25,6 @@ final class HandshakeMonitor extends ChannelInboundHandlerAdapter {
   /** The first byte of each TLS connection. */
   private static final byte TLS = 22;
 
-  private static final byte ALERT = 21;
-  private static final byte WARNING = 1;
-
   private static final int SETTINGS_FRAME = 4;
   private static final int GO_AWAY_FRAME = 7;
   private static final int INADEQUATE_SECURITY = 12;
@@ -37,14 +34,13 @@ final class HandshakeMonitor extends ChannelInboundHandlerAdapter {
     /** No byte has arrived. */
     NEW,
     ACCEPTED,
-    REFUSED,
-    /** The client gave up during the handshake, for example after a timeout. */
-    GIVEN_UP
+    REFUSED
   }
 
   private final String server;
   private final boolean expectsTls;
   private final RareEvent failure;
+  private final TlsCancellation cancellation = new TlsCancellation();
   private State state = State.NEW;
 
   private HandshakeMonitor(String server, boolean expectsTls, RareEvent failure) {
@@ -90,8 +86,8 @@ final class HandshakeMonitor extends ChannelInboundHandlerAdapter {
         context.writeAndFlush(refusal()).addListener(ChannelFutureListener.CLOSE);
       }
     }
-    if (state == State.ACCEPTED && isWarning(bytes)) {
-      state = State.GIVEN_UP;
+    if (state == State.ACCEPTED && expectsTls) {
+      cancellation.read(bytes);
     }
     if (state == State.REFUSED) {
       ReferenceCountUtil.release(message);
@@ -100,22 +96,10 @@ final class HandshakeMonitor extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /**
-   * Returns whether these bytes begin with an alert that is neither encrypted nor an error. A
-   * client sends one if it gives up before it has received the server's keys.
-   */
-  private static boolean isWarning(ByteBuf bytes) {
-    int start = bytes.readerIndex();
-    return bytes.readableBytes() >= 7
-        && bytes.getByte(start) == ALERT
-        && bytes.getShort(start + 3) == 2 // the length; encrypted alerts are longer
-        && bytes.getByte(start + 5) == WARNING;
-  }
-
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     SslHandler tls = context.pipeline().get(SslHandler.class);
-    if (tls != null && state == State.ACCEPTED) {
+    if (tls != null && state == State.ACCEPTED && !cancellation.isCancelled()) {
       String why = PeerTls.failure(tls.handshakeFuture().cause());
       if (why != null) {
         report(context, why);

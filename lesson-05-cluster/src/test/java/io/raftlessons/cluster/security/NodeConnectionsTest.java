@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -248,6 +249,77 @@ class NodeConnectionsTest {
       client.getOutputStream().write(HexFormat.of().parseHex(alerts));
       client.getInputStream().readAllBytes();
     }
+    assertNothingWasReported(one);
+  }
+
+  /**
+   * A server that has just started may be so slow that it reads the client's first message together
+   * with the alerts. The network may also split the bytes at any place.
+   *
+   * @param held how many bytes of the alerts arrive only after the server has answered
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3, 10, 13})
+  void clientThatGivesUpBeforeTheServerReadsIsNotReported(int held) throws Exception {
+    GrpcTransport one = start("node-1", authority.node("node-1").peers());
+    SSLEngine tls = SSLContext.getDefault().createSSLEngine();
+    tls.setUseClientMode(true);
+    ByteBuffer bytes = ByteBuffer.allocate(2 * tls.getSession().getPacketBufferSize());
+    tls.wrap(ByteBuffer.allocate(0), bytes);
+    bytes.put(HexFormat.of().parseHex("1503030002015a15030300020100"));
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), one.port())) {
+      client.getOutputStream().write(bytes.array(), 0, bytes.position() - held);
+      if (client.getInputStream().read() >= 0 && held > 7) {
+        client.getOutputStream().write(bytes.array(), bytes.position() - held, held);
+      }
+      client.getInputStream().readAllBytes();
+    }
+    assertNothingWasReported(one);
+  }
+
+  /** A client that gives up later already has keys, so it encrypts its alerts. */
+  @Test
+  void clientThatGivesUpAfterTheServersFirstRecordIsNotReported() throws Exception {
+    GrpcTransport one = start("node-1", authority.node("node-1").peers());
+    SSLEngine tls = SSLContext.getDefault().createSSLEngine();
+    tls.setUseClientMode(true);
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), one.port())) {
+      send(tls, client);
+      byte[] header = client.getInputStream().readNBytes(5);
+      byte[] body = client.getInputStream().readNBytes(ByteBuffer.wrap(header).getShort(3));
+      tls.unwrap(
+          ByteBuffer.allocate(header.length + body.length).put(header).put(body).flip(),
+          ByteBuffer.allocate(tls.getSession().getApplicationBufferSize()));
+      tls.getDelegatedTask().run();
+      tls.closeOutbound();
+      send(tls, client);
+      client.getInputStream().readAllBytes();
+    }
+    assertNothingWasReported(one);
+  }
+
+  /** Sends all records that the engine has for the server. */
+  private static void send(SSLEngine tls, Socket client) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(2 * tls.getSession().getPacketBufferSize());
+    do {
+      tls.wrap(ByteBuffer.allocate(0), bytes);
+    } while (tls.getHandshakeStatus() == HandshakeStatus.NEED_WRAP);
+    client.getOutputStream().write(bytes.array(), 0, bytes.position());
+  }
+
+  @Test
+  void clientThatEndsTheHandshakeWithAnErrorIsReported() throws Exception {
+    GrpcTransport one = start("node-1", authority.node("node-1").peers());
+    SSLEngine tls = SSLContext.getDefault().createSSLEngine();
+    tls.setUseClientMode(true);
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), one.port())) {
+      send(tls, client);
+      client.getOutputStream().write(HexFormat.of().parseHex("15030300020228")); // a fatal alert
+      awaitWarning("node-1 refuses a client", "no TLS connection");
+    }
+  }
+
+  private void assertNothingWasReported(GrpcTransport one) throws IOException {
     // The server reports only one failure a minute, so this one would be missing after another.
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), one.port())) {
       client.getOutputStream().write('P');
