@@ -47,6 +47,9 @@ public abstract class TestHost implements Host {
 
     private long rungAt;
 
+    /** Runs before each task is posted. A test may throw an error here. */
+    public Runnable beforePost = () -> {};
+
     private final class Alarm implements Timer {
       final long at;
       final Runnable task;
@@ -69,6 +72,7 @@ public abstract class TestHost implements Host {
 
     @Override
     public void execute(Runnable task) {
+      beforePost.run();
       tasks.add(task);
     }
 

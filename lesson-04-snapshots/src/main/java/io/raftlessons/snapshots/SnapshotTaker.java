@@ -1,6 +1,7 @@
 package io.raftlessons.snapshots;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.replication.MachineView;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.Replica;
@@ -81,7 +82,9 @@ final class SnapshotTaker {
       Snapshots snapshots,
       long lastIndex) {
     raft = host.loop("raft");
-    loop = host.loop("snapshot");
+    // Failures of the machine and the store are handled. Any other error may lose a task between
+    // two loops, and then the waiting callers would never get an answer.
+    loop = new FailStopLoop(host.loop("snapshot"), replica::fail);
     callbacks = host.callbacks();
     random = host.random();
     pauses = random;
@@ -146,13 +149,10 @@ final class SnapshotTaker {
     if (stopped || by != reloads) {
       return;
     }
-    try {
-      if (replica.indexes().lastApplied() - lastIndex >= config.threshold()) {
-        takeIfIdle();
-      }
-    } finally {
-      schedule(); // also after an error, which would otherwise end all automatic snapshots
+    if (replica.indexes().lastApplied() - lastIndex >= config.threshold()) {
+      takeIfIdle();
     }
+    schedule();
   }
 
   /** Takes a snapshot now. May be called on any thread. */
@@ -222,8 +222,12 @@ final class SnapshotTaker {
   }
 
   private void view() {
-    replica.view(
-        view -> loop.execute(() -> write(view)), cause -> loop.execute(() -> notTaken(cause)));
+    try {
+      replica.view(
+          view -> loop.execute(() -> write(view)), cause -> loop.execute(() -> notTaken(cause)));
+    } catch (Throwable notRequested) {
+      notTaken(notRequested);
+    }
   }
 
   private void write(MachineView view) {
@@ -289,15 +293,13 @@ final class SnapshotTaker {
   }
 
   private void finish(End end) {
-    CompletableFuture<SnapshotMeta> first = waiting.poll();
-    try {
-      if (first != null) {
-        callbacks.execute(() -> end.of(first));
-      }
-    } finally {
-      if (!waiting.isEmpty()) {
-        view();
-      }
+    CompletableFuture<SnapshotMeta> first = waiting.peek();
+    if (first != null) {
+      callbacks.execute(() -> end.of(first));
+      waiting.remove(); // last, so that a stop answers the caller if the line above throws
+    }
+    if (!waiting.isEmpty()) {
+      view();
     }
   }
 

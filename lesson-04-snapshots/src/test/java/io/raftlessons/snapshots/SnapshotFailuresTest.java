@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.ByteArrayInputStream;
@@ -11,8 +12,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -75,8 +78,38 @@ class SnapshotFailuresTest {
     assertThat(raft.stats()).containsEntry("snapshot_take_failures", "none");
   }
 
+  /**
+   * Memory may run out whenever one loop posts a task to another.
+   *
+   * @param skipped how many tasks are posted to the loop before the error
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"create", "write", "publish"})
+  @CsvSource({"apply, 0", "apply, 1", "snapshot, 0", "raft, 0", "callbacks, 0"})
+  void errorBetweenTwoLoopsLeavesNoFutureOpen(String loop, int skipped) throws IOException {
+    ManualCluster group = ManualCluster.running(1);
+    group.write(1, 3);
+    Raft raft = group.leader();
+    List<CompletableFuture<SnapshotMeta>> futures =
+        List.of(raft.snapshot(), raft.snapshot(), raft.snapshot());
+    AtomicInteger posts = new AtomicInteger();
+    OutOfMemoryError error = new OutOfMemoryError("injected");
+    group.host(raft.id()).loop(loop).beforePost =
+        () -> {
+          if (posts.getAndIncrement() == skipped) {
+            throw error;
+          }
+        };
+
+    // A real loop logs the error and continues.
+    assertThat(catchThrowable(() -> group.run(10))).isIn(null, error);
+    group.run(10);
+
+    assertThat(posts.get()).isGreaterThan(skipped);
+    assertThat(futures).allMatch(CompletableFuture::isDone);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "write", "publish", "cancel"})
   void errorInStoreEndsOnlyOneSnapshot(String method) throws IOException {
     ManualCluster group = ManualCluster.running(1);
     group.write(1, 3);
