@@ -8,6 +8,7 @@
   <logger name="io.raftlessons.reach" level="INFO"/>
   <!-- simulated crashes tear a log thousands of times -->
   <logger name="io.raftlessons.replication.SegmentRecovery" level="ERROR"/>
+  <logger name="io.raftlessons.core.SyncWatch" level="ERROR"/>
   <logger name="io.raftlessons.replication.Preallocator" level="ERROR"/>
   <logger name="io.raftlessons.snapshots.FailureStreak" level="ERROR"/>
   <logger name="io.raftlessons.snapshots.SnapshotIo" level="ERROR"/>

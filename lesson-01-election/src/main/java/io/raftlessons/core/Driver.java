@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link GroupCommit} decides when to write, and which {@link SendAfterSync} has to wait.
  *
- * <p>All methods except {@link #start}, {@link #step} and {@link #stop} run on the raft loop.
- * Stores are written on the I/O loop.
+ * <p>Methods run on the raft loop unless they say otherwise. Stores are written on the I/O loop.
  */
 public final class Driver {
   /** Writes to one store. Its methods block and run on the I/O loop. */
@@ -126,7 +125,7 @@ public final class Driver {
           failed.accept(cause);
           host.serverFailed(config.localId(), cause);
         };
-    watch = new SyncWatch(config);
+    watch = new SyncWatch(config.localId(), "the Raft log", config.electionTimeoutNanos());
     on(RoleChanged.class, changed -> {});
   }
 
@@ -214,8 +213,10 @@ public final class Driver {
       return;
     }
     try {
+      watch.report(raft.now());
       if (syncHangs()) {
-        run("hung sync", now -> core.step(now, Step::becomeFollower));
+        watch.resigns(raft.now(), "the Raft group");
+        run("hung sync", core::resign);
       }
       run(what, input);
     } catch (Throwable e) {
@@ -228,7 +229,15 @@ public final class Driver {
    * so that another server can lead (in the spirit of thesis 6.2).
    */
   private boolean syncHangs() {
-    return core.role() == Role.LEADER && commit.isSyncing() && watch.hangs(raft.now());
+    return core.role() == Role.LEADER && watch.mustResign(raft.now(), core::refusesBecauseOfDisk);
+  }
+
+  /**
+   * Returns how long the sync in flight has taken so far, in nanoseconds; 0 if there is none. May
+   * be called from any thread.
+   */
+  public long pendingSyncNanos() {
+    return watch.pendingNanos(raft.now());
   }
 
   private void run(Object what, Input input) {
@@ -317,10 +326,13 @@ public final class Driver {
 
   /** Writes a batch and makes it durable, on the I/O loop. */
   private void write(List<Write> writes) throws IOException {
-    for (Store<?> store : stores) {
-      store.write(writes);
+    try {
+      for (Store<?> store : stores) {
+        store.write(writes);
+      }
+    } finally {
+      watch.ended(raft.now());
     }
-    watch.ended(raft.now());
   }
 
   private void synced(GroupCommit.Batch<Write> batch) {

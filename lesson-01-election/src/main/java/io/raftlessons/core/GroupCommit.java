@@ -95,11 +95,6 @@ public final class GroupCommit<W> {
     return covering != null;
   }
 
-  /** Returns whether a sync is in flight. */
-  boolean isSyncing() {
-    return inFlight != null;
-  }
-
   /** Returns whether the next sync should start. */
   public boolean isDue() {
     return inFlight == null && !collecting.writes().isEmpty();

@@ -61,6 +61,17 @@ public interface Part extends RoleListener {
     return Long.MAX_VALUE;
   }
 
+  /**
+   * Returns whether this leader must refuse commands only because of its own disk, so that another
+   * leader could accept them.
+   */
+  default boolean refusesBecauseOfDisk() {
+    return false;
+  }
+
+  /** Called on a leader whose disk hangs, just before it steps down. */
+  default void beforeResigning(Step step) {}
+
   /** Appends this part's state as canonical text: equal states produce equal text. */
   default void describe(StringBuilder text) {}
 }

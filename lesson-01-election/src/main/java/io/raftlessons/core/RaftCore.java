@@ -102,6 +102,21 @@ public final class RaftCore {
     return run(now, call::accept);
   }
 
+  /** Returns whether a part must refuse commands only because of this leader's own disk. */
+  boolean refusesBecauseOfDisk() {
+    return parts.stream().anyMatch(Part::refusesBecauseOfDisk);
+  }
+
+  /** Ends the leadership of this server, because its disk hangs. */
+  Effects resign(long now) {
+    return run(
+        now,
+        step -> {
+          parts.forEach(part -> part.beforeResigning(step));
+          step.becomeFollower();
+        });
+  }
+
   public Role role() {
     return role;
   }

@@ -189,6 +189,16 @@ public abstract class AbstractReplication implements Replication {
     log.persisted(write);
   }
 
+  /**
+   * {@inheritDoc} The followers must have committed entries that this disk lacks. Otherwise they
+   * are no quorum without this server, or their disks are no faster.
+   */
+  @Override
+  public boolean refusesBecauseOfDisk() {
+    boolean machineWaitsForDisk = admission.isMachineBehind() && machine.isLoading();
+    return commitIndex > log.persistedIndex() && (admission.isDiskBehind() || machineWaitsForDisk);
+  }
+
   @Override
   public void onTime(Step step) {
     followers.onTime(step);

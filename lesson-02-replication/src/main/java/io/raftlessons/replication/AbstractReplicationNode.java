@@ -206,6 +206,14 @@ public abstract class AbstractReplicationNode {
         : Optional.of(Instant.ofEpochMilli(ahead.getAsLong() + replica.raft.now() / 1_000_000));
   }
 
+  /**
+   * Returns how long the current sync of the log or the vote has taken so far; zero if none is
+   * running. A value of several seconds means that the disk hangs.
+   */
+  public Duration pendingSync() {
+    return Duration.ofNanos(replica.driver.pendingSyncNanos());
+  }
+
   /** Returns the indexes of the log at one moment. */
   public Replica.Indexes indexes() {
     return replica.published.indexes();

@@ -99,13 +99,13 @@ final class Admission {
     if (uncommittedBytes > 0 && uncommittedBytes + bytes > bounds.maxUncommittedBytes()) {
       return refused(step, Reason.BUSY, uncommittedBytes + " bytes are not committed yet");
     }
-    if (log.unpersistedBytes() > bounds.maxUncommittedBytes()) {
+    if (isDiskBehind()) {
       return refused(
           step,
           Reason.BUSY,
           log.unpersistedBytes() + " bytes are not on the leader's own disk yet");
     }
-    if (backlogBytes > bounds.maxUncommittedBytes()) {
+    if (isMachineBehind()) {
       return refused(
           step,
           Reason.BUSY,
@@ -121,6 +121,16 @@ final class Admission {
     }
     return gate.proposalRefused(step)
         .flatMap(closed -> refused(step, reason(closed.why()), closed.text()));
+  }
+
+  /** Returns whether too many entries wait for the leader's own disk. */
+  boolean isDiskBehind() {
+    return log.unpersistedBytes() > bounds.maxUncommittedBytes();
+  }
+
+  /** Returns whether too many committed entries wait for the leader's state machine. */
+  boolean isMachineBehind() {
+    return backlogBytes > bounds.maxUncommittedBytes();
   }
 
   private static Reason reason(Gate.Why why) {

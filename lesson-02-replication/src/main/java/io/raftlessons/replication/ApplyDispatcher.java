@@ -40,6 +40,11 @@ final class ApplyDispatcher {
     return lastApplied;
   }
 
+  /** Returns whether the machine's next entries are being read from the disk. */
+  boolean isLoading() {
+    return loading;
+  }
+
   void applied(long index) {
     lastApplied = index;
     if (index == handedOut) {

@@ -87,7 +87,7 @@ public final class Replica extends AbstractReplicationNode {
 
   final Setup setup;
   private final Host host;
-  private final Driver driver;
+  final Driver driver;
   final EventLoop raft;
   private final EventLoop io;
   private final EventLoop apply;

@@ -135,6 +135,27 @@ class ProposalTest {
     assertThat(f.propose(100)).isInstanceOf(Accepted.class);
   }
 
+  /** The state machine is behind only because the disk does not return its next entries. */
+  @Test
+  void leaderWhoseMachineWaitsForItsDiskRefusesBecauseOfTheDisk() {
+    ReplicationConfig tinyCache = new ReplicationConfig(MIB, 100, MIB, 1_000, MIB, 1, 1);
+    ReplicationFixture f = group(3).bounds(tinyCache).start().leadSettled();
+    for (int i = 0; i < 3; i++) {
+      f.propose(10);
+      f.persist();
+      f.hasAll("s2");
+    }
+    while (f.propose(10) instanceof Accepted) {
+      f.hasAll("s2");
+      f.hasAll("s3");
+    }
+    assertThat(refused(f.propose(10)).why()).contains("state machine is behind");
+    assertThat(f.replication.refusesBecauseOfDisk()).as("while the machine is busy").isFalse();
+
+    f.step(s -> f.replication.applied(s, f.replication.lastApplied() + 1));
+    assertThat(f.replication.refusesBecauseOfDisk()).isTrue();
+  }
+
   @Test
   void singleCommandAboveTheLimitIsAccepted() {
     ReplicationFixture f = group(3).bounds(bounds(10, 1000)).start().leadSettled();

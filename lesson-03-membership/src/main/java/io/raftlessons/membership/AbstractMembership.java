@@ -292,6 +292,14 @@ public abstract class AbstractMembership implements Membership {
     step.sendNow(target, Envelope.newBuilder().setTimeoutNow(TimeoutNow.getDefaultInstance()));
   }
 
+  /** Names a successor, so that the group need not wait for an election timeout. */
+  @Override
+  public void beforeResigning(Step step) {
+    Optional<String> next =
+        transfer.underWay() ? Optional.of(transfer.target()) : mostAdvanced(step);
+    next.ifPresent(voter -> sendTimeoutNow(step, voter));
+  }
+
   @Override
   public void onTime(Step step) {
     if (transfer.underWay() && step.now() >= transfer.deadline()) {

@@ -84,6 +84,9 @@ final class ManualCluster {
   final Map<String, Lines> machines = new TreeMap<>();
   final TreeSet<String> cutOff = new TreeSet<>();
 
+  /** The servers whose I/O loop does not run, so that their syncs do not end. */
+  final TreeSet<String> hungDisks = new TreeSet<>();
+
   /** Returns whether a message is lost. */
   Predicate<Envelope> lost = message -> false;
 
@@ -194,10 +197,15 @@ final class ManualCluster {
       List<Envelope> arriving = List.copyOf(underWay);
       underWay.clear();
       arriving.forEach(this::deliver);
-      for (ManualHost host : hosts.values()) {
-        host.advance(1);
-        host.settle();
-      }
+      hosts.forEach(
+          (id, host) -> {
+            host.advance(1);
+            if (hungDisks.contains(id)) {
+              List.of("apply", "raft", "callbacks").forEach(loop -> host.loop(loop).run());
+            } else {
+              host.settle();
+            }
+          });
     }
   }
 
