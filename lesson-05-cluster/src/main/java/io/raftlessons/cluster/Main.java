@@ -2,6 +2,7 @@ package io.raftlessons.cluster;
 
 import io.raftlessons.cluster.launcher.ClusterCommand;
 import io.raftlessons.cluster.node.GrpcLog;
+import io.raftlessons.cluster.node.OutputQueue;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 
@@ -10,6 +11,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    if (ClusterCommand.runsNodes(args)) {
+      OutputQueue.install();
+    }
     GrpcLog.install();
     PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
     PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());

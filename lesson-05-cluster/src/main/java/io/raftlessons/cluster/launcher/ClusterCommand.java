@@ -33,12 +33,7 @@ public final class ClusterCommand {
       PrintWriter out,
       PrintWriter err) {
     Map<String, BaseCommand> commands = commands();
-    // The first argument may be the name of a file with arguments.
-    List<String> expanded =
-        new CommandLine(CommandSpec.create())
-            .setUnmatchedArgumentsAllowed(true)
-            .parseArgs(args)
-            .expandedArgs();
+    List<String> expanded = expanded(args);
     if (!expanded.isEmpty() && commands.containsKey(expanded.get(0))) {
       // To build the others takes longer than most commands.
       commands.keySet().retainAll(Set.of(expanded.get(0)));
@@ -64,6 +59,22 @@ public final class ClusterCommand {
       return CommandLine.ExitCode.USAGE;
     }
     return cluster.execute(args);
+  }
+
+  /**
+   * Returns whether a command line runs nodes. Such a command must not wait for the reader of its
+   * output, whereas all other commands must not lose a line.
+   */
+  public static boolean runsNodes(String[] args) {
+    return expanded(args).stream().limit(1).anyMatch(Set.of("up", "node")::contains);
+  }
+
+  /** Returns the arguments, of which the first may be the name of a file with arguments. */
+  private static List<String> expanded(String[] args) {
+    return new CommandLine(CommandSpec.create())
+        .setUnmatchedArgumentsAllowed(true)
+        .parseArgs(args)
+        .expandedArgs();
   }
 
   /** Returns the object with the method of each subcommand, in the order of the help. */

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlClient;
 import io.raftlessons.cluster.control.ControlException;
 import io.raftlessons.cluster.node.NodeMain;
+import io.raftlessons.cluster.node.OutputQueue;
 import io.raftlessons.cluster.security.ReachablePorts;
 import java.io.File;
 import java.io.IOException;
@@ -71,8 +72,12 @@ final class UpCommand extends BaseCommand {
     }
     Launcher.Console console = new Launcher.Console(out(), !background);
     Launcher launcher = new Launcher(config, nodes, mine, chaos, console);
-    Thread hook = new Thread(launcher::close, "shutdown");
-    Runtime.getRuntime().addShutdownHook(hook);
+    Runnable shutDown =
+        () -> {
+          launcher.close();
+          OutputQueue.drainStandardStreams();
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(shutDown, "shutdown"));
     try {
       console.event("starting the nodes in " + config.dataDirectory());
       launcher.start();

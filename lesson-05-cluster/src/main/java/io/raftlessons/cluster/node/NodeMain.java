@@ -93,6 +93,7 @@ public final class NodeMain implements Callable<Integer> {
   }
 
   public static void main(String[] args) {
+    OutputQueue.install();
     GrpcLog.install();
     CommandLine command = new CommandLine(new NodeMain(System.getenv()));
     SettingFlags.addHelp(command.getCommandSpec());
