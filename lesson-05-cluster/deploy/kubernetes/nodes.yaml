@@ -25,6 +25,8 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: {app.kubernetes.io/name: raft}
+      # The preStop hook takes 5 s, and a node with running handlers needs up to 16 s to stop.
+      terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       enableServiceLinks: false # They would add variables such as RAFT_PORT.
       securityContext:

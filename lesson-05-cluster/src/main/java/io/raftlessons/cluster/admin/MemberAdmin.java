@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.admin;
 
+import io.grpc.StatusRuntimeException;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
@@ -13,14 +14,18 @@ import io.raftlessons.cluster.operator.OperatorException;
 import io.raftlessons.cluster.operator.wire.Changed;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
+import io.raftlessons.cluster.services.invoker.Invoker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -46,7 +51,9 @@ public final class MemberAdmin implements AdminRoutes {
   private static final int MAX_REQUESTS = 6;
 
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration HAND_OVER_LIMIT = Invoker.DRAIN_LIMIT.plusSeconds(2);
   private static final long MAX_SECONDS = 600;
+  private static final Logger log = LoggerFactory.getLogger(MemberAdmin.class);
   private static final JsonMapper JSON = AdminJson.MAPPER;
 
   private final ClusterIdentity cluster;
@@ -79,7 +86,7 @@ public final class MemberAdmin implements AdminRoutes {
   @Override
   public void configure(JavalinConfig config) {
     config.routes.get("/members", answer(reads, MemberAdmin::members));
-    config.routes.post("/members/{name}/{change}", answer(changes, MemberAdmin::change));
+    config.routes.post("/members/{name}/{change}", answer(changes, this::change));
     config.routes.post("/snapshots", answer(changes, MemberAdmin::snapshot));
     config.routes.post("/backup", atLeader(changes, this::backup));
   }
@@ -139,8 +146,7 @@ public final class MemberAdmin implements AdminRoutes {
         new MemberList(list.getLeader(), list.getTerm(), list.getConfigurationIndex(), members));
   }
 
-  private static ObjectNode change(Context request, OperatorClient leader)
-      throws InterruptedException {
+  private ObjectNode change(Context request, OperatorClient leader) throws InterruptedException {
     String name = request.pathParam("name");
     Duration time = seconds(request, CHANGE_LIMIT);
     long index = number(request, "if_index", 0);
@@ -160,12 +166,14 @@ public final class MemberAdmin implements AdminRoutes {
                 name + (votes ? " is already a voter" : " is already a nonvoter"));
       }
       case "demote" -> {
+        handOverPartitions(name, leader, time);
         Changed changed = leader.demoteVoter(name, index, time);
         return changed.getStanding() == Standing.NO_MEMBER
             ? problem(name + " does not belong to the cluster")
             : done(changed, name + " is now a nonvoter", name + " is already a nonvoter");
       }
       case "remove" -> {
+        handOverPartitions(name, leader, time);
         return done(
             leader.removeServer(name, index, time),
             name + " is removed",
@@ -183,6 +191,31 @@ public final class MemberAdmin implements AdminRoutes {
       }
       default ->
           throw new HttpResponseException(400, "a change is add, demote, remove or transfer");
+    }
+  }
+
+  /**
+   * Lets a node hand over its partitions while it still votes. Without its vote, the node could not
+   * store the results of its running closures, and the next leader would repeat them.
+   */
+  private void handOverPartitions(String name, OperatorClient client, Duration time) {
+    ClusterView view = node.cluster();
+    if (view.partitions().stream().noneMatch(one -> one.leader().equals(Optional.of(name)))) {
+      return;
+    }
+    for (ClusterView.Member member : view.latestConfiguration().members()) {
+      if (member.name().equals(name)) {
+        try {
+          client.handOverPartitions(
+              member.address(), Collections.min(List.of(time, HAND_OVER_LIMIT)));
+        } catch (StatusRuntimeException e) {
+          // A node that is down must be removable, too.
+          log.warn(
+              "{} has not handed over its partitions, so its running steps may be repeated: {}",
+              name,
+              e.getMessage());
+        }
+      }
     }
   }
 

@@ -242,9 +242,9 @@ public final class Settings {
   public static final Setting<Duration> STOP_TIMEOUT =
       add(
           "stop-timeout",
-          "10s",
+          "20s",
           ValueType.time("100ms", "1m"),
-          "How long a node may take to stop. Then it is killed.");
+          "How long a node may take to stop, including up to 10 s for its running handlers. Then it is killed.");
 
   public static final Setting<Long> LOG_FILE_SIZE =
       add(

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.services.invoker.Invoker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,9 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -31,6 +35,9 @@ abstract class BaseCommand {
   static final String NODE = "The number of the node.";
   static final String PRINT_JSON = "Print JSON.";
   static final String DO_NOT_ASK = "Do not ask.";
+
+  /** Time after which a command explains why it waits. */
+  private static final long QUICK_SECONDS = 2;
 
   /** The command {@code cluster}, which the user has given with one subcommand. */
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -84,6 +91,28 @@ abstract class BaseCommand {
     }
     if (answer.has("problem")) {
       throw new CommandException(answer.path("problem").asString());
+    }
+  }
+
+  /** Sends a request that waits for running handlers, and says why if the request takes long. */
+  final JsonNode afterHandlers(Supplier<JsonNode> request) {
+    CompletableFuture<Boolean> isQuick = new CompletableFuture<>();
+    isQuick
+        .completeOnTimeout(false, QUICK_SECONDS, TimeUnit.SECONDS)
+        .thenAccept(
+            quick -> {
+              if (!quick) {
+                out()
+                    .printf(
+                        "waiting: handlers that are running get up to %d s to finish their steps%n",
+                        Invoker.DRAIN_LIMIT.toSeconds())
+                    .flush();
+              }
+            });
+    try {
+      return request.get();
+    } finally {
+      isQuick.complete(true);
     }
   }
 

@@ -242,7 +242,7 @@ final class MemberCommands extends BaseCommand {
         "'cluster add N' makes it a voter again."
       })
   void demote(@Mixin Target target) {
-    report(cluster().manage("POST", target.path("demote"), CHANGE_LIMIT));
+    report(afterHandlers(() -> cluster().manage("POST", target.path("demote"), CHANGE_LIMIT)));
   }
 
   @Command(
@@ -251,7 +251,7 @@ final class MemberCommands extends BaseCommand {
   void remove(@Mixin Target target) throws InterruptedException {
     String name = target.name();
     RunningCluster cluster = cluster();
-    report(cluster.manage("POST", target.path("remove"), CHANGE_LIMIT));
+    report(afterHandlers(() -> cluster.manage("POST", target.path("remove"), CHANGE_LIMIT)));
     awaitCopies(name, cluster);
     cluster
         .launcher()

@@ -38,7 +38,8 @@ final class NodeCommands extends BaseCommand {
 
   @Command(description = "Stops a node cleanly.")
   void stop(@Parameters(paramLabel = "N", description = NODE) int node) {
-    launch("stop", node);
+    ControlClient control = cluster().requireLauncher("stop");
+    report(afterHandlers(() -> control.call("stop", requireNode(node))));
   }
 
   @Command(description = "Starts a node that was killed, was stopped or has ended by itself.")
@@ -107,7 +108,7 @@ final class NodeCommands extends BaseCommand {
   void down() throws InterruptedException {
     ControlClient control = cluster().requireLauncher("down");
     long launcher = StatusReport.read(control.call("status", 0)).launcherPid();
-    JsonNode answer = control.call("down", 0);
+    JsonNode answer = afterHandlers(() -> control.call("down", 0));
     Optional<ProcessHandle> process = ProcessHandle.of(launcher);
     if (process.isPresent()) {
       try {

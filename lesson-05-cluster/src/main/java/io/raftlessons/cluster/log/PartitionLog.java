@@ -40,6 +40,9 @@ public final class PartitionLog {
   /** The longest pause after a snapshot, in election timeouts. */
   private static final int LONGEST_PATIENCE = 100;
 
+  /** After this number of election timeouts without an answer, the home node counts as down. */
+  private static final int LONGEST_SILENCE = 3;
+
   /** Receives what this node learns about the log. Called within a step. */
   public interface Listener {
     /** Called with committed records, in order and without gaps. */
@@ -47,6 +50,23 @@ public final class PartitionLog {
 
     /** Called when this node has become the leader, with a new chain. */
     default void leads(Chain chain) {}
+
+    /**
+     * Called just before {@link #leads} with the LSN that the next record gets. Records that this
+     * node has appended at or above this LSN are not in the log.
+     */
+    default void appendsAt(long lsn) {}
+
+    /**
+     * Returns whether this leader may hand the partition over to its home node now. Called in each
+     * step until it returns true, the leadership ends, or {@link #handOverAbandoned} is called.
+     */
+    default boolean prepareHandOver() {
+      return true;
+    }
+
+    /** Called when this node stays the leader, because the home node can no longer take over. */
+    default void handOverAbandoned() {}
 
     /** Called when this node no longer leads. Its uncommitted records may still be committed. */
     default void deposed() {}
@@ -88,7 +108,7 @@ public final class PartitionLog {
 
   /**
    * The nodes whose state machines lack records of earlier segments, as far as this leader knows.
-   * As leaders, they could not answer calls yet.
+   * As leaders, they could not answer calls yet. Nodes that {@link #decline} are among them.
    */
   private final Set<String> incomplete = new TreeSet<>();
 
@@ -100,6 +120,15 @@ public final class PartitionLog {
 
   /** Whether this leader has asked for the chain in order to open another segment. */
   private boolean replacing;
+
+  /** The home node to which this leader is about to hand over; null if it plans no handover. */
+  private @Nullable String returningTo;
+
+  /** When {@link #returningTo} has answered last. */
+  private long homeAnsweredAt;
+
+  /** Whether this node asks the leaders not to hand the partition over to it. */
+  private boolean declines;
 
   private long openingSince;
 
@@ -185,6 +214,9 @@ public final class PartitionLog {
       } else {
         incomplete.remove(from);
       }
+      if (from.equals(returningTo)) {
+        homeAnsweredAt = step.now();
+      }
       sequencer.onStored(step, from, disk, message.getStored());
     } else if (opener != null) {
       opener.onMessage(step, from, disk, message);
@@ -242,12 +274,7 @@ public final class PartitionLog {
         replacing = true; // SW-4: this node continues to lead until Raft answers
         step.readChain(partition);
       } else if (!replacing) {
-        String home = home();
-        if (!home.equals(self)
-            && !incomplete.contains(home)
-            && sequencer.canTakeOver(home, step.now())) {
-          handOver(step, home); // SW-8
-        }
+        returnToHome(step, sequencer);
       }
     } else if (opener == null && mustOpen(step.now())) {
       open(step);
@@ -255,6 +282,31 @@ public final class PartitionLog {
     reader.read(step);
     if (sequencer != null) {
       sequencer.answerReads();
+    }
+  }
+
+  /**
+   * Hands the partition over to its home node when that node and the listener are ready (SW-8). The
+   * listener may need seconds. One slow answer in that time does not end the plan, because a busy
+   * leader would otherwise prepare again and again without ever handing over.
+   */
+  private void returnToHome(LogStep step, Sequencer leader) {
+    String home = home();
+    boolean isSuitable = !home.equals(self) && !incomplete.contains(home);
+    if (returningTo == null && isSuitable && leader.canTakeOver(home, step.now())) {
+      returningTo = home;
+      homeAnsweredAt = step.now();
+    }
+    if (returningTo == null) {
+      return;
+    }
+    boolean isSilent =
+        step.now() - homeAnsweredAt > LONGEST_SILENCE * config.electionTimeoutNanos();
+    if (!isSuitable || isSilent || !home.equals(returningTo)) {
+      returningTo = null;
+      listener.handOverAbandoned();
+    } else if (listener.prepareHandOver()) {
+      handOver(step, home);
     }
   }
 
@@ -327,6 +379,7 @@ public final class PartitionLog {
     chainChanged(step, attempt.chain());
     if (outcome.isPresent() && outcome.get() == Outcome.LEADS && isWriter()) {
       sequencer = attempt.sequencer();
+      listener.appendsAt(sequencer.tail());
       listener.leads(chain);
     }
   }
@@ -336,6 +389,7 @@ public final class PartitionLog {
     if (ended != null) {
       sequencer = null;
       replacing = false;
+      returningTo = null;
       ended.refuseReads();
       listener.deposed();
     }
@@ -439,6 +493,16 @@ public final class PartitionLog {
    */
   public boolean lacksOlderRecords() {
     return chain.last().filter(last -> next() < last.base()).isPresent();
+  }
+
+  /** Sets whether the leader should hand over to other nodes, because this node is leaving. */
+  public void decline(boolean isLeaving) {
+    declines = isLeaving;
+  }
+
+  /** Returns whether the leader should not hand the partition over to this node. */
+  public boolean isUnfitToLead() {
+    return declines || lacksOlderRecords();
   }
 
   /** Returns the LSN of the next record to deliver. */

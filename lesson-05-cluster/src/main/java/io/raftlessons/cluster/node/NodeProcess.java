@@ -25,7 +25,6 @@ import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.ServiceMachines;
-import io.raftlessons.core.Role;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.RealDisk;
@@ -35,27 +34,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node in this process, with its network ports. */
 final class NodeProcess implements AutoCloseable {
-  /**
-   * Maximum time for a leadership transfer at shutdown. After this time, the leader stops anyway.
-   */
-  private static final long HAND_OVER_MILLIS = 400;
-
   /** Exit code of a node that stopped because of a fault. */
   private static final int FAULT = 3;
-
-  /** Time after which a shutdown that hangs is aborted. A clean shutdown takes less time. */
-  private static final long SHUTDOWN_LIMIT_MILLIS = 2 * HAND_OVER_MILLIS + 800;
 
   private static final long FAULT_POLL_MILLIS = 1_000;
 
@@ -184,6 +172,7 @@ final class NodeProcess implements AutoCloseable {
               open,
               cause -> failure = cause);
       operators.prepareSnapshots(node.partitions()::beforeSnapshot);
+      operators.handOverWith(node.partitions()::handOver);
 
       // The ports for operators and clients
       RaftView view =
@@ -276,26 +265,8 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private void shutDown() {
-    CountDownLatch closed = new CountDownLatch(1);
-    Thread limit =
-        new Thread(
-            () -> {
-              try {
-                if (!closed.await(SHUTDOWN_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
-                  Runtime.getRuntime().halt(FAULT);
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            },
-            "shutdown-limit");
-    limit.setDaemon(true);
-    limit.start();
-    if (handsOver) {
-      handOver();
-    }
-    close();
-    closed.countDown();
+    new NodeShutdown(node)
+        .run(handsOver, failure().isEmpty(), this::close, () -> Runtime.getRuntime().halt(FAULT));
     log.info("stopped");
   }
 
@@ -309,28 +280,14 @@ final class NodeProcess implements AutoCloseable {
     handsOver = false;
   }
 
-  /**
-   * Transfers the leadership of the Raft group and of the partitions to other nodes. The cluster
-   * then does not have to wait for an election timeout.
-   */
+  /** See {@link NodeShutdown#handOver}. */
   void handOver() {
-    // The partitions come first, because their new leaders need the leader of the Raft group.
-    await(node.partitions().handOver(), "handing over the partitions");
-    if (node.raft().state() == Role.LEADER) {
-      await(node.raft().leadershipTransfer(), "leadership transfer");
-    }
+    new NodeShutdown(node).handOver();
   }
 
-  private static void await(CompletableFuture<?> transfer, String what) {
-    try {
-      transfer.get(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      log.warn("{} failed: {}", what, e.getMessage());
-    } catch (TimeoutException e) {
-      log.warn("{} did not finish within {} ms", what, HAND_OVER_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  /** See {@link NodeShutdown#drain}. */
+  void drain() {
+    new NodeShutdown(node).drain();
   }
 
   /** Drops all messages between this node and the others, or ends that. */

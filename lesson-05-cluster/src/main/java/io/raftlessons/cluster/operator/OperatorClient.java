@@ -105,6 +105,16 @@ public final class OperatorClient {
   }
 
   /**
+   * Makes the node at an address hand over its partitions, and waits until that is over.
+   *
+   * @throws StatusRuntimeException if the node does not answer in time, or runs an older version
+   */
+  public void handOverPartitions(String address, Duration limit) {
+    Question question = Question.newBuilder().setCluster(cluster).build();
+    calls.call(address, OperatorGrpc.getHandOverPartitionsMethod(), question, limit);
+  }
+
+  /**
    * Returns the members of the cluster from the leader.
    *
    * @param timeout how long to look for a leader, at most {@link #LEADER_LIMIT}

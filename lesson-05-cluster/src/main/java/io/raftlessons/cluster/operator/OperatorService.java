@@ -64,6 +64,8 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   private volatile Optional<Archive> archive = Optional.empty();
   private volatile Supplier<CompletableFuture<?>> beforeSnapshot =
       () -> CompletableFuture.completedFuture(null);
+  private volatile Supplier<CompletableFuture<?>> handOver =
+      () -> CompletableFuture.completedFuture(null);
   private volatile @Nullable Raft node;
 
   /**
@@ -91,6 +93,28 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
    */
   public void prepareSnapshots(Supplier<CompletableFuture<?>> preparation) {
     beforeSnapshot = preparation;
+  }
+
+  /**
+   * Sets how this node gives up its partitions.
+   *
+   * @param partitions starts the handover; the future completes when the handover is over
+   */
+  public void handOverWith(Supplier<CompletableFuture<?>> partitions) {
+    handOver = partitions;
+  }
+
+  @Override
+  public void handOverPartitions(Question request, StreamObserver<HandedOver> caller) {
+    if (admit(request.getCluster(), caller) != null) {
+      handOver
+          .get()
+          .thenRun(
+              () -> {
+                caller.onNext(HandedOver.getDefaultInstance());
+                caller.onCompleted();
+              });
+    }
   }
 
   @Override

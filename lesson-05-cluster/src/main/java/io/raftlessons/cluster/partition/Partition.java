@@ -29,9 +29,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
@@ -71,6 +69,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** The size of the records that may wait for the state machine. */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
+  /** After this number of election timeouts without a segment, a leader aborts its attempts. */
+  private static final int LONGEST_GAP = 10;
+
   /** A task that waits until the state machine has applied all records below an LSN. */
   private record WaitingRead(long lsn, Runnable task) {}
 
@@ -101,7 +102,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   }
 
   private final int number;
-  private final String self;
   private final Host host;
   private final LogNode logs;
   private final ClusterMachine machine;
@@ -121,8 +121,8 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   private volatile Leader leader = new Leader("", 0);
   private volatile PartitionStatus status;
 
-  /** The chain with which this node leads; null if it does not lead. */
-  private volatile @Nullable Chain led;
+  private final Tenure tenure;
+  private final Handover handover;
 
   /** How many attempts of registered services this node has started. */
   private final AtomicLong attempts = new AtomicLong();
@@ -130,17 +130,11 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** How many segments this node has opened. */
   private long openings;
 
-  /** Completed when another node leads, after {@link #handOver}. */
-  private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
-
   /** Whether the current attempt to lead was logged because it takes long. */
   private boolean warned;
 
   /** When this node started, by the clock of the loop {@code log}. */
   private final long startedAt;
-
-  /** Whether this node gives up the partition because it stops. */
-  private boolean stopping;
 
   /** Whether the Raft group on this node has handed its keys over to the partition. */
   private volatile boolean begun;
@@ -149,9 +143,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   private volatile long next;
 
   private final AtomicLong waitingBytes = new AtomicLong();
-
-  /** The callers of the records that this leader has appended, by LSN. */
-  private final Map<Long, CompletableFuture<byte[]>> appended = new HashMap<>();
 
   /** The records that wait for the state machine. Used only on the loop {@code apply}. */
   private final Queue<Committed> unapplied = new ArrayDeque<>();
@@ -184,7 +175,6 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       long firstRequest,
       Siblings siblings) {
     this.number = number;
-    this.self = self.node();
     this.host = host;
     this.logs = logs;
     this.machine = machine;
@@ -212,6 +202,13 @@ final class Partition implements Group, Member, PartitionLog.Listener {
             0);
     EventLoop loop = host.loop("log");
     startedAt = loop.now();
+    tenure =
+        new Tenure(
+            self.node(),
+            loop,
+            LONGEST_GAP * options.log().electionTimeoutNanos(),
+            () -> apply.execute(siblings::applyAll));
+    handover = new Handover(number, loop, logs, () -> leader.node().equals(self.node()));
     calls =
         new ForwardingGroup(
             loop,
@@ -268,20 +265,35 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   public void chainChanged(Chain chain) {
     leader = chain.last().map(last -> new Leader(last.writer(), last.epoch())).orElse(leader);
     calls.leaderIs(leader);
-    if (stopping && !leader.node().equals(self)) {
-      handedOver.complete(null);
-    }
+    tenure.chainChanged(chain);
+    handover.chainChanged();
+  }
+
+  @Override
+  public void appendsAt(long lsn) {
+    tenure.discardFrom(lsn);
   }
 
   @Override
   public void leads(Chain chain) {
     openings++;
-    led = chain;
-    apply.execute(siblings::applyAll);
+    tenure.leads(chain);
+    handover.leads();
   }
 
+  @Override
+  public boolean prepareHandOver() {
+    return handover.drain().isDone();
+  }
+
+  @Override
+  public void handOverAbandoned() {
+    handover.resume();
+  }
+
+  /** Returns the chain with which this node's {@link Tenure} has begun; null if it has none. */
   @Nullable Chain led() {
-    return led;
+    return tenure.first();
   }
 
   /**
@@ -315,25 +327,8 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     logs.call(number, call -> call.log().announceCommit());
   }
 
-  /**
-   * Hands the leadership over to another node with a copy of the newest records.
-   *
-   * @return a future that completes when another node leads, or at once if this node does not lead
-   *     or no other voter has a copy of the last segment
-   */
-  CompletableFuture<Void> handOver() {
-    logs.call(
-        number,
-        call -> {
-          stopping = true;
-          Optional<String> successor = call.log().successor();
-          if (!leader.node().equals(self) || successor.isEmpty()) {
-            handedOver.complete(null);
-          } else if (call.log().leads()) {
-            call.log().handOver(call.step(), successor.get());
-          }
-        });
-    return handedOver;
+  Handover handover() {
+    return handover;
   }
 
   /**
@@ -407,6 +402,15 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   @Override
   public CompletableFuture<byte[]> append(byte[] command) {
+    return appendHere(command, false);
+  }
+
+  /** Appends a command of the leader itself. The future outlasts the segment of its record. */
+  CompletableFuture<byte[]> appendOwn(byte[] command) {
+    return appendHere(command, true);
+  }
+
+  private CompletableFuture<byte[]> appendHere(byte[] command, boolean isOwn) {
     Optional<byte[]> refusal = capacity.refusal(command);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
@@ -424,7 +428,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
         call -> {
           OptionalLong lsn = call.log().append(record);
           if (lsn.isPresent()) {
-            appended.put(lsn.getAsLong(), answer);
+            tenure.appended(lsn.getAsLong(), answer, isOwn);
           } else if (call.log().leads()) {
             fail(answer, Outcome.BUSY, "the partition has too many uncommitted records");
           } else {
@@ -494,8 +498,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
         number,
         call -> {
           call.log().skipTo(applied);
-          List<Long> skipped = appended.keySet().stream().filter(lsn -> lsn < applied).toList();
-          skipped.forEach(lsn -> answer(appended.remove(lsn), null));
+          tenure.skipTo(applied);
         });
   }
 
@@ -514,7 +517,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     List<Committed> batch = new ArrayList<>(records.size());
     for (ByteString record : records) {
       long lsn = first + batch.size();
-      batch.add(new Committed(lsn, record, appended.remove(lsn)));
+      batch.add(new Committed(lsn, record, tenure.takeCaller(lsn)));
       waitingBytes.addAndGet(record.size());
     }
     apply.execute(
@@ -578,12 +581,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   @Override
   public void deposed() {
-    appended
-        .values()
-        .forEach(caller -> fail(caller, Outcome.PERHAPS_DONE, "this node lost its leadership"));
-    appended.clear();
-    led = null;
-    apply.execute(siblings::applyAll);
+    tenure.deposed();
   }
 
   @Override

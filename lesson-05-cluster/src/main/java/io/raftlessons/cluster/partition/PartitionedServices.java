@@ -106,6 +106,7 @@ public final class PartitionedServices {
               () -> all.logTime().orElseGet(host::wallClockMillis),
               options.withMaxAttempts(Math.max(1, options.maxAttempts() / partitions.size())));
       invoker.start();
+      partition.handover().drains(invoker);
       processors.add(processor);
       invokers.add(invoker);
     }

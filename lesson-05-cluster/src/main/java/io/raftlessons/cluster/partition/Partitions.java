@@ -17,6 +17,7 @@ import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,12 @@ import org.slf4j.LoggerFactory;
 
 /** The partitions of a node. */
 public final class Partitions implements Partition.Siblings {
+  /** How long a leader waits for its successor to open a segment. */
+  public static final Duration TAKE_OVER_LIMIT = Duration.ofMillis(400);
+
+  /** How long a node declines to lead after a handover, so that it can be removed meanwhile. */
+  private static final long DECLINE_NANOS = 10_000_000_000L;
+
   private static final long PUBLISH_NANOS = 100_000_000;
 
   /** The time between two publications while nothing happens. */
@@ -60,6 +67,9 @@ public final class Partitions implements Partition.Siblings {
 
   /** The timer of the next publication; for the loop {@code log}. */
   private EventLoop.Timer publication = () -> {};
+
+  /** The number of recent requests to hand over or to stop; for the loop {@code log}. */
+  private long departures;
 
   /** Whether something has changed since the last publication, so that the next one comes soon. */
   private final AtomicBoolean isActive = new AtomicBoolean();
@@ -335,10 +345,46 @@ public final class Partitions implements Partition.Siblings {
     return partitions.stream().map(Partition::status).toList();
   }
 
-  /** Hands over all partitions that this node leads. Completes when other nodes lead them. */
+  /**
+   * Begins no further attempts of registered services, because this node stops.
+   *
+   * @return a future that completes when the running attempts have ended or have had their time
+   */
+  public CompletableFuture<Void> stopAttempts() {
+    return depart(Handover::stop);
+  }
+
+  /**
+   * Hands over all partitions that this node leads, each one as soon as its attempts have ended.
+   *
+   * @return a future that completes when other nodes lead the partitions, or have failed to take
+   *     over. In that case this node goes on, unless {@link #stopAttempts} was called
+   */
   public CompletableFuture<Void> handOver() {
-    return CompletableFuture.allOf(
-        partitions.stream().map(Partition::handOver).toArray(CompletableFuture<?>[]::new));
+    return depart(Handover::request);
+  }
+
+  /** Starts a task in all partitions. Other leaders do not hand over to this node meanwhile. */
+  private CompletableFuture<Void> depart(Function<Handover, CompletableFuture<Void>> task) {
+    EventLoop loop = host.loop("log");
+    loop.execute(
+        () -> {
+          departures++;
+          decline(true);
+        });
+    CompletableFuture<Void> done =
+        CompletableFuture.allOf(
+            partitions.stream()
+                .map(partition -> task.apply(partition.handover()))
+                .toArray(CompletableFuture<?>[]::new));
+    done.thenRun(() -> loop.schedule(DECLINE_NANOS, () -> decline(--departures > 0)));
+    return done;
+  }
+
+  private void decline(boolean isLeaving) {
+    for (int number = 0; number < partitions.size(); number++) {
+      logs.call(number, call -> call.log().decline(isLeaving));
+    }
   }
 
   /**

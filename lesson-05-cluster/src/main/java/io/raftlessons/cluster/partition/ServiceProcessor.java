@@ -28,7 +28,7 @@ final class ServiceProcessor implements Leadership {
   private LongConsumer began = epoch -> {};
   private Runnable ended = () -> {};
 
-  /** The chain with which the invoker runs handlers; null while it runs none. */
+  /** The first chain of the tenure in which the invoker runs handlers; null while it runs none. */
   private @Nullable Chain running;
 
   /** Whether a Receive of this node is not applied yet. */
@@ -88,7 +88,7 @@ final class ServiceProcessor implements Leadership {
 
   @Override
   public CompletableFuture<byte[]> append(byte[] command) {
-    return partition.append(command);
+    return partition.appendOwn(command);
   }
 
   @Override

@@ -10,7 +10,8 @@ public interface Leadership {
    *
    * @param began is called with an epoch that is higher than any before, when this node has become
    *     the leader
-   * @param ended is called when this node is no longer the leader
+   * @param ended is called when this node is no longer the leader. A new segment of the same leader
+   *     does not end the leadership
    */
   void observe(LongConsumer began, Runnable ended);
 
@@ -18,7 +19,8 @@ public interface Leadership {
    * Appends a command at this node. Fails if this node is not the leader, and never forwards the
    * command: the command of an old leader must not reach the log of a new one.
    *
-   * @return the result of the state machine
+   * @return the result of the state machine. If this node replaces its segment meanwhile, the
+   *     future still completes, or fails with the outcome {@code NOT_DONE}
    */
   CompletableFuture<byte[]> append(byte[] command);
 

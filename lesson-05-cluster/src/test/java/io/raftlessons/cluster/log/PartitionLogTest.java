@@ -35,6 +35,11 @@ class PartitionLogTest {
   /** Whether the state machine can take more records. */
   private boolean ready = true;
 
+  /** Whether the listener has no work that a handover would interrupt. */
+  private boolean drained = true;
+
+  private int abandonedHandOvers;
+
   private PartitionLog create(int partition) {
     return create(CONFIG, partition);
   }
@@ -59,6 +64,16 @@ class PartitionLogTest {
           @Override
           public boolean isReady() {
             return ready;
+          }
+
+          @Override
+          public boolean prepareHandOver() {
+            return drained;
+          }
+
+          @Override
+          public void handOverAbandoned() {
+            abandonedHandOvers++;
           }
 
           @Override
@@ -302,6 +317,48 @@ class PartitionLogTest {
         .singleElement()
         .extracting(RecordingStep.Sent::to)
         .isEqualTo("n1");
+  }
+
+  /** Lets n2 lead for 12 s, while its listener is not ready to hand over. Returns the segment. */
+  private String leadWithoutDraining() {
+    log = create(LogConfig.defaults(), 0);
+    drained = false;
+    lead();
+    String id = log.chain().last().orElseThrow().id();
+    while (step.now < 12_000_000_000L) {
+      step.now += 250_000_000;
+      confirm(id);
+    }
+    return id;
+  }
+
+  @Test
+  void leaderAcceptsRecordsUntilItsListenerIsReadyToHandOver() {
+    leadWithoutDraining();
+    assertThat(step.take(SegmentMessage::hasTakeOver)).isEmpty();
+    assertThat(log.append(ByteString.copyFromUtf8("call"))).isPresent();
+
+    drained = true;
+    log.endOfStep(step);
+    assertThat(step.take(SegmentMessage::hasTakeOver)).hasSize(1);
+    assertThat(abandonedHandOvers).isZero();
+  }
+
+  @Test
+  void handOverIsAbandonedIfTheHomeNodeFallsSilent() {
+    String id = leadWithoutDraining();
+    for (int i = 0; i < 5; i++) {
+      step.now += 250_000_000;
+      Stored stored = LogMessages.stored(Stored.State.OPEN, 1, step.now);
+      log.onMessage(
+          step, "n2", 2, SegmentMessage.newBuilder().setSegment(id).setStored(stored).build());
+      answer("n3", id, SegmentMessage.newBuilder().setStored(stored));
+    }
+    assertThat(abandonedHandOvers).isEqualTo(1);
+
+    drained = true;
+    log.endOfStep(step);
+    assertThat(log.leads()).isTrue();
   }
 
   /**

@@ -339,7 +339,7 @@ public final class LogNode {
     SegmentMessage.Builder complete = answer.toBuilder();
     complete
         .getStoredBuilder()
-        .setLacksOlderRecords(partitions.get(answer.getPartition()).lacksOlderRecords());
+        .setLacksOlderRecords(partitions.get(answer.getPartition()).isUnfitToLead());
     return complete.build();
   }
 

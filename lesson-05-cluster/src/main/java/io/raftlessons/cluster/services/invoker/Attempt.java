@@ -1,6 +1,8 @@
 package io.raftlessons.cluster.services.invoker;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.CallException;
+import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.protocol.Frame;
@@ -36,6 +38,9 @@ final class Attempt {
 
   private static final long SUSPENDS_WITHIN_NANOS = 1_000_000_000;
 
+  /** Time after which a command is appended again that is certainly not in the log. */
+  private static final long AGAIN_NANOS = 50_000_000;
+
   private final EventLoop loop;
   private final AttemptStart start;
   private final long number;
@@ -64,6 +69,19 @@ final class Attempt {
   /** When the last message was sent or received, by the clock of the loop. */
   private long lastMessage;
 
+  /** The number of closures that the service has announced and whose results it has not sent. */
+  private int openClosures;
+
+  /** Whether the service must suspend as soon as it runs no closure. */
+  private boolean draining;
+
+  /** Journal entries that a drain keeps from the service; empty if there is no drain. */
+  private ByteString withheld = ByteString.EMPTY;
+
+  /** The size of the journal with the {@link #withheld} entries. */
+  private int entriesWithWithheld;
+
+  private boolean aborted;
   private boolean lost;
   private Runnable readMore = () -> {};
   private boolean answered;
@@ -100,6 +118,7 @@ final class Attempt {
     this.over = over;
     decoder = new FrameDecoder(options.longestMessage(), ByteString.EMPTY);
     knownEntries = start.journalSize();
+    openClosures = closuresWithoutResult(start);
     stream = client.open(start.deployment(), start.path(), start.id(), new PostedListener());
     stream.send(start.frames());
     if (start.deployment().getRequestResponse()) {
@@ -107,6 +126,24 @@ final class Attempt {
     }
     hint = loop.schedule(options.silence().toNanos(), this::hint);
     active();
+  }
+
+  /** Returns how many closures the service runs again without announcing them again. */
+  private static int closuresWithoutResult(AttemptStart start) {
+    int open = 0;
+    try {
+      for (Piece entry : new FrameDecoder().take(start.frames(), Integer.MAX_VALUE)) {
+        if (entry.type() == MessageType.RUN) {
+          open++;
+        } else if (entry.type() == MessageType.completionOf(MessageType.RUN)) {
+          open--;
+        }
+      }
+    } catch (FrameTooLongException e) {
+      // The Start message holds the whole state of an object, so it may be longer than any entry.
+      LOG.debug("cannot count the closures of {}", start.id(), e);
+    }
+    return Math.max(0, open);
   }
 
   String id() {
@@ -118,8 +155,8 @@ final class Attempt {
   }
 
   /**
-   * Returns whether the leader has refused a command, for example because it was busy. Then the
-   * state machine does not know that this attempt is over.
+   * Returns whether a command has failed and may be missing in the log. Then the state machine does
+   * not know that this attempt is over.
    */
   boolean isLost() {
     return lost;
@@ -129,9 +166,45 @@ final class Attempt {
     if (finished || requestEnded) {
       return;
     }
-    stream.send(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
-    knownEntries = journalSize;
+    withheld = withheld.concat(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
+    entriesWithWithheld = journalSize;
+    if (!draining) {
+      sendWithheld();
+    }
+  }
+
+  private void sendWithheld() {
+    stream.send(withheld);
+    withheld = ByteString.EMPTY;
+    knownEntries = entriesWithWithheld;
     active();
+  }
+
+  /**
+   * Makes the service suspend when its running closures have ended. The service gets no further
+   * results, because the handler would begin its next closure with them.
+   */
+  void drain() {
+    draining = true;
+    suspendIfDrained();
+  }
+
+  /**
+   * Ends the request if no closure runs. An SDK may otherwise suspend a handler that has started a
+   * closure and waits for something else, and the result of that closure would be lost.
+   */
+  private void suspendIfDrained() {
+    if (draining && openClosures == 0 && !finished) {
+      endRequest();
+    }
+  }
+
+  /** Lets the handler continue after a drain. If it was asked to suspend, a new attempt follows. */
+  void resume() {
+    draining = false;
+    if (!withheld.isEmpty() && !finished && !requestEnded) {
+      sendWithheld();
+    }
   }
 
   /** The invocation has ended. Cuts the stream if the service is still working on it. */
@@ -143,6 +216,7 @@ final class Attempt {
 
   /** Cuts the stream, because the invocation was killed or this node is no longer the leader. */
   void abort() {
+    aborted = true;
     finish();
     collected = ByteString.EMPTY;
     failure = null;
@@ -203,6 +277,7 @@ final class Attempt {
         fail(failed("the service sent " + e.getMessage(), false, TOO_LONG));
       }
     }
+    suspendIfDrained();
     readMore = more;
     readMoreIfPossible();
   }
@@ -224,6 +299,11 @@ final class Attempt {
       return;
     }
     collected = collected.concat(piece.bytes());
+    if (piece.isLast() && piece.type() == MessageType.RUN) {
+      openClosures++;
+    } else if (piece.isLast() && piece.type() == MessageType.PROPOSE_RUN_COMPLETION) {
+      openClosures = Math.max(0, openClosures - 1);
+    }
     boolean last = piece.isLast() && MessageType.endsAttempt(piece.type());
     if (last) {
       finish();
@@ -272,7 +352,26 @@ final class Attempt {
     appending = true;
     append
         .apply(command)
-        .whenComplete((reply, refusal) -> loop.execute(() -> appended(reply, refusal)));
+        .whenComplete(
+            (reply, refusal) -> {
+              if (refusal != null && CallException.outcomeOf(refusal) != Outcome.PERHAPS_DONE) {
+                loop.schedule(AGAIN_NANOS, () -> appendAgain(command, refusal));
+              } else {
+                loop.execute(() -> appended(reply, refusal));
+              }
+            });
+  }
+
+  /**
+   * Repeats a command that the leader has refused while it was busy or between two segments. The
+   * command may hold the result of a closure, which a new attempt would run again (JN-17).
+   */
+  private void appendAgain(ServiceCommand.Builder command, Throwable refusal) {
+    if (aborted) {
+      appended(null, refusal);
+    } else {
+      append(command);
+    }
   }
 
   private void appended(@Nullable ServiceReply reply, @Nullable Throwable refusal) {
@@ -282,7 +381,7 @@ final class Attempt {
       appendNext();
       reportIfOver();
     } else {
-      // The machine has refused the messages, the leader is busy, or it is no longer the leader.
+      // The machine has refused the messages, or the log may or may not contain them.
       LOG.debug("attempt {} of {} ends: {}", number, start.id(), refusal == null ? reply : refusal);
       abort();
     }

@@ -14,6 +14,7 @@ import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,12 @@ import org.slf4j.LoggerFactory;
  * <p>All state belongs to one event loop. {@link #accept} may be called from any thread.
  */
 public final class Invoker {
+  /** How long running attempts may take before a planned handover. */
+  public static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
+
+  /** Added to {@link #DRAIN_LIMIT}, so that a closure that ends just in time is still stored. */
+  private static final long STORE_NANOS = 300_000_000;
+
   /** Time after which the invoker tries again if the leader has refused a command. */
   private static final long AGAIN_NANOS = 100_000_000;
 
@@ -83,6 +91,12 @@ public final class Invoker {
   /** Whether {@link #makeRoom} is scheduled in this epoch. */
   private boolean makingRoom;
 
+  /** Completes when the drain is over; null while attempts may begin. */
+  private @Nullable CompletableFuture<Void> drained;
+
+  /** Invocations that can run but wait for the end of the drain, in the order of their arrival. */
+  private final Set<String> deferred = new LinkedHashSet<>();
+
   private long dueAt = Long.MAX_VALUE;
   private EventLoop.Timer due = () -> {};
 
@@ -128,6 +142,63 @@ public final class Invoker {
         });
   }
 
+  /**
+   * Begins no new attempts, and asks the running ones to suspend after their closures (JN-18). Call
+   * {@link #resume} before the next drain.
+   *
+   * @return a future that completes when no attempt runs, or soon after {@link #DRAIN_LIMIT}
+   */
+  public CompletableFuture<Void> drain() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          drained = done;
+          if (!running.isEmpty()) {
+            LOG.info(
+                "waiting up to {} s for running handlers to finish their steps: {}",
+                DRAIN_LIMIT.toSeconds(),
+                describeRunning());
+            running.values().forEach(Attempt::drain);
+            loop.schedule(DRAIN_LIMIT.toNanos() + STORE_NANOS, () -> giveUp(done));
+          }
+          completeDrainIfIdle();
+        });
+    return done;
+  }
+
+  private void giveUp(CompletableFuture<Void> drain) {
+    if (drain.equals(drained) && !drain.isDone()) {
+      LOG.warn(
+          "handlers did not finish their steps within {} s, and the next leader repeats these steps: {}",
+          DRAIN_LIMIT.toSeconds(),
+          describeRunning());
+      drain.complete(null);
+    }
+  }
+
+  private String describeRunning() {
+    String first = running.keySet().iterator().next();
+    return running.size() == 1 ? first : "%s and %d more".formatted(first, running.size() - 1);
+  }
+
+  private void completeDrainIfIdle() {
+    if (drained != null && running.isEmpty()) {
+      drained.complete(null);
+    }
+  }
+
+  /** Ends a drain, and begins the attempts that it has deferred. */
+  public void resume() {
+    loop.execute(
+        () -> {
+          drained = null;
+          running.values().forEach(Attempt::resume);
+          List<String> ids = List.copyOf(deferred);
+          deferred.clear();
+          ids.forEach(this::ready);
+        });
+  }
+
   public void close() {
     loop.execute(this::end);
   }
@@ -167,6 +238,8 @@ public final class Invoker {
     List.copyOf(running.values()).forEach(Attempt::abort);
     running.clear();
     places.clear();
+    deferred.clear();
+    completeDrainIfIdle();
   }
 
   private void handle(ServiceEvent event) {
@@ -212,6 +285,8 @@ public final class Invoker {
   private void ready(String id) {
     if (running.containsKey(id)) {
       again.add(id);
+    } else if (drained != null) {
+      deferred.add(id);
     } else if (starting.add(id)) {
       long asked = epoch;
       attempts.start(
@@ -225,6 +300,10 @@ public final class Invoker {
   }
 
   private void runOrWait(AttemptStart start) {
+    if (drained != null) {
+      deferred.add(start.id()); // The drain has begun while the state machine was read.
+      return;
+    }
     String deployment = start.deployment().getId();
     if (places.getOrDefault(deployment, 0) >= options.maxAttempts()) {
       // The state may change until there is a place, so it is read again then.
@@ -313,6 +392,7 @@ public final class Invoker {
       loop.schedule(AGAIN_NANOS, () -> readyIn(of, attempt.id()));
     }
     fillPlaces();
+    completeDrainIfIdle();
   }
 
   private void fillPlaces() {

@@ -25,6 +25,11 @@ final class Deployments {
                     .setMaxInterval(200));
   }
 
+  /** Uses the usual timeouts, with which the leader cuts no stream during a long closure. */
+  void useDefaultTimeouts() {
+    times.clearInactivityTimeout().clearAbortTimeout();
+  }
+
   ServiceCommand first() {
     return deployment("first");
   }

@@ -19,13 +19,13 @@ import io.raftlessons.cluster.services.sim.ScriptedHandler.TerminalException;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.Violation;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of an invocation, as the service runs it. */
 final class ServiceSession implements HandlerContext.Attempt {
-  private static final long MILLI = 1_000_000;
   private static final int REQUESTS_ACK = 0x8000;
 
   /** Connects the attempt with the process in which it runs. */
@@ -38,6 +38,12 @@ final class ServiceSession implements HandlerContext.Attempt {
 
     /** Runs a task later, unless the process or the stream has ended. */
     void later(long nanos, Runnable task);
+
+    /** Notes that a closure begins, and returns how long it takes in nanoseconds. */
+    long closureBegins(String invocation, int completion);
+
+    /** Notes that an attempt ends with an error. */
+    void handlerFailed(String invocation);
 
     long clockMillis();
 
@@ -210,7 +216,7 @@ final class ServiceSession implements HandlerContext.Attempt {
       return;
     }
     runningClosures++;
-    long nanos = random.between(0, random.chance(0.1) ? 200 * MILLI : 3 * MILLI);
+    long nanos = process.closureBegins(Objects.requireNonNull(start).getDebugId(), completion);
     process.later(nanos, () -> closureEnded(completion, failures));
   }
 
@@ -225,6 +231,7 @@ final class ServiceSession implements HandlerContext.Attempt {
       proposal.setValue(ByteString.copyFromUtf8(process.unique()));
     } else if (start.getRetryCountSinceLastStoredEntry() < failures) {
       process.count("closure failed");
+      process.handlerFailed(start.getDebugId());
       Error.Builder error = Error.newBuilder().setCode(500).setMessage("the closure has failed");
       if (random.chance(0.3)) {
         error.setNextRetryDelay(random.between(0, 50));

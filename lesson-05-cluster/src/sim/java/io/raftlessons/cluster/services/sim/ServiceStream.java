@@ -204,6 +204,16 @@ final class ServiceStream {
     }
 
     @Override
+    public long closureBegins(String invocation, int completion) {
+      return services.closureBegins(invocation, completion, random);
+    }
+
+    @Override
+    public void handlerFailed(String invocation) {
+      services.handlerFailed(invocation);
+    }
+
+    @Override
     public long clockMillis() {
       return services.clockMillis();
     }

@@ -52,6 +52,8 @@ import java.util.stream.Stream;
  * servers, of the services and of the connections between them. The handlers compare the journals
  * that they get with what they do. When all faults have ended, each call must have ended, each step
  * must have taken effect exactly once, and all servers must have the same state.
+ *
+ * <p>One seed in eight has {@link PlannedChanges} instead of faults. Then no closure may run twice.
  */
 public final class ServicesScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -188,7 +190,12 @@ public final class ServicesScenario implements Scenario {
     @Override
     public void play() {
       ids.forEach(world::start);
-      if (random.chance(0.3)) {
+      boolean isPlanned = Math.floorMod(world.seed(), 8) == 7;
+      if (isPlanned) {
+        services.runWithoutFaults();
+        deployments.useDefaultTimeouts();
+        late.stop();
+      } else if (random.chance(0.3)) {
         upgrade();
       }
       clients.request(
@@ -199,6 +206,19 @@ public final class ServicesScenario implements Scenario {
           },
           ServiceClients::unexpected);
       world.after(random.between(0, 1_500 * MILLI), this::deployAgain);
+      if (isPlanned) {
+        new PlannedChanges(world, random.split(), servers, this::finish).play();
+      } else {
+        playFaults();
+      }
+      clients.stop();
+      finish("calls", () -> registered && clients.allAnswered() && isIdle());
+      new FinalState(clients, world).check(this::finish);
+      finish("servers", this::haveAppliedTheSame);
+      demandEqualSnapshots();
+    }
+
+    private void playFaults() {
       world.after(0, this::transfer);
       Nemesis nemesis = new Nemesis(world);
       nemesis.start();
@@ -209,11 +229,6 @@ public final class ServicesScenario implements Scenario {
       late.stop();
       world.runUntil(nemesis.stop());
       transferring = false;
-      clients.stop();
-      finish("calls", () -> registered && clients.allAnswered() && isIdle());
-      new FinalState(clients, world).check(this::finish);
-      finish("servers", this::haveAppliedTheSame);
-      demandEqualSnapshots();
     }
 
     /** Gives the Raft group calls, as an earlier version did. The faults interrupt their move. */
@@ -249,6 +264,10 @@ public final class ServicesScenario implements Scenario {
             .raft()
             .leadershipTransfer()
             .thenRun(() -> world.reach().count("leadership handed over"));
+      }
+      // Faults make such a handover fail. The node must then run its handlers again.
+      if (random.chance(0.15) && world.operation() && server != null) {
+        server.partitions().handOver().thenRun(() -> world.reach().count("partitions handed over"));
       }
       world.after(random.between(10 * MILLI, 600 * MILLI), this::transfer);
     }

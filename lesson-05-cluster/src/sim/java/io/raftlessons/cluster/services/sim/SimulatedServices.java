@@ -3,9 +3,12 @@ package io.raftlessons.cluster.services.sim;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.SimWorld;
+import io.raftlessons.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -18,6 +21,9 @@ final class SimulatedServices {
   /** About the wall clock of the simulated servers at the beginning of a run. */
   static final long START_MILLIS = 1_700_000_000_000L;
 
+  /** The longest time that a closure takes in a run without faults, in nanoseconds. */
+  static final long LONG_CLOSURE = 1_500 * MILLI;
+
   private final SimWorld world;
   private final SimRandom random;
   private final double cutProbability;
@@ -27,6 +33,12 @@ final class SimulatedServices {
   private boolean faulty = true;
   private long slowestNanos = 2 * MILLI;
   private long lastUnique;
+
+  /** Whether the run has no faults, so that no closure may run twice. */
+  private boolean faultless;
+
+  /** For each invocation, the completion ids of the closures that began since its last error. */
+  private final Map<String, Set<Integer>> closures = new TreeMap<>();
 
   SimulatedServices(SimWorld world, SimRandom random) {
     this.world = world;
@@ -107,6 +119,28 @@ final class SimulatedServices {
     slowestNanos = 2 * MILLI;
     connectAll();
     restart();
+  }
+
+  /** Causes no faults in this run, and lets closures take long enough to meet a handover. */
+  void runWithoutFaults() {
+    heal();
+    faultless = true;
+  }
+
+  /** Notes that a closure begins, and returns how long it takes in nanoseconds. */
+  long closureBegins(String invocation, int completion, SimRandom of) {
+    if (faultless && !closures.computeIfAbsent(invocation, id -> new TreeSet<>()).add(completion)) {
+      throw new Violation(
+          "NoStepRepeatsWithoutAFault",
+          "closure %d of %s runs twice".formatted(completion, invocation));
+    }
+    long longest = faultless ? LONG_CLOSURE : 200 * MILLI;
+    return of.between(0, of.chance(faultless ? 0.3 : 0.1) ? longest : 3 * MILLI);
+  }
+
+  /** Notes that a handler has failed. Its next attempt repeats the closures without a result. */
+  void handlerFailed(String invocation) {
+    closures.remove(invocation);
   }
 
   SimWorld world() {

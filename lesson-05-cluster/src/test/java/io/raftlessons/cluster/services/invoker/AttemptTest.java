@@ -14,6 +14,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
@@ -238,8 +239,9 @@ class AttemptTest {
   }
 
   @Test
-  void nothingIsAppendedAfterACommandThatTheBusyLeaderRefused() {
+  void nothingIsAppendedAfterACommandWithAnUnknownOutcome() {
     ScriptedStream stream = test.callAndAccept();
+    test.refusal = Outcome.PERHAPS_DONE;
     test.refusals = 1;
     stream.says(sleep(1, 0));
     stream.says(output("done"), END);

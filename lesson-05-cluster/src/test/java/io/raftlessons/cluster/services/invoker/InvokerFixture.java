@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.CallException;
+import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.Leadership;
@@ -53,6 +55,9 @@ final class InvokerFixture implements Leadership {
 
   /** How many further commands the leader refuses because it has too much to do. */
   int refusals;
+
+  /** What the invoker learns about a refused command. */
+  Outcome refusal = Outcome.BUSY;
 
   /** How often the invoker has asked the leader to send the commit index. */
   int commitIndexSent;
@@ -121,7 +126,7 @@ final class InvokerFixture implements Leadership {
   public CompletableFuture<byte[]> append(byte[] command) {
     if (refusals > 0) {
       refusals--;
-      return CompletableFuture.failedFuture(new RaftException.Busy("too much is not committed"));
+      return CompletableFuture.failedFuture(new CallException(refusal, "refused by the test"));
     }
     try {
       Proposal proposal =
@@ -154,6 +159,18 @@ final class InvokerFixture implements Leadership {
   /** Another node has become the leader, and this node does not know it yet. */
   void leadElsewhere(long epoch) {
     apply(ServiceCommand.newBuilder().setEpoch(epoch).setLead(Lead.getDefaultInstance()).build());
+  }
+
+  /** Begins a drain, and returns the future of its end. */
+  CompletableFuture<Void> drain() {
+    CompletableFuture<Void> drained = invoker.drain();
+    run();
+    return drained;
+  }
+
+  void resume() {
+    invoker.resume();
+    settle();
   }
 
   void close() {

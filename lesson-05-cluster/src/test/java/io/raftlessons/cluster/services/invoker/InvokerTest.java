@@ -8,6 +8,7 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.wire.ServiceReply;
@@ -116,8 +117,37 @@ class InvokerTest {
   }
 
   @Test
-  void attemptStartsAgainIfTheBusyLeaderHasRefusedItsMessages() {
+  void j17RefusedResultOfAClosureIsAppendedAgainByTheSameAttempt() {
+    ScriptedStream stream = test.callAndAccept();
+    for (Outcome refusal : List.of(Outcome.BUSY, Outcome.NOT_DONE)) {
+      test.refusal = refusal;
+      test.refusals = 3;
+      stream.says(run(refusal.ordinal() + 1), proposal(refusal.ordinal() + 1, "r"));
+      test.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(test.service.streams).containsExactly(stream);
+    assertThat(test.journal(stream.id))
+        .containsExactly("Input", "Run", "RunCompletion", "Run", "RunCompletion");
+  }
+
+  @Test
+  void j6RefusedCommandIsNotAppendedAgainInTheNextEpoch() {
+    ScriptedStream old = test.callAndAccept();
+    test.refusals = 1;
+    old.says(run(1), proposal(1, "old"));
+    test.run();
+    test.loseLeadership();
+    test.lead(2);
+    test.pass(Duration.ofSeconds(1));
+
+    assertThat(test.journal(old.id)).containsExactly("Input");
+  }
+
+  @Test
+  void attemptStartsAgainIfTheOutcomeOfItsCommandIsUnknown() {
     ScriptedStream first = test.callAndAccept();
+    test.refusal = Outcome.PERHAPS_DONE;
     test.refusals = 1;
     first.says(output("refused"), END);
     test.pass(Duration.ofSeconds(1));

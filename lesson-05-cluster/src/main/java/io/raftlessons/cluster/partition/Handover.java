@@ -1,0 +1,150 @@
+package io.raftlessons.cluster.partition;
+
+import io.raftlessons.cluster.log.driver.LogNode;
+import io.raftlessons.cluster.services.invoker.Invoker;
+import io.raftlessons.runtime.EventLoop;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the planned handovers of one partition. The invoker is drained first, because the
+ * next leader would repeat every closure whose result is not in the log (JN-18). The partition
+ * accepts calls meanwhile.
+ *
+ * <p>The loop {@code log} owns this object's state.
+ */
+final class Handover {
+  private final int partition;
+  private final EventLoop loop;
+  private final LogNode logs;
+  private final BooleanSupplier isWriter;
+
+  /** Runs the handlers of the partition; null until the registered services have started. */
+  private @Nullable Invoker invoker;
+
+  /** Completes when the invoker is drained; null while the invoker may begin attempts. */
+  private @Nullable CompletableFuture<Void> drained;
+
+  /** Completes when the handover that an operator has asked for is over; null if there is none. */
+  private @Nullable CompletableFuture<Void> requested;
+
+  /** Whether this node stops. Then the invoker never begins another attempt. */
+  private boolean stopping;
+
+  /**
+   * @param isWriter returns whether the last segment belongs to this node
+   */
+  Handover(int partition, EventLoop loop, LogNode logs, BooleanSupplier isWriter) {
+    this.partition = partition;
+    this.loop = loop;
+    this.logs = logs;
+    this.isWriter = isWriter;
+  }
+
+  /** Sets the invoker to drain. May be called on any thread. */
+  void drains(Invoker newInvoker) {
+    loop.execute(() -> invoker = newInvoker);
+  }
+
+  /** Drains the invoker for good, because this node stops. May be called on any thread. */
+  CompletableFuture<Void> stop() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          stopping = true;
+          drain().thenRun(() -> done.complete(null));
+        });
+    return done;
+  }
+
+  /**
+   * Drains the invoker, and then asks another node to lead. May be called on any thread.
+   *
+   * @return a future that completes when another node leads, when no node can take over, or when
+   *     the other node has not taken over in time
+   */
+  CompletableFuture<Void> request() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    loop.execute(() -> begin().thenRun(() -> done.complete(null)));
+    return done;
+  }
+
+  private CompletableFuture<Void> begin() {
+    if (requested != null) {
+      return requested;
+    }
+    CompletableFuture<Void> request = new CompletableFuture<>();
+    requested = request;
+    drain()
+        .thenRunAsync(
+            () -> {
+              loop.schedule(Partitions.TAKE_OVER_LIMIT.toNanos(), () -> end(request));
+              handOver(request);
+            },
+            loop::execute);
+    return request;
+  }
+
+  private void handOver(CompletableFuture<Void> request) {
+    logs.call(
+        partition,
+        call -> {
+          Optional<String> successor = call.log().successor();
+          if (!isWriter.getAsBoolean() || successor.isEmpty()) {
+            end(request);
+          } else if (!request.isDone() && call.log().leads()) {
+            call.log().handOver(call.step(), successor.get());
+          }
+        });
+  }
+
+  private void end(CompletableFuture<Void> request) {
+    if (request.complete(null)) {
+      requested = null;
+      // If this node has sealed its segment, the successor may still take over. Then an attempt
+      // that began here would run twice.
+      logs.call(
+          partition,
+          call -> {
+            if (call.log().leads()) {
+              resume();
+            }
+          });
+    }
+  }
+
+  /** Ends a requested handover if another node has taken over. */
+  void chainChanged() {
+    if (requested != null && !isWriter.getAsBoolean()) {
+      end(requested);
+    }
+  }
+
+  /** Continues a requested handover in this node's new segment, or else resumes the invoker. */
+  void leads() {
+    if (requested != null && drain().isDone()) {
+      handOver(requested);
+    }
+    resume();
+  }
+
+  /** Begins to drain the invoker, unless that has begun. The future may complete on any thread. */
+  CompletableFuture<Void> drain() {
+    if (drained == null) {
+      drained = invoker == null ? CompletableFuture.completedFuture(null) : invoker.drain();
+    }
+    return drained;
+  }
+
+  /** Lets the invoker begin attempts again, unless this node stops or must still hand over. */
+  void resume() {
+    if (drained != null && !stopping && requested == null) {
+      drained = null;
+      if (invoker != null) {
+        invoker.resume();
+      }
+    }
+  }
+}

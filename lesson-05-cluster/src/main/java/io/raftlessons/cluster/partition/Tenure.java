@@ -1,0 +1,129 @@
+package io.raftlessons.cluster.partition;
+
+import io.raftlessons.cluster.CallException;
+import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.log.Chain;
+import io.raftlessons.runtime.EventLoop;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time in which this node leads a partition without another leader in between, and the callers
+ * of the records that it appends. A tenure may span several segments, and attempts of registered
+ * services run as long as it lasts (JN-17).
+ *
+ * <p>The loop {@code log} owns this object's state.
+ */
+final class Tenure {
+  /**
+   * The caller of a record that is not committed yet.
+   *
+   * @param isOwn whether the leader itself has made the command. Such a command cannot be repeated,
+   *     so its caller waits until the next segment shows whether the log contains the record
+   */
+  private record Caller(CompletableFuture<byte[]> answer, boolean isOwn) {}
+
+  private final String self;
+  private final EventLoop loop;
+  private final long longestGapNanos;
+  private final Runnable changed;
+
+  /** The callers by the LSN of their record. */
+  private final Map<Long, Caller> callers = new TreeMap<>();
+
+  /** The chain with which the tenure has begun; null if this node has no tenure. */
+  private volatile @Nullable Chain first;
+
+  /** The version of the newest chain that this node knows. */
+  private long version;
+
+  /** Ends the tenure if the next segment is not open in time. */
+  private EventLoop.Timer gap = () -> {};
+
+  /**
+   * @param longestGapNanos how long a tenure lasts without an open segment. A node that is cut off
+   *     never learns that another node leads
+   * @param changed is called when a tenure has begun or ended
+   */
+  Tenure(String self, EventLoop loop, long longestGapNanos, Runnable changed) {
+    this.self = self;
+    this.loop = loop;
+    this.longestGapNanos = longestGapNanos;
+    this.changed = changed;
+  }
+
+  /** Returns the chain with which the tenure has begun, or null. May be called on any thread. */
+  @Nullable Chain first() {
+    return first;
+  }
+
+  /** Ends the tenure unless this node has written the only segment that is new in the chain. */
+  void chainChanged(Chain chain) {
+    boolean isOwn = chain.last().filter(last -> last.writer().equals(self)).isPresent();
+    if (!isOwn || chain.version() != version + 1) {
+      end();
+    }
+    version = chain.version();
+  }
+
+  /** Begins or continues the tenure, because this node has opened a segment. */
+  void leads(Chain chain) {
+    gap.cancel();
+    if (first == null) {
+      first = chain;
+      changed.run();
+    }
+  }
+
+  /** Notes that this node's segment accepts no more records. Clients need not wait for the next. */
+  void deposed() {
+    fail(
+        (lsn, caller) -> first == null || !caller.isOwn(),
+        Outcome.PERHAPS_DONE,
+        "this node lost its leadership");
+    gap.cancel();
+    gap = loop.schedule(longestGapNanos, this::end);
+  }
+
+  private void end() {
+    fail((lsn, caller) -> true, Outcome.PERHAPS_DONE, "this node lost its leadership");
+    if (first != null) {
+      first = null;
+      changed.run();
+    }
+  }
+
+  void appended(long lsn, CompletableFuture<byte[]> answer, boolean isOwn) {
+    callers.put(lsn, new Caller(answer, isOwn));
+  }
+
+  /** Returns and forgets the caller of a committed record; null if no caller waits for it. */
+  @Nullable CompletableFuture<byte[]> takeCaller(long lsn) {
+    Caller caller = callers.remove(lsn);
+    return caller == null ? null : caller.answer();
+  }
+
+  /** Fails the callers of the records from this LSN on, which the new segment does not contain. */
+  void discardFrom(long tail) {
+    fail((lsn, caller) -> lsn >= tail, Outcome.NOT_DONE, "the new segment lacks the record");
+  }
+
+  /** Fails the callers of the records below this LSN, because a snapshot has their effects. */
+  void skipTo(long next) {
+    fail((lsn, caller) -> lsn < next, Outcome.PERHAPS_DONE, "a snapshot has replaced the state");
+  }
+
+  private void fail(BiPredicate<Long, Caller> which, Outcome outcome, String why) {
+    for (long lsn : List.copyOf(callers.keySet())) {
+      Caller caller = callers.get(lsn);
+      if (caller != null && which.test(lsn, caller)) {
+        callers.remove(lsn);
+        caller.answer().completeExceptionally(new CallException(outcome, why));
+      }
+    }
+  }
+}
