@@ -9,15 +9,21 @@ import io.raftlessons.cluster.services.monitor.CallReport.Counts;
 import io.raftlessons.cluster.services.monitor.HandlerName;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /** The metrics of the calls of registered services, by service and handler. Thread-safe. */
 final class ServiceMetrics {
-  private final MeterRegistry registry;
+  /** The numbers that the meters of a handler read. */
+  private static final class Latest {
+    volatile Counts value;
 
-  /** The numbers that the meters of each handler read. */
-  private final Map<HandlerName, AtomicReference<Counts>> latest = new TreeMap<>();
+    Latest(Counts value) {
+      this.value = value;
+    }
+  }
+
+  private final MeterRegistry registry;
+  private final Map<HandlerName, Latest> latest = new TreeMap<>();
 
   ServiceMetrics(MeterRegistry registry) {
     this.registry = registry;
@@ -26,12 +32,12 @@ final class ServiceMetrics {
   /** Sets the values of the meters, and registers the meters of new handlers. */
   synchronized void update(CallReport report) {
     for (Counts counts : report.handlers()) {
-      latest.computeIfAbsent(counts.name(), name -> register(counts)).set(counts);
+      latest.computeIfAbsent(counts.name(), name -> register(counts)).value = counts;
     }
   }
 
-  private AtomicReference<Counts> register(Counts first) {
-    AtomicReference<Counts> counts = new AtomicReference<>(first);
+  private Latest register(Counts first) {
+    Latest counts = new Latest(first);
     Tags tags = Tags.of("service", first.name().service(), "handler", first.name().handler());
     String ended = "calls that this node has run to their end";
     counter("calls", ended, tags.and("status", "succeeded"), counts, Counts::succeeded);
@@ -48,25 +54,17 @@ final class ServiceMetrics {
   }
 
   private void counter(
-      String name,
-      String what,
-      Tags tags,
-      AtomicReference<Counts> counts,
-      ToLongFunction<Counts> value) {
+      String name, String what, Tags tags, Latest counts, ToLongFunction<Counts> value) {
     FunctionCounter.builder(
-            "raft.service." + name, counts, now -> (double) value.applyAsLong(now.get()))
+            "raft.service." + name, counts, now -> (double) value.applyAsLong(now.value))
         .description(what)
         .tags(tags)
         .register(registry);
   }
 
   private void gauge(
-      String name,
-      String what,
-      Tags tags,
-      AtomicReference<Counts> counts,
-      ToLongFunction<Counts> value) {
-    Gauge.builder("raft.service." + name, () -> value.applyAsLong(counts.get()))
+      String name, String what, Tags tags, Latest counts, ToLongFunction<Counts> value) {
+    Gauge.builder("raft.service." + name, () -> value.applyAsLong(counts.value))
         .description(what)
         .tags(tags)
         .register(registry);

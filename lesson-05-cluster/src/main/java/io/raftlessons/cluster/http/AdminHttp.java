@@ -5,7 +5,6 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.ClusterTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,7 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,9 +53,16 @@ public final class AdminHttp {
   private final HttpClient client;
 
   public AdminHttp(ClusterConfig config) {
+    this(config, CONNECT_LIMIT);
+  }
+
+  /**
+   * @param connectLimit maximum time to open a connection, including its TLS handshake
+   */
+  public AdminHttp(ClusterConfig config, Duration connectLimit) {
     token = config.get(Settings.ADMIN_TOKEN);
     HttpClient.Builder builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connectLimit);
     config
         .authorities()
         .ifPresent(file -> builder.sslContext(ClusterTls.httpClient(config.clusterName(), file)));
@@ -179,16 +184,6 @@ public final class AdminHttp {
 
   /** Returns why the future of {@link #send} has failed, for the user. */
   public static String reason(Throwable failure) {
-    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-    return cause instanceof ConnectException
-        ? "no connection"
-        : message.startsWith("parsing HTTP/1.1 status line")
-            ? "this port uses TLS: write https:// instead of http://"
-            : message.contains("SSL message")
-                ? "this port does not use TLS: write http:// instead of https://"
-                : message.startsWith("PKIX path building failed")
-                    ? "its certificate has an unknown authority: set RAFT_TLS__CA_FILE to the ca.pem of the cluster"
-                    : message;
+    return RequestFailure.of(failure).reason();
   }
 }

@@ -72,6 +72,13 @@ abstract class BaseCommand {
     return spec.commandLine().getOut();
   }
 
+  /** Tells the user why a command waits. Standard output stays free for its result. */
+  final void printProgress(String line) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(line);
+    err.flush();
+  }
+
   final ClusterDirectory directory() {
     return new ClusterDirectory(config().dataDirectory());
   }

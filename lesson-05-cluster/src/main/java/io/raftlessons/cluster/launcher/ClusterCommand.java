@@ -79,16 +79,19 @@ public final class ClusterCommand {
 
   /** Returns the object with the method of each subcommand, in the order of the help. */
   private static Map<String, BaseCommand> commands() {
+    BaseCommand status = new StatusCommands();
     BaseCommand nodes = new NodeCommands();
     BaseCommand members = new MemberCommands();
     BaseCommand data = new DataCommands();
     Map<String, BaseCommand> commands = new LinkedHashMap<>();
     commands.put("up", new UpCommand());
     commands.put("node", new RunNodeCommand());
-    for (String name : List.of("status", "kill", "stop", "start", "isolate", "heal")) {
+    commands.put("status", status);
+    for (String name : List.of("kill", "stop", "start", "isolate", "heal")) {
       commands.put(name, nodes);
     }
-    for (String name : List.of("doctor", "members", "add", "demote", "remove", "transfer")) {
+    commands.put("doctor", status);
+    for (String name : List.of("members", "add", "demote", "remove", "transfer")) {
       commands.put(name, members);
     }
     for (String name :

@@ -3,18 +3,22 @@ package io.raftlessons.cluster.launcher;
 import com.google.common.collect.Maps;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.http.RequestFailure;
+import io.raftlessons.cluster.http.RequestFailure.Kind;
 import io.raftlessons.cluster.launcher.StatusReport.Node;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.Mode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,14 +37,19 @@ final class Diagnosis {
    * What a node answered.
    *
    * @param aheadMillis by how much its clock is ahead of this machine's
+   * @param tookMillis how long the answer took. Half of it is the possible error of {@code
+   *     aheadMillis}
    */
-  record Answer(ClusterView cluster, Health health, long aheadMillis) {}
+  record Answer(ClusterView cluster, Health health, long aheadMillis, long tookMillis) {}
 
   private final StatusReport status;
   private final Map<String, Answer> answers;
+  private final Map<String, RequestFailure> failures;
   private final List<String> problems = new ArrayList<>();
 
-  private Diagnosis(StatusReport status, Map<String, Answer> answers) {
+  private Diagnosis(
+      StatusReport status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
+    this.failures = failures;
     this.status = status;
     this.answers = new TreeMap<>(answers);
   }
@@ -49,14 +58,17 @@ final class Diagnosis {
    * Returns all problems; empty if all is well.
    *
    * @param answers the answers by the name of the node; nodes that do not answer are missing
+   * @param failures why nodes have not answered, as in {@link Survey}
    */
-  static List<String> of(StatusReport status, Map<String, Answer> answers) {
-    Diagnosis diagnosis = new Diagnosis(status, answers);
+  static List<String> of(
+      StatusReport status, Map<String, Answer> answers, Map<String, RequestFailure> failures) {
+    Diagnosis diagnosis = new Diagnosis(status, answers, failures);
     Optional<String> split = differentClusters(status);
     if (split.isPresent()) {
       return List.of(split.get()); // All other advice would depend on which cluster is right.
     }
     diagnosis.checkNodes();
+    diagnosis.checkListeningNodes();
     diagnosis.checkQuorum();
     diagnosis.checkFollowers();
     diagnosis.checkPartitions();
@@ -97,33 +109,119 @@ final class Diagnosis {
           name, String.join(", ", answers.keySet()), name.replace("node-", ""));
     }
     for (String url : status.unknown()) {
+      if (listens(url)) {
+        continue;
+      }
       add(
           "no node answers at %s, and no member has this address. Start the node, or correct --admin",
           url);
     }
     for (Node node : status.nodes()) {
       String name = node.node();
-      if (answers.containsKey(name) || status.foreign().contains(name)) {
+      if (answers.containsKey(name) || status.foreign().contains(name) || listens(name)) {
         continue;
       }
       String number = name.replace("node-", "");
       String reason = node.end().map(end -> " (" + end + ")").orElse("");
-      if (node.state().equals(StatusReport.ERROR)) {
-        add("%s answers at %s with an error: %s", name, node.admin(), node.end().orElse(""));
-      } else if (!status.admin().isEmpty()) {
+      if (!status.admin().isEmpty()) {
         add(
             "%s does not answer at %s%s. Check its process, its log and the network",
             name, node.admin(), reason);
       } else if (node.running()) {
         add(
-            "%s runs but does not answer. 'cluster logs %s' shows its log; 'cluster kill %s' and 'cluster start %s' restart it",
-            name, number, number, number);
+            "%s runs but does not answer; it may be starting. 'cluster logs %s' shows its log%s",
+            name, number, restart(name));
       } else {
         add(
             "%s is not running%s. 'cluster logs %s' shows why; 'cluster start %s' starts it",
             name, reason, number, number);
       }
     }
+  }
+
+  /** Returns whether a node has not answered although a process listens at its admin port. */
+  private boolean listens(String node) {
+    RequestFailure failure = failures.get(node);
+    return failure != null && failure.kind().listens() && !status.foreign().contains(node);
+  }
+
+  /** Reports the nodes that may serve clients although this command cannot ask them. */
+  private void checkListeningNodes() {
+    Map<RequestFailure, List<String>> nodes = new LinkedHashMap<>();
+    new TreeMap<>(failures)
+        .forEach(
+            (name, failure) -> {
+              if (listens(name)) {
+                nodes.computeIfAbsent(failure, key -> new ArrayList<>()).add(name);
+              }
+            });
+    nodes.forEach(
+        (failure, names) -> {
+          String advice = advice(failure.kind()).map(text -> ". " + text).orElse("");
+          switch (failure.kind()) {
+            case SLOW ->
+                names.forEach(
+                    name ->
+                        add(
+                            "%s is slow or hangs: %s%s%s",
+                            name, failure.reason(), advice, restart(name)));
+            case ERROR ->
+                names.forEach(
+                    name ->
+                        add("%s answers%s with an error: %s", name, at(name), failure.reason()));
+            default ->
+                add("cannot ask %s: %s%s", String.join(", ", names), failure.reason(), advice);
+          }
+        });
+  }
+
+  private String at(String name) {
+    return status.nodes().stream()
+        .filter(node -> node.node().equals(name))
+        .map(node -> " at " + node.admin())
+        .findAny()
+        .orElse("");
+  }
+
+  /** Returns what to do about a node that listens but cannot be asked; empty for other failures. */
+  static Optional<String> advice(Kind failure) {
+    return switch (failure) {
+      case NO_CONNECTION, CONNECT_TIMEOUT, ERROR -> Optional.empty();
+      case SLOW ->
+          Optional.of(
+              "A slow node may still serve clients: check the processors, memory and disk of its machine, and its log");
+      case EXPIRED ->
+          Optional.of(
+              "Running nodes keep their connections and may still serve clients, but they cannot open new ones. Do not restart a node before all machines have valid certificates. Check the clock of this machine, then follow 'Replace certificates' in docs/security.md");
+      case NOT_YET_VALID ->
+          Optional.of(
+              "Correct the clock of this machine, or that of the machine that has created the certificate. The cluster may be serving clients, so do not restart a node for this");
+      case TLS_MISMATCH ->
+          Optional.of(
+              "Check the settings of this command first. The cluster may be serving clients, so do not restart a node for this");
+    };
+  }
+
+  /** Advises to restart a running node only if the cluster has a quorum without it. */
+  private String restart(String name) {
+    Set<String> voters = ClusterViews.voters(views());
+    Set<String> incomplete =
+        PartitionCopies.missing(Maps.transformValues(answers, Answer::cluster)).keySet();
+    long healthy =
+        voters.stream()
+            .filter(answers::containsKey)
+            .filter(voter -> !incomplete.contains(voter))
+            .count();
+    if (status.unknown().contains(name)) {
+      return "";
+    } else if (healthy <= voters.size() / 2) {
+      return ". Do not restart it while clients get answers, because the cluster may have no quorum without it";
+    }
+    String number = name.replace("node-", "");
+    return ". If this lasts, you can restart it, because a majority of the voters answers"
+        + (status.admin().isEmpty()
+            ? ": 'cluster kill %s', then 'cluster start %s'".formatted(number, number)
+            : "");
   }
 
   private void checkQuorum() {
@@ -133,7 +231,15 @@ final class Diagnosis {
     boolean led = status.leader().isPresent();
     // A leader steps down without a quorum. So if there is one, only this command lacks a
     // connection.
-    if (!voters.isEmpty() && up < quorum && !led) {
+    List<String> listening = voters.stream().filter(this::listens).toList();
+    if (!led && !listening.isEmpty() && up + listening.size() >= quorum) {
+      // The leader may be among the nodes that listen, so no advice about a lost quorum is safe.
+      if (views().stream().flatMap(view -> view.leader().stream()).noneMatch(this::listens)) {
+        add(
+            "it is unknown whether the cluster has a leader, because this command cannot ask %s. Solve that first",
+            String.join(", ", listening));
+      }
+    } else if (!voters.isEmpty() && up < quorum && !led) {
       add(
           "the cluster has no quorum: %d of %d voters answer, and it needs %d. Start the others. Only if the disks of a majority are lost forever, see 'cluster recover --help'",
           up, voters.size(), quorum);
@@ -224,12 +330,19 @@ final class Diagnosis {
     if (answers.isEmpty()) {
       return;
     }
-    Comparator<Map.Entry<String, Answer>> clock =
-        Comparator.comparingLong(one -> one.getValue().aheadMillis());
-    var last = Collections.max(answers.entrySet(), clock);
-    var first = Collections.min(answers.entrySet(), clock);
+    // A node may have read its clock at any time during the request. Without this margin, a slow
+    // node would seem to have a wrong clock.
+    ToLongFunction<Answer> least = one -> one.aheadMillis() - one.tookMillis() / 2;
+    ToLongFunction<Answer> most = one -> one.aheadMillis() + one.tookMillis() / 2;
+    var last =
+        Collections.max(
+            answers.entrySet(), Map.Entry.comparingByValue(Comparator.comparingLong(least)));
+    var first =
+        Collections.min(
+            answers.entrySet(), Map.Entry.comparingByValue(Comparator.comparingLong(most)));
     long difference = last.getValue().aheadMillis() - first.getValue().aheadMillis();
-    if (difference > MAX_CLOCK_DIFFERENCE_MILLIS) {
+    if (least.applyAsLong(last.getValue()) - most.applyAsLong(first.getValue())
+        > MAX_CLOCK_DIFFERENCE_MILLIS) {
       add(
           "the clock of %s is %.1f s ahead of the clock of %s. Synchronize the clocks, for example with chrony",
           last.getKey(), difference / 1000.0, first.getKey());
@@ -237,6 +350,11 @@ final class Diagnosis {
   }
 
   private void checkHealth(String name, Answer answer) {
+    if (answer.tookMillis() >= PatientClient.USUAL_LIMIT.toMillis()) {
+      add(
+          "%s runs, but is slow: it needed %.1f s to answer. Check the processors, memory and disk of its machine, and the network",
+          name, answer.tookMillis() / 1000.0);
+    }
     answer
         .health()
         .disk()

@@ -3,29 +3,23 @@ package io.raftlessons.cluster.launcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.raftlessons.cluster.admin.ClusterView;
-import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** The commands that examine and change the members of the cluster. */
+/** The commands that show and change the members of the cluster. */
 final class MemberCommands extends BaseCommand {
   private static final long POLL_MILLIS = 200;
 
@@ -59,42 +53,6 @@ final class MemberCommands extends BaseCommand {
       }
       return "/members/%s/%s?if_index=%d".formatted(name(), change, index.orElse(0L));
     }
-  }
-
-  @Command(
-      description = {
-        "Asks every node, and says what is wrong and what to do.",
-        "The exit code is 0 only if all is well."
-      })
-  int doctor() {
-    RunningCluster cluster = cluster();
-    StatusReport status = cluster.status();
-    Map<String, Diagnosis.Answer> answers = new TreeMap<>();
-    cluster
-        .admins(status)
-        .forEach((name, node) -> ask(cluster, node).ifPresent(answer -> answers.put(name, answer)));
-    var problems = Diagnosis.of(status, answers);
-    if (problems.isEmpty()) {
-      out()
-          .printf(
-              "all is well: %d nodes answer, %s leads%n",
-              answers.size(), status.leader().orElse("-"));
-    }
-    problems.forEach(problem -> out().println("* " + problem + "."));
-    return problems.isEmpty() ? 0 : CommandLine.ExitCode.SOFTWARE;
-  }
-
-  private static Optional<Diagnosis.Answer> ask(RunningCluster cluster, URI node) {
-    Optional<ClusterView> view = cluster.ask(node, "/cluster", ClusterView.class);
-    long before = System.currentTimeMillis();
-    Optional<Health> health = cluster.ask(node, "/health", Health.class);
-    long after = System.currentTimeMillis();
-    if (view.isEmpty() || health.isEmpty()) {
-      return Optional.empty();
-    }
-    long here = before + (after - before) / 2;
-    return Optional.of(
-        new Diagnosis.Answer(view.get(), health.get(), health.get().timeMs() - here));
   }
 
   @Command(

@@ -21,16 +21,6 @@ import tools.jackson.databind.JsonNode;
 final class NodeCommands extends BaseCommand {
   private static final int LAUNCHER_END_SECONDS = 10;
 
-  @Command(description = "Shows which nodes are running, and which one is the leader.")
-  void status(@Option(names = "--json", description = PRINT_JSON) boolean json) {
-    StatusReport report = cluster().status();
-    if (json) {
-      out().println(report.toJson().toPrettyString());
-    } else {
-      out().print(report.table());
-    }
-  }
-
   @Command(description = "Kills a node with SIGKILL, as in a crash.")
   void kill(@Parameters(paramLabel = "N", description = NODE) int node) {
     launch("kill", node);

@@ -3,10 +3,9 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.ClusterView.Member;
 import io.raftlessons.cluster.config.Settings.Listener;
-import io.raftlessons.cluster.http.AdminHttp;
-import io.raftlessons.cluster.http.AdminHttp.AnswerException;
+import io.raftlessons.cluster.http.RequestFailure;
+import io.raftlessons.cluster.http.RequestFailure.Kind;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,17 +14,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Asks the nodes of a cluster without a launcher for its state. */
 final class RemoteStatus {
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(3);
-
-  private final AdminHttp http;
+  private final PatientClient client;
   private final List<URI> admins;
 
   /** What each admin port replied, in the order in which they were asked. */
@@ -34,8 +31,8 @@ final class RemoteStatus {
   /**
    * @param admins URLs of admin ports
    */
-  RemoteStatus(AdminHttp http, List<URI> admins) {
-    this.http = http;
+  RemoteStatus(PatientClient client, List<URI> admins) {
+    this.client = client;
     this.admins = admins;
   }
 
@@ -45,20 +42,20 @@ final class RemoteStatus {
    *
    * @throws CommandException if no node answers
    */
-  StatusReport read() {
+  Survey read() {
     askAll();
-    List<StatusReport> reports =
+    List<Survey> reports =
         views()
             .map(ClusterView::fingerprint)
             .distinct()
             .map(this::report)
-            .filter(report -> !report.nodes().isEmpty())
+            .filter(report -> !report.status().nodes().isEmpty())
             .toList();
     return reports.stream()
-        .filter(StatusReport::majority)
+        .filter(report -> report.status().majority())
         .findFirst()
         .or(() -> reports.stream().findFirst())
-        .orElseThrow(() -> new CommandException("no node answers at " + reasons()));
+        .orElseThrow(() -> new CommandException(nobodyAnswers()));
   }
 
   /** Asks the given nodes and all members that they name. */
@@ -85,30 +82,44 @@ final class RemoteStatus {
     return URI.create(member.url(Listener.ADMIN, admins.get(0).getScheme().equals("https")));
   }
 
-  private String reasons() {
+  /** Returns the reasons of all nodes, and what to do about those that listen. */
+  private String nobodyAnswers() {
     List<String> reasons = new ArrayList<>();
+    Set<String> advice = new LinkedHashSet<>();
     replies.forEach(
         (admin, reply) -> {
-          boolean answers = reply.view().isPresent();
-          String reason = answers ? "this node has not joined its cluster yet" : reply.failure();
+          String reason =
+              reply
+                  .failure()
+                  .map(RequestFailure::reason)
+                  .orElse("this node has not joined its cluster yet");
           reasons.add("%s (%s)".formatted(admin, reason));
+          reply
+              .failure()
+              .flatMap(failure -> Diagnosis.advice(failure.kind()))
+              .ifPresent(advice::add);
         });
-    return String.join(", ", reasons);
+    String all = String.join(", ", reasons);
+    return advice.isEmpty()
+        ? "no node answers at " + all
+        : "cannot ask any node: %s. %s".formatted(all, String.join(". ", advice));
   }
 
   /** Returns the state of the cluster with this fingerprint. */
-  private StatusReport report(String cluster) {
+  private Survey report(String cluster) {
     Map<String, URI> own = admins(cluster::equals);
     Set<String> foreign = admins(other -> !other.equals(cluster)).keySet();
     List<ClusterView> views = views().filter(view -> view.fingerprint().equals(cluster)).toList();
     List<Member> members = ClusterViews.members(views);
     List<ClusterView> known = new ArrayList<>();
     List<StatusReport.Node> nodes = new ArrayList<>();
+    Map<String, RequestFailure> failures = new TreeMap<>();
     for (Member member : members) {
       URI admin = own.getOrDefault(member.name(), admin(member));
       Reply given = Objects.requireNonNull(replies.get(admin));
       Reply reply = own.containsKey(member.name()) ? given : given.withoutView();
       reply.view().ifPresent(known::add);
+      reply.failure().ifPresent(failure -> failures.put(member.name(), failure));
       nodes.add(
           StatusReport.Node.of(
               member.name(),
@@ -117,26 +128,33 @@ final class RemoteStatus {
               member.ports(),
               reply.view(),
               reply.state(),
-              reply.failure(),
+              reply.failure().map(RequestFailure::reason).orElse(""),
               Optional.empty()));
     }
     Set<URI> unknown = new TreeSet<>(admins);
     unknown.removeIf(admin -> Objects.requireNonNull(replies.get(admin)).view().isPresent());
     members.forEach(member -> unknown.remove(admin(member)));
-    return new StatusReport(
-        views.get(0).clusterName(),
-        cluster,
-        own.values().iterator().next().toString(),
-        "",
-        Optional.empty(),
-        false,
-        0,
-        false,
-        nodes,
-        ClusterViews.leader(known),
-        List.copyOf(foreign),
-        unknown.stream().map(URI::toString).toList(),
-        hasMajority(members, own.keySet(), foreign));
+    for (URI admin : unknown) {
+      Objects.requireNonNull(replies.get(admin))
+          .failure()
+          .ifPresent(failure -> failures.put(admin.toString(), failure));
+    }
+    StatusReport status =
+        new StatusReport(
+            views.get(0).clusterName(),
+            cluster,
+            own.values().iterator().next().toString(),
+            "",
+            Optional.empty(),
+            false,
+            0,
+            false,
+            nodes,
+            ClusterViews.leader(known),
+            List.copyOf(foreign),
+            unknown.stream().map(URI::toString).toList(),
+            hasMajority(members, own.keySet(), foreign));
+    return new Survey(status, failures);
   }
 
   /** Returns the URLs of the nodes in these clusters, by name. */
@@ -167,34 +185,33 @@ final class RemoteStatus {
    * What a node replied.
    *
    * @param view the node's view of the cluster; empty if there is none
-   * @param state the node's state in the format of {@link StatusReport}
-   * @param failure why there is no view; "" if there is one
+   * @param failure why there is no view; empty if there is one
    */
-  record Reply(Optional<ClusterView> view, String state, String failure) {
-    static Reply of(@Nullable ClusterView view, Throwable failure) {
-      if (view == null) {
-        boolean answers = failure.getCause() instanceof AnswerException;
-        String state = answers ? StatusReport.ERROR : StatusReport.NO_ANSWER;
-        return new Reply(Optional.empty(), state, AdminHttp.reason(failure));
-      }
-      return view.fingerprint().isEmpty()
-          ? new Reply(
-              Optional.empty(),
-              StatusReport.ERROR,
-              "this is not the admin port of a node, or the node is too old")
-          : new Reply(Optional.of(view), StatusReport.RUNNING, "");
+  record Reply(Optional<ClusterView> view, Optional<RequestFailure> failure) {
+    static Reply of(PatientClient.Reply<ClusterView> reply) {
+      return reply.value().filter(view -> view.fingerprint().isEmpty()).isPresent()
+          ? error("this is not the admin port of a node, or the node is too old")
+          : new Reply(reply.value(), reply.failure());
+    }
+
+    private static Reply error(String reason) {
+      return new Reply(Optional.empty(), Optional.of(new RequestFailure(Kind.ERROR, reason)));
+    }
+
+    /** Returns the node's state in the format of {@link StatusReport}. */
+    String state() {
+      return failure
+          .map(why -> why.kind() == Kind.ERROR ? StatusReport.ERROR : StatusReport.NO_ANSWER)
+          .orElse(StatusReport.RUNNING);
     }
 
     /** Returns the reply for a cluster to which the node does not belong. */
     Reply withoutView() {
-      return view.isEmpty()
-          ? this
-          : new Reply(Optional.empty(), StatusReport.ERROR, "it belongs to another cluster");
+      return view.isEmpty() ? this : error("it belongs to another cluster");
     }
   }
 
   private CompletableFuture<Reply> ask(URI admin) {
-    return http.send("GET", admin.resolve("/cluster"), TIME_LIMIT, ClusterView.class)
-        .handle(Reply::of);
+    return client.get(admin, "/cluster", ClusterView.class).thenApply(Reply::of);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.MemberList;
@@ -7,6 +8,8 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.control.ControlClient;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
+import io.raftlessons.cluster.http.RequestFailure;
+import io.raftlessons.cluster.launcher.PatientClient.Reply;
 import io.raftlessons.cluster.operator.OperatorClient;
 import java.net.ConnectException;
 import java.net.URI;
@@ -94,7 +97,29 @@ final class RunningCluster {
     Optional<ControlClient> launcher = launcher();
     return launcher.isPresent()
         ? StatusReport.read(launcher.get().call("status", 0))
-        : new RemoteStatus(http, config.adminUrls()).read();
+        : new RemoteStatus(PatientClient.once(http), config.adminUrls()).read().status();
+  }
+
+  /**
+   * Returns the state like {@link #status}, but waits for slow nodes as long as the client does.
+   */
+  Survey survey(PatientClient client) {
+    if (launcher().isEmpty()) {
+      return new RemoteStatus(client, config.adminUrls()).read();
+    }
+    // The launcher waits only briefly for a node, and does not say why one has not answered.
+    StatusReport status = status();
+    Map<String, URI> missing = admins(status);
+    status.nodes().stream()
+        .filter(node -> node.role().isPresent())
+        .forEach(node -> missing.remove(node.node()));
+    Map<String, CompletableFuture<Reply<ClusterView>>> asked = new TreeMap<>();
+    missing.forEach(
+        (name, node) -> asked.put(name, client.get(node, "/cluster", ClusterView.class)));
+    Map<String, Reply<ClusterView>> replies = Maps.transformValues(asked, CompletableFuture::join);
+    Map<String, RequestFailure> failures = new TreeMap<>();
+    replies.forEach((name, reply) -> reply.failure().ifPresent(why -> failures.put(name, why)));
+    return new Survey(status.with(replies), failures);
   }
 
   /** Returns the answer of the first node that answers. */
@@ -227,7 +252,7 @@ final class RunningCluster {
    *
    * @param node the URL of its admin port
    */
-  <T> Optional<T> ask(URI node, String path, Class<T> type) {
+  private <T> Optional<T> ask(URI node, String path, Class<T> type) {
     try {
       return Optional.of(http.send("GET", node.resolve(path), LIMIT, type).join());
     } catch (CompletionException e) {

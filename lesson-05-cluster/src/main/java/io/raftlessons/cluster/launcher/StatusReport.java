@@ -6,6 +6,10 @@ import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminJson;
+import io.raftlessons.cluster.http.RequestFailure;
+import io.raftlessons.cluster.launcher.PatientClient.Reply;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,6 +104,18 @@ record StatusReport(
       return state.equals(RUNNING);
     }
 
+    /** Returns this node of a launcher with the reply to a second request. */
+    private Node with(Reply<ClusterView> reply) {
+      // A node that is starting refuses connections, which is no reason to show.
+      String reason =
+          reply
+              .failure()
+              .filter(why -> why.kind().listens())
+              .map(RequestFailure::reason)
+              .orElse("");
+      return of(node, address, admin, ports, reply.value(), state, reason, pid);
+    }
+
     private String stateWithEnd() {
       return end.filter(reason -> !reason.equals(state))
           .map(r -> state + " (" + r + ")")
@@ -109,6 +125,34 @@ record StatusReport(
 
   static StatusReport read(JsonNode json) {
     return AdminJson.MAPPER.treeToValue(json, StatusReport.class);
+  }
+
+  /** Returns the report of a launcher with later replies of some nodes, by their names. */
+  StatusReport with(Map<String, Reply<ClusterView>> replies) {
+    List<Node> all = new ArrayList<>();
+    for (Node node : nodes) {
+      Reply<ClusterView> reply = replies.get(node.node());
+      all.add(reply == null ? node : node.with(reply));
+    }
+    Optional<String> leading =
+        all.stream()
+            .filter(node -> node.role().equals(Optional.of("leader")))
+            .max(Comparator.comparingLong(node -> node.term().orElse(0L)))
+            .map(Node::node);
+    return new StatusReport(
+        clusterName,
+        fingerprint,
+        admin,
+        directory,
+        studentParts,
+        tls,
+        launcherPid,
+        ready,
+        all,
+        leading,
+        foreign,
+        unknown,
+        majority);
   }
 
   ObjectNode toJson() {

@@ -3,6 +3,8 @@ package io.raftlessons.cluster.security;
 import io.raftlessons.runtime.PeerTls;
 import java.net.Socket;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.Date;
 import java.util.Locale;
@@ -33,6 +35,10 @@ class ClusterTrust extends X509ExtendedTrustManager {
   /** Checks a certificate. The messages are for the logs of both ends. */
   private void require(X509Certificate certificate, Check signature) throws CertificateException {
     requireUnexpired(certificate);
+    Date begin = certificate.getNotBefore();
+    if (begin.after(new Date())) {
+      throw new CertificateNotYetValidException("it is valid only from " + begin.toInstant());
+    }
     try {
       signature.run();
     } catch (CertificateException e) {
@@ -52,7 +58,7 @@ class ClusterTrust extends X509ExtendedTrustManager {
   static void requireUnexpired(X509Certificate certificate) throws CertificateException {
     Date end = certificate.getNotAfter();
     if (end.before(new Date())) {
-      throw new CertificateException("it expired on " + end.toInstant());
+      throw new CertificateExpiredException("it expired on " + end.toInstant());
     }
   }
 

@@ -121,6 +121,12 @@ class RegisteredServicesTest {
                 assertThat(cluster.done("invocations").lines())
                     .filteredOn(line -> line.contains("the connection to the service failed"))
                     .hasSize(3));
+    await()
+        .atMost(ThreeNodes.TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.run("doctor").out())
+                    .contains("calls of Orders/idle, Visits/add keep failing"));
 
     assertThat(cluster.done("invocations", idOf("Orders/b/idle"), "--kill")).isEqualTo("killed\n");
     assertThat(killed.join().statusCode()).isEqualTo(409);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.http.AdminJson;
+import io.raftlessons.cluster.http.RequestFailure;
+import io.raftlessons.cluster.http.RequestFailure.Kind;
 import io.raftlessons.cluster.launcher.Diagnosis.Answer;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ class DiagnosisTest {
       """;
 
   private final Map<String, Answer> answers = new TreeMap<>();
+  private final Map<String, RequestFailure> failures = new TreeMap<>();
   private String status =
       """
       {"leader": "node-1", "nodes": [
@@ -54,11 +57,12 @@ class DiagnosisTest {
         new Answer(
             json.readValue(cluster, ClusterView.class),
             json.readValue(health, Health.class),
-            ahead));
+            ahead,
+            0));
   }
 
   private List<String> problems() {
-    return Diagnosis.of(AdminJson.MAPPER.readValue(status, StatusReport.class), answers);
+    return Diagnosis.of(AdminJson.MAPPER.readValue(status, StatusReport.class), answers, failures);
   }
 
   @Test
@@ -139,6 +143,7 @@ class DiagnosisTest {
 
   @Test
   void nodeThatAnswersWithAnErrorIsReportedWithItsMessage() {
+    failures.put("node-2", new RequestFailure(Kind.ERROR, "wrong token"));
     answers.remove("node-2");
     status =
         """
@@ -193,5 +198,50 @@ class DiagnosisTest {
     String refused = "this leader ignores node-2: its disk has lost data";
     answer("node-1", "leader", HEALTH.replace("[]", "[\"" + refused + "\"]"), 0);
     assertThat(problems()).containsExactly("node-1: " + refused);
+  }
+
+  private void cannotAsk(String node, Kind kind) {
+    answers.remove(node);
+    failures.put(node, new RequestFailure(kind, "the reason"));
+  }
+
+  @Test
+  void slowNodeMayBeRestartedIfAMajorityAnswers() {
+    cannotAsk("node-3", Kind.SLOW);
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("node-3 is slow or hangs: the reason")
+        .contains("'cluster kill 3'");
+  }
+
+  @Test
+  void slowNodesThatTheQuorumNeedsAreNeitherRestartedNorALostQuorum() {
+    answerWith(
+        "node-2", CLUSTER.replace("\"%s\"", "\"follower\", \"leader\": \"node-1\""), HEALTH, 0);
+    cannotAsk("node-1", Kind.SLOW);
+    cannotAsk("node-3", Kind.SLOW);
+    status = status.replace("\"leader\": \"node-1\"", "\"leader\": null");
+    assertThat(problems())
+        .hasSize(2)
+        .allMatch(problem -> problem.contains("Do not restart"))
+        .noneMatch(problem -> problem.contains("cluster kill"));
+  }
+
+  @Test
+  void expiredCertificatesAreOneProblemThatWarnsAgainstRestarts() {
+    List.of("node-1", "node-2", "node-3").forEach(node -> cannotAsk(node, Kind.EXPIRED));
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("cannot ask node-1, node-2, node-3: the reason")
+        .contains("Do not restart a node before");
+  }
+
+  @Test
+  void slowAnswerIsReportedButIsNoWrongClock() {
+    answers.computeIfPresent(
+        "node-3", (name, usual) -> new Answer(usual.cluster(), usual.health(), 2_500, 5_000));
+    assertThat(problems()).singleElement().asString().startsWith("node-3 runs, but is slow");
   }
 }

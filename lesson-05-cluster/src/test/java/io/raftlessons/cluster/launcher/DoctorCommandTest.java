@@ -2,6 +2,9 @@ package io.raftlessons.cluster.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Filter;
+import com.sun.net.httpserver.HttpContext;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,9 +53,9 @@ class DoctorCommandTest {
     nodes.values().forEach(server -> server.stop(0));
   }
 
-  private static void answer(HttpServer server, String path, String body) {
+  private static HttpContext answer(HttpServer server, String path, String body) {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    server.createContext(
+    return server.createContext(
         path,
         exchange -> {
           exchange.sendResponseHeaders(200, bytes.length);
@@ -65,7 +69,7 @@ class DoctorCommandTest {
   }
 
   /** Lets a node answer as a member of the cluster that has these voters. */
-  private void join(int node, String fingerprint, int leader, Integer... voters) {
+  private HttpContext join(int node, String fingerprint, int leader, Integer... voters) {
     String members =
         List.of(voters).stream()
             .map(
@@ -75,7 +79,7 @@ class DoctorCommandTest {
                     """
                         .formatted(voter, port(voter)))
             .collect(Collectors.joining(","));
-    answer(
+    return answer(
         nodes.get(node),
         "/cluster",
         """
@@ -161,5 +165,32 @@ class DoctorCommandTest {
     assertThat(diagnosis())
         .contains("no node answers at http://127.0.0.1:" + port(2))
         .contains("no node answers at http://127.0.0.1:" + port(3));
+  }
+
+  @Test
+  void nodeThatMissesTheFirstRequestIsAskedAgain() {
+    join(1, "7", 2, 1, 2, 3);
+    join(3, "7", 2, 1, 2, 3);
+    AtomicBoolean asked = new AtomicBoolean();
+    join(2, "7", 2, 1, 2, 3)
+        .getFilters()
+        .add(
+            new Filter() {
+              @Override
+              public void doFilter(HttpExchange exchange, Chain chain) throws IOException {
+                if (asked.getAndSet(true)) {
+                  chain.doFilter(exchange);
+                }
+              }
+
+              @Override
+              public String description() {
+                return "leaves the first request without an answer";
+              }
+            });
+
+    Result result = commands.run("doctor", "--admin", urls(0));
+    assertThat(result.out()).startsWith("all is well: 3 nodes answer, node-2 leads");
+    assertThat(result.err()).contains(port(2) + " needs more than 3 s; asking again");
   }
 }

@@ -9,13 +9,17 @@ import io.raftlessons.cluster.http.AdminHttp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Asks node-1, whose answer names node-2 as another member. */
 class RemoteStatusTest {
@@ -67,7 +71,7 @@ class RemoteStatusTest {
 
   private static StatusReport status(URI... admins) {
     AdminHttp http = new AdminHttp(ConfigLoader.load(Map.of(), Map.of()));
-    return new RemoteStatus(http, List.of(admins)).read();
+    return new RemoteStatus(PatientClient.once(http), List.of(admins)).read().status();
   }
 
   private StatusReport.Node secondNode() {
@@ -104,5 +108,20 @@ class RemoteStatusTest {
     second.stop(0);
     assertThat(secondNode().state()).isEqualTo("no answer");
     assertThat(secondNode().end()).contains("no connection");
+  }
+
+  /** In the case of https, the node does not even finish the handshake. */
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "https"})
+  void nodeThatAcceptsConnectionsButNeverAnswersIsSlowAndNotDown(String scheme) throws IOException {
+    AdminHttp http = new AdminHttp(ConfigLoader.load(Map.of(), Map.of()));
+    PatientClient client =
+        new PatientClient(http, Duration.ofMillis(50), Duration.ofMillis(200), line -> {});
+    try (ServerSocket hung = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+      URI node = URI.create(scheme + "://127.0.0.1:" + hung.getLocalPort());
+      assertThatThrownBy(() -> new RemoteStatus(client, List.of(node)).read())
+          .hasMessageContaining("it accepts connections, but gave no answer")
+          .hasMessageContaining("may still serve clients");
+    }
   }
 }

@@ -1,0 +1,95 @@
+package io.raftlessons.cluster.http;
+
+import com.google.common.base.Throwables;
+import io.raftlessons.cluster.http.AdminHttp.AnswerException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * The reason why a request to an admin port has failed.
+ *
+ * @param reason the reason in words, for the user
+ */
+public record RequestFailure(Kind kind, String reason) {
+  /** The kinds of failures that need different advice. */
+  public enum Kind {
+    /** The connection was refused or has ended. */
+    NO_CONNECTION,
+    /** The connection or its TLS handshake was not complete in time. */
+    CONNECT_TIMEOUT,
+    /** The node has accepted the connection, but has not answered in time. */
+    SLOW,
+    /** The node has answered with an error. */
+    ERROR,
+    EXPIRED,
+    NOT_YET_VALID,
+    /** The TLS settings or the URL of this command do not fit the node. */
+    TLS_MISMATCH;
+
+    /** Returns whether a process listens at the port, so that the node may serve clients. */
+    public boolean listens() {
+      return this != NO_CONNECTION && this != CONNECT_TIMEOUT;
+    }
+  }
+
+  /** Explains the failure of a future of {@link AdminHttp}. */
+  public static RequestFailure of(Throwable failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    if (cause instanceof AnswerException) {
+      return new RequestFailure(Kind.ERROR, message);
+    } else if (cause instanceof ConnectException) {
+      return new RequestFailure(Kind.NO_CONNECTION, "no connection");
+    } else if (cause instanceof HttpConnectTimeoutException) {
+      return new RequestFailure(Kind.CONNECT_TIMEOUT, message);
+    } else if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
+      return new RequestFailure(Kind.SLOW, "request timed out");
+    } else if (message.startsWith("parsing HTTP/1.1 status line")) {
+      return mismatch("this port uses TLS: write https:// instead of http://");
+    } else if (message.contains("SSL message")) {
+      return mismatch("this port does not use TLS: write http:// instead of https://");
+    }
+    return ofHandshake(Throwables.getCausalChain(cause), message);
+  }
+
+  private static RequestFailure ofHandshake(List<Throwable> causes, String message) {
+    // The dates come first, because the JDK wraps their exceptions in those of the authority.
+    for (Throwable cause : causes) {
+      if (cause instanceof CertificateExpiredException) {
+        return new RequestFailure(
+            Kind.EXPIRED, "the TLS certificate has expired: " + cause.getMessage());
+      } else if (cause instanceof CertificateNotYetValidException) {
+        return new RequestFailure(
+            Kind.NOT_YET_VALID, "the TLS certificate is not yet valid: " + cause.getMessage());
+      }
+    }
+    if (has(causes, CertPathBuilderException.class)
+        || has(causes, CertPathValidatorException.class)) {
+      return mismatch(
+          "its certificate has an unknown authority: set RAFT_TLS__CA_FILE to the ca.pem of the cluster");
+    } else if (message.contains("No subject alternative") || message.contains("No name matching")) {
+      return mismatch(
+          "its certificate has the wrong name: it names neither this host nor a node of this cluster. Use a host name of the certificate, or set RAFT_CLUSTER_NAME to the name of the cluster");
+    } else if (has(causes, SSLHandshakeException.class) && !message.contains("terminated")) {
+      return mismatch("the TLS handshake failed: " + message);
+    }
+    return new RequestFailure(Kind.NO_CONNECTION, message);
+  }
+
+  private static boolean has(List<Throwable> causes, Class<?> type) {
+    return causes.stream().anyMatch(type::isInstance);
+  }
+
+  private static RequestFailure mismatch(String reason) {
+    return new RequestFailure(Kind.TLS_MISMATCH, reason);
+  }
+}

@@ -1,0 +1,96 @@
+package io.raftlessons.cluster.launcher;
+
+import io.raftlessons.cluster.admin.ClusterView;
+import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.cluster.http.RequestFailure;
+import io.raftlessons.cluster.launcher.PatientClient.Reply;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The commands that ask all nodes how they are. Both wait for slow nodes. */
+final class StatusCommands extends BaseCommand {
+  /** The requests of {@code doctor} to one node. */
+  private record Questions(
+      CompletableFuture<Reply<ClusterView>> cluster, CompletableFuture<Reply<Health>> health) {
+    Questions(PatientClient client, URI node) {
+      this(
+          client.get(node, "/cluster", ClusterView.class),
+          client.get(node, "/health", Health.class));
+    }
+
+    /** Waits for both replies, and returns the first failure. */
+    Optional<RequestFailure> failure() {
+      return cluster.join().failure().or(() -> health.join().failure());
+    }
+
+    /** Returns the answers of a node that has no failure. */
+    Diagnosis.Answer answer() {
+      Reply<Health> reply = health.join();
+      Health found = reply.value().orElseThrow();
+      long here = reply.sentMillis() + reply.tookMillis() / 2;
+      return new Diagnosis.Answer(
+          cluster.join().value().orElseThrow(), found, found.timeMs() - here, reply.tookMillis());
+    }
+  }
+
+  @Command(description = "Shows which nodes are running, and which one is the leader.")
+  void status(@Option(names = "--json", description = PRINT_JSON) boolean json) {
+    StatusReport report = cluster().survey(client()).status();
+    if (json) {
+      out().println(report.toJson().toPrettyString());
+    } else {
+      out().print(report.table());
+    }
+  }
+
+  @Command(
+      description = {
+        "Asks every node, and says what is wrong and what to do.",
+        "The exit code is 0 only if all is well."
+      })
+  int doctor() {
+    RunningCluster cluster = cluster();
+    PatientClient client = client();
+    Survey survey = cluster.survey(client);
+    Map<String, RequestFailure> failures = new TreeMap<>(survey.failures());
+    Map<String, Questions> asked = new TreeMap<>();
+    cluster
+        .admins(survey.status())
+        .forEach(
+            (name, node) -> {
+              if (!failures.containsKey(name)) {
+                asked.put(name, new Questions(client, node));
+              }
+            });
+    Map<String, Diagnosis.Answer> answers = new TreeMap<>();
+    asked.forEach(
+        (name, node) ->
+            node.failure()
+                .ifPresentOrElse(
+                    failure -> failures.put(name, failure),
+                    () -> answers.put(name, node.answer())));
+    var problems = Diagnosis.of(survey.status(), answers, failures);
+    if (problems.isEmpty()) {
+      out()
+          .printf(
+              "all is well: %d nodes answer, %s leads%n",
+              answers.size(), survey.status().leader().orElse("-"));
+    }
+    problems.forEach(problem -> out().println("* " + problem + "."));
+    return problems.isEmpty() ? 0 : CommandLine.ExitCode.SOFTWARE;
+  }
+
+  private PatientClient client() {
+    // The limit for connecting includes the TLS handshake, for which a slow node needs time, too.
+    AdminHttp http = new AdminHttp(config(), PatientClient.LONG_LIMIT);
+    return new PatientClient(
+        http, PatientClient.USUAL_LIMIT, PatientClient.LONG_LIMIT, this::printProgress);
+  }
+}
