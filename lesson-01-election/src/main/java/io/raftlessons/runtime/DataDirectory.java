@@ -17,6 +17,9 @@ public final class DataDirectory implements Closeable {
   /** The format of the directory as a whole: its files and how they belong together. */
   public static final int FORMAT = 1;
 
+  /** The format after {@link #refuseEarlierVersions}. It differs only in its number. */
+  private static final int FORMAT_FROM_0_5 = 2;
+
   private static final int MAGIC = 0x52414644;
   private static final int VERSION = 1;
   private static final String LOCK = "lock";
@@ -105,8 +108,8 @@ public final class DataDirectory implements Closeable {
 
   private static void refuseOther(String name, DirectoryIdentity found, DirectoryIdentity wanted)
       throws IOException {
-    if (found.getFormat() != wanted.getFormat()) {
-      throw new UnknownFormatException(name, found.getFormat(), wanted.getFormat());
+    if (found.getFormat() != FORMAT && found.getFormat() != FORMAT_FROM_0_5) {
+      throw new UnknownFormatException(name, found.getFormat(), FORMAT_FROM_0_5);
     }
     if (found.getCluster() != wanted.getCluster()) {
       throw new IOException(
@@ -122,6 +125,15 @@ public final class DataDirectory implements Closeable {
                   + " Use the right directory. Only a new server starts with an empty one",
               name, found.getServer(), wanted.getServer()));
     }
+  }
+
+  /**
+   * Marks the directory durably, so that version 0.4 and earlier ones refuse to open it. Call this
+   * before the log gets entries that such a version would interpret in another way.
+   */
+  public void refuseEarlierVersions() throws IOException {
+    new CheckedFile(disk, name, IDENTITY, MAGIC, VERSION)
+        .write(identity.toBuilder().setFormat(FORMAT_FROM_0_5).build().toByteArray());
   }
 
   /** Returns the disk that contains the directory. */

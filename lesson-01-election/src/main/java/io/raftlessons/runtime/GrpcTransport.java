@@ -102,8 +102,7 @@ public final class GrpcTransport implements Transport {
   /** The server that peers connect to; null before the start. */
   private volatile @Nullable GrpcListener listener;
 
-  /** Why servers of earlier versions are refused; null while they are accepted. */
-  private volatile @Nullable String refusalOfEarlierVersions;
+  private volatile VersionLimit versionLimit = VersionLimit.NONE;
 
   private volatile int port = -1;
   private volatile boolean closed;
@@ -319,19 +318,35 @@ public final class GrpcTransport implements Transport {
    * @param why the reason, which the other server logs
    */
   public void refuseEarlierVersions(String why) {
-    refusalOfEarlierVersions = why;
-    thread.post(() -> service.refuseEarlierVersions(why));
+    refuseVersionsBelow(StreamHeader.CONTENT, why);
+  }
+
+  /**
+   * Does the same as {@link #refuseEarlierVersions}, but accepts some earlier versions.
+   *
+   * @param content the lowest version of the log's content that is accepted: 3 for version 0.4 of
+   *     this library, and 4 for version 0.5
+   */
+  public void refuseVersionsBelow(int content, String why) {
+    VersionLimit limit = new VersionLimit(content, why);
+    versionLimit = limit;
+    thread.post(() -> service.limitVersions(limit));
     links().forEach(PeerLink::checkVersion);
   }
 
   /** Returns the peers that answer and do not have an earlier version. */
   public SortedSet<String> currentPeers() {
-    return peers(link -> link.process() != 0 && !link.hasEarlierVersion());
+    return peers(link -> link.process() != 0 && link.version() >= StreamHeader.CONTENT);
   }
 
   /** Returns the peers that had an earlier version when they last answered. */
   public SortedSet<String> earlierPeers() {
-    return peers(PeerLink::hasEarlierVersion);
+    return peers(link -> link.version() < StreamHeader.CONTENT);
+  }
+
+  /** Returns the peers to which this server sends nothing, because it refuses their version. */
+  public SortedSet<String> peersOfRefusedVersions() {
+    return peers(link -> versionLimit.objection(link.version()) != null);
   }
 
   private SortedSet<String> peers(Predicate<PeerLink> which) {
@@ -412,7 +427,7 @@ public final class GrpcTransport implements Transport {
         options,
         thread,
         () -> hello(id, lane),
-        () -> refusalOfEarlierVersions,
+        () -> versionLimit,
         id,
         at,
         () -> added ? advertised(id, at) : members.getOrDefault(id, at),

@@ -76,7 +76,7 @@ final class PeerLink {
   private final GrpcOptions options;
   private final NettyThread thread;
   private final Supplier<StreamHeader> hello;
-  private final Supplier<@Nullable String> refusalOfEarlierVersions;
+  private final Supplier<VersionLimit> versionLimit;
   private final String id;
   private final Address address;
   private final Supplier<Address> otherAddress;
@@ -104,8 +104,8 @@ final class PeerLink {
   private volatile @Nullable Connection connection;
   private volatile long latestProcess;
 
-  /** Whether the peer had an earlier version when it last accepted a stream. */
-  private volatile boolean earlierVersion;
+  /** The peer's content version when it last accepted a stream. Until then, this server's. */
+  private volatile long version = StreamHeader.CONTENT;
 
   /** Reasons for a refusal that were logged for this peer. */
   private final Set<String> logged = new TreeSet<>();
@@ -117,8 +117,7 @@ final class PeerLink {
 
   /**
    * @param hello creates the header of each new stream
-   * @param refusalOfEarlierVersions returns why peers of earlier versions are refused; null if they
-   *     are accepted
+   * @param versionLimit returns which versions are refused at the moment
    * @param otherAddress returns where the peer may be if it does not answer at {@code address}
    * @param eager whether to connect at once and again after each failure; otherwise the link
    *     connects only when there is something to send
@@ -127,7 +126,7 @@ final class PeerLink {
       GrpcOptions options,
       NettyThread thread,
       Supplier<StreamHeader> hello,
-      Supplier<@Nullable String> refusalOfEarlierVersions,
+      Supplier<VersionLimit> versionLimit,
       String id,
       Address address,
       Supplier<Address> otherAddress,
@@ -135,7 +134,7 @@ final class PeerLink {
     this.options = options;
     this.thread = thread;
     this.hello = hello;
-    this.refusalOfEarlierVersions = refusalOfEarlierVersions;
+    this.versionLimit = versionLimit;
     this.id = id;
     this.address = address;
     this.otherAddress = otherAddress;
@@ -259,7 +258,7 @@ final class PeerLink {
   /** Called when the peer has accepted the stream. */
   private void opened(Connection by) {
     if (by == connection && state == State.CONNECTING) {
-      earlierVersion = by.isEarlierVersion;
+      version = by.contentVersion;
       if (refuseVersion(by)) {
         return;
       }
@@ -272,9 +271,9 @@ final class PeerLink {
     }
   }
 
-  /** Returns whether the peer had an earlier version when it last accepted a stream. */
-  boolean hasEarlierVersion() {
-    return earlierVersion;
+  /** Returns the content version that the peer had when it last accepted a stream. */
+  long version() {
+    return version;
   }
 
   /** Closes the connection if the peer's version is refused. May be called from any thread. */
@@ -290,7 +289,7 @@ final class PeerLink {
 
   /** Ends a connection if its peer has an earlier version and such versions are refused. */
   private boolean refuseVersion(Connection by) {
-    String why = earlierVersion ? refusalOfEarlierVersions.get() : null;
+    String why = versionLimit.get().objection(version);
     if (why == null) {
       return false;
     }
@@ -443,8 +442,8 @@ final class PeerLink {
     /** The number of the process that answered; see {@link StreamHeader}. */
     private volatile long process;
 
-    /** Whether the peer may interpret entries of the log in another way. */
-    private volatile boolean isEarlierVersion;
+    /** See {@link StreamHeader#contentVersion}. */
+    private volatile long contentVersion;
 
     void open() {
       NettyChannelBuilder builder = NettyChannelBuilder.forAddress(target.host(), target.port());
@@ -528,7 +527,7 @@ final class PeerLink {
     private void noteProcess(Metadata answer) {
       try {
         process = StreamHeader.process(answer);
-        isEarlierVersion = StreamHeader.isEarlierVersion(answer);
+        contentVersion = StreamHeader.contentVersion(answer);
         if (process != 0) {
           latestProcess = process;
         }

@@ -63,8 +63,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
   /** The open streams, by lane and sender. */
   private final Map<String, Stream> streams = new TreeMap<>();
 
-  /** Why servers of earlier versions are refused; null while they are accepted. */
-  private @Nullable String refusalOfEarlierVersions;
+  private VersionLimit versionLimit = VersionLimit.NONE;
 
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong misdirected = new AtomicLong();
@@ -129,10 +128,11 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
   }
 
   /** Refuses streams of earlier versions, and closes those that are open. */
-  void refuseEarlierVersions(String why) {
-    refusalOfEarlierVersions = why;
+  void limitVersions(VersionLimit limit) {
+    versionLimit = limit;
     for (Stream stream : new ArrayList<>(streams.values())) {
-      if (stream.earlierVersion) {
+      String why = limit.objection(stream.version);
+      if (why != null) {
         streams.remove(stream.key, stream);
         stream.call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
       }
@@ -168,11 +168,11 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
   public ServerCall.Listener<Frame> startCall(ServerCall<Frame, FrameAck> call, Metadata headers) {
     StreamHeader hello;
     long limitOfSender;
-    boolean earlierVersion;
+    long version;
     try {
       hello = StreamHeader.from(headers);
       limitOfSender = StreamHeader.maxMessageBytes(headers);
-      earlierVersion = StreamHeader.isEarlierVersion(headers);
+      version = StreamHeader.contentVersion(headers);
     } catch (IllegalArgumentException e) {
       return refuse(call, Status.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     }
@@ -181,8 +181,8 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
       return refuseImpostor(call, hello, impostor);
     }
     String objection = objection(hello);
-    if (objection == null && earlierVersion) {
-      objection = refusalOfEarlierVersions;
+    if (objection == null) {
+      objection = versionLimit.objection(version);
     }
     if (objection != null) {
       return refuse(call, Status.FAILED_PRECONDITION, objection);
@@ -196,7 +196,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
     if (streams.size() >= MAX_STREAMS && !streams.containsKey(key)) {
       return refuse(call, Status.RESOURCE_EXHAUSTED, "too many streams");
     }
-    Stream stream = new Stream(key, from, earlierVersion, call);
+    Stream stream = new Stream(key, from, version, call);
     Stream old = streams.put(key, stream);
     if (old != null) {
       old.call.close(
@@ -324,13 +324,13 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
   private final class Stream extends ServerCall.Listener<Frame> {
     private final String key;
     private final String from;
-    private final boolean earlierVersion;
+    private final long version;
     private final ServerCall<Frame, FrameAck> call;
 
-    Stream(String key, String from, boolean earlierVersion, ServerCall<Frame, FrameAck> call) {
+    Stream(String key, String from, long version, ServerCall<Frame, FrameAck> call) {
       this.key = key;
       this.from = from;
-      this.earlierVersion = earlierVersion;
+      this.version = version;
       this.call = call;
     }
 

@@ -50,7 +50,7 @@ record StreamHeader(
    * The version of the log's content. It rises when servers of earlier versions would interpret
    * entries in another way. Such servers send no such header, or a lower number.
    */
-  private static final int CONTENT = 3;
+  static final int CONTENT = 4;
 
   private static final int MAX_ID_LENGTH = 128;
 
@@ -101,14 +101,14 @@ record StreamHeader(
   }
 
   /**
-   * Returns whether the server that sent these headers may interpret entries of the log in another
-   * way than this one.
+   * Returns the version of the log's content that the sender of these headers knows; 0 if they name
+   * none.
    *
    * @throws IllegalArgumentException if the number is malformed
    */
-  static boolean isEarlierVersion(Metadata metadata) {
+  static long contentVersion(Metadata metadata) {
     String content = metadata.get(CONTENT_KEY);
-    return content == null || number(content, CONTENT_KEY) < CONTENT;
+    return content == null ? 0 : number(content, CONTENT_KEY);
   }
 
   /**

@@ -81,7 +81,7 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfAnotherFormatIsRefused() throws IOException {
-    for (int format : new int[] {0, 2}) {
+    for (int format : new int[] {0, 3}) {
       DirectoryIdentity other =
           DirectoryIdentity.newBuilder()
               .setFormat(format)
@@ -92,8 +92,18 @@ class DataDirectoryTest {
       assertThatIOException()
           .isThrownBy(this::open)
           .withMessageContaining("data/n1/identity has format " + format)
-          .withMessageContaining(format == 2 ? "newer release" : "older");
+          .withMessageContaining(format == 3 ? "newer release" : "older");
     }
+  }
+
+  @Test
+  void directoryThatRefusesEarlierVersionsStillOpensInThisOne() throws IOException {
+    try (DataDirectory opened = open()) {
+      opened.refuseEarlierVersions();
+    }
+    byte[] stored = new CheckedFile(test.disk, "data/n1", "identity", 0x52414644, 1).read();
+    assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(2);
+    open().close();
   }
 
   @Test
