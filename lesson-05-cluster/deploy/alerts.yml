@@ -147,6 +147,14 @@ groups:
           summary: "The memory of {{ $labels.cluster_name }} is {{ $value | humanizePercentage }} full. At 100 % it accepts no more data."
           action: "Delete data, or increase the heap and the memory limit of all nodes, one node at a time."
 
+      - alert: RaftIdempotencyKeysNearlyFull
+        expr: max by (cluster_name) (raft_idempotency_keys_full_ratio) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The room for idempotency keys of {{ $labels.cluster_name }} is {{ $value | humanizePercentage }} full. At 100 %, new calls with a key get status 429."
+          action: "Shorten 'idempotency-retention' or increase the heap of all nodes, one node at a time."
+
       - alert: RaftFileDescriptorsLow
         expr: process_files_open_files{job="raft"} / process_files_max_files > 0.8
         for: 10m

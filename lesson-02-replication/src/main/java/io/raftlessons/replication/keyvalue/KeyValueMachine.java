@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,12 +183,25 @@ public final class KeyValueMachine implements StateMachine {
    * @param time the log time at which the operation was carried out, in milliseconds
    * @param digest identifies the operation; see {@link RequestDigest}
    */
-  record KeyedReply(String key, long time, ByteString digest, Reply reply)
+  public record KeyedReply(String key, long time, ByteString digest, Reply reply)
       implements AgingMap.Value<String> {
     @Override
     public long weight() {
       return Replies.weight(reply) + key.length() + digest.size();
     }
+  }
+
+  /**
+   * Takes the place of the machine's own table of idempotency keys, which deletes keys when it is
+   * full. The cluster of lesson 5 refuses new requests instead.
+   */
+  public interface Gate {
+    /**
+     * Answers a request that its session has not seen yet. All servers must give the same answer.
+     *
+     * @param operation carries the request out, whatever idempotency key it has
+     */
+    Reply pass(Request request, Function<Request, Reply> operation);
   }
 
   /** The heap that a session needs in addition to its weight, in bytes. */
@@ -239,15 +253,20 @@ public final class KeyValueMachine implements StateMachine {
 
   @Override
   public List<byte[]> apply(List<Command> batch) {
+    return apply(batch, this::carryOut);
+  }
+
+  /** Applies commands whose requests must pass a gate. */
+  List<byte[]> apply(List<Command> batch, Gate gate) {
     List<byte[]> results = new ArrayList<>(batch.size());
     for (Command command : batch) {
-      results.add(apply(command).toByteArray());
+      results.add(apply(command, gate).toByteArray());
     }
     updateHeapBytes();
     return results;
   }
 
-  private Reply apply(Command command) {
+  private Reply apply(Command command, Gate gate) {
     // The tables need a time that never goes back, even if the caller is faulty.
     time = Math.max(time, command.timeMillis());
     sessions.expire(time);
@@ -260,7 +279,7 @@ public final class KeyValueMachine implements StateMachine {
     }
     return switch (parsed.getKindCase()) {
       case OPEN_SESSION -> openSession(command.index());
-      case REQUEST -> request(parsed.getRequest());
+      case REQUEST -> request(parsed.getRequest(), gate);
       case SERVICE, KIND_NOT_SET -> Replies.invalid("the command is of an unknown kind");
     };
   }
@@ -299,7 +318,7 @@ public final class KeyValueMachine implements StateMachine {
     return Replies.number(index);
   }
 
-  private Reply request(Request request) {
+  private Reply request(Request request, Gate gate) {
     String fault = faultOf(request);
     if (fault != null) {
       return Replies.invalid(fault);
@@ -322,22 +341,22 @@ public final class KeyValueMachine implements StateMachine {
         || session.weight() >= limits.maxResultChars()) {
       return Replies.sessionRefused("the session holds too many unacknowledged results");
     }
-    Reply reply = carryOut(request);
+    Reply reply = gate.pass(request, this::operate);
     sessions.put(session.with(request.getSeq(), reply));
     return reply;
   }
 
-  private Reply carryOut(Request request) {
+  private Reply carryOut(Request request, Function<Request, Reply> operation) {
     String key = request.getIdempotencyKey();
     if (key.isEmpty()) {
-      return operate(request);
+      return operation.apply(request);
     }
     ByteString asked = digest.of(request.toByteString());
     KeyedReply known = idempotency.get(key);
     if (known != null) {
       return known.digest().equals(asked) ? known.reply() : Replies.keyReused();
     }
-    Reply reply = operate(request);
+    Reply reply = operation.apply(request);
     idempotency.put(new KeyedReply(key, time, asked, reply));
     return reply;
   }
@@ -490,6 +509,38 @@ public final class KeyValueMachine implements StateMachine {
   public Snapshot snapshot() {
     SnapshotFormat.State state = state();
     return out -> SnapshotFormat.write(List.of(state), out);
+  }
+
+  /** Removes the idempotency keys, so that a {@link Gate} can keep them. Returns them by age. */
+  public List<KeyedReply> takeIdempotencyKeys() {
+    List<KeyedReply> taken = idempotency.values();
+    if (!taken.isEmpty()) {
+      idempotency = idempotency(List.of());
+      updateHeapBytes();
+    }
+    return taken;
+  }
+
+  /**
+   * Sets the machine's time back if commands with a wrong time have moved it beyond a limit. Later
+   * sessions and idempotency keys count as used at the limit.
+   */
+  public void rewind(long limitMillis) {
+    if (time <= limitMillis) {
+      return;
+    }
+    time = limitMillis;
+    sessions =
+        sessions(
+            sessions.values().stream()
+                .map(session -> session.used(Math.min(session.lastUsed(), time), 0))
+                .toList());
+    idempotency =
+        idempotency(
+            idempotency.values().stream()
+                .map(
+                    old -> new KeyedReply(old.key, Math.min(old.time, time), old.digest, old.reply))
+                .toList());
   }
 
   /** Returns a value; null if the key has none. */

@@ -50,9 +50,13 @@ public final class KeyValuePartitions implements StateMachine {
   public record Division(int count, long cluster) {
     /** Returns the partition of a key, from 0. */
     int ofKey(String key) {
+      return Integer.remainderUnsigned(route(key), count);
+    }
+
+    private static int route(String key) {
       CRC32 hash = new CRC32();
       hash.update(key.getBytes(StandardCharsets.UTF_8));
-      return (int) (hash.getValue() % count);
+      return (int) hash.getValue();
     }
 
     /** Returns the partition that executes an operation, from 0. */
@@ -74,15 +78,20 @@ public final class KeyValuePartitions implements StateMachine {
       };
     }
 
+    /** Returns the partition of an idempotency key, from 0. */
+    int ofIdempotencyKey(String key) {
+      return Integer.remainderUnsigned(routeOfIdempotencyKey(key), count);
+    }
+
     /**
-     * Returns the partition of an idempotency key, from 0.
+     * Returns the unsigned number whose remainder is the partition of an idempotency key.
      *
      * @param key the text {@code SERVICE/HANDLER/NAME KEY}. KEY is empty if the service has no keys
      */
-    int ofIdempotencyKey(String key) {
+    public static int routeOfIdempotencyKey(String key) {
       String service = key.substring(0, key.indexOf('/') + 1);
       String name = key.substring(key.indexOf(' ') + 1);
-      return name.isEmpty() ? 0 : ofKey(service + name);
+      return name.isEmpty() ? 0 : route(service + name);
     }
 
     /** Returns whether a key belongs to the partitions of another cluster, or only to snapshots. */
@@ -189,6 +198,21 @@ public final class KeyValuePartitions implements StateMachine {
    * @return one result for each record, in order
    */
   public List<byte[]> apply(int partition, List<Command> records) {
+    return partitions.get(partition).apply(count(partition, records));
+  }
+
+  /** Applies records of a partition's log, whose requests must pass a gate. */
+  public List<byte[]> apply(int partition, List<Command> records, KeyValueMachine.Gate gate) {
+    return partitions.get(partition).apply(count(partition, records), gate);
+  }
+
+  /** Returns the machine of a partition. Only this object may apply commands to it. */
+  public KeyValueMachine machine(int partition) {
+    return partitions.get(partition);
+  }
+
+  /** Counts the next records of a partition, and returns them as commands for its machine. */
+  private List<Command> count(int partition, List<Command> records) {
     if (records.get(0).index() != next[partition]) {
       throw new IllegalArgumentException(
           "record %d of partition %d follows after %d"
@@ -197,7 +221,7 @@ public final class KeyValuePartitions implements StateMachine {
     next[partition] += records.size();
     List<Command> own = new ArrayList<>(records);
     own.replaceAll(record -> own(partition, record));
-    return partitions.get(partition).apply(own);
+    return own;
   }
 
   /** Returns the command with an index that no other partition uses, for the ids of sessions. */

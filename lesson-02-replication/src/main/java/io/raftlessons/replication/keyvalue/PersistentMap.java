@@ -86,7 +86,7 @@ public final class PersistentMap<K extends Comparable<K>, V>
   }
 
   /** Returns the entry with the highest key that is not above the given one, or null. */
-  @Nullable Entry<K, V> floor(K key) {
+  public @Nullable Entry<K, V> floor(K key) {
     Entry<K, V> floor = null;
     Entry<K, V> entry = root;
     while (entry != null) {

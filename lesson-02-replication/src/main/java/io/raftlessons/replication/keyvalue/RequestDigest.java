@@ -14,12 +14,12 @@ import java.security.NoSuchAlgorithmException;
  * may also compare a request with a digest that an older version has stored. The serialized form of
  * a {@code Request} differs between versions: a server that knows a new field writes it before the
  * operation, and a server that does not know the field writes it after the operation. {@link
- * DigestedRequest} never changes, so its bytes are the same on all servers.
+ * DigestedRequest} never changes, so its bytes are the same on all servers. Not thread-safe.
  */
-final class RequestDigest {
+public final class RequestDigest {
   private final MessageDigest sha256;
 
-  RequestDigest() {
+  public RequestDigest() {
     try {
       sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -34,7 +34,7 @@ final class RequestDigest {
    * @param request a serialized {@code Request}, written by a server of any version
    * @throws IllegalArgumentException if the bytes are not such a request
    */
-  ByteString of(ByteString request) {
+  public ByteString of(ByteString request) {
     try {
       DigestedRequest operation =
           DigestedRequest.parseFrom(request).toBuilder()

@@ -79,6 +79,10 @@ public final class NodeMetrics implements AutoCloseable {
         "raft.full.ratio",
         "how full the memory of the cluster is; from 1 on, it accepts no more data",
         node::full);
+    gauge(
+        "raft.idempotency.keys.full.ratio",
+        "how full the room for idempotency keys is; from 1 on, new calls with a key are refused",
+        node::keysFull);
     if (node.health().disk().isPresent()) {
       gauge(
           "raft.disk.free.bytes",

@@ -14,6 +14,11 @@ public interface NodeView {
     return 0;
   }
 
+  /** Returns how full the room for idempotency keys is. From 1 on, new keys are refused. */
+  default double keysFull() {
+    return 0;
+  }
+
   /** Returns the numbers of the calls of registered services. */
   default CallReport calls() {
     return CallReport.EMPTY;

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.capacity;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
@@ -9,20 +10,16 @@ import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Knows how full the cluster is. Each node keeps the whole state in memory, so the member with the
@@ -53,9 +50,28 @@ public final class Capacity {
    */
   private static final double FULL_FOR_CALLS = 1.1;
 
-  private static final long RETRY_NANOS = 1_000_000_000;
-  private static final TypeReference<TreeMap<String, Long>> BY_NODE = new TypeReference<>() {};
-  private static final Logger log = LoggerFactory.getLogger(Capacity.class);
+  /** How full the cluster must be before the outputs of calls give up most of their room. */
+  private static final double FULL_FOR_OUTPUTS = 0.9;
+
+  /** How far the journals of running calls may fill the cluster before outputs make room. */
+  private static final double OVERFULL_FOR_OUTPUTS = 1.2;
+
+  /** How far the journals may fill the cluster before their handlers cannot add state either. */
+  private static final double OVERFULL = 1.5;
+
+  /** How full the room for keys must be before the calls of handlers are refused, too. */
+  private static final double FULL_FOR_HANDLERS = 1.1;
+
+  /** The part of the room that the replies of built-in services may use beside their keys. */
+  private static final double REPLY_SHARE = 0.05;
+
+  /**
+   * The heap that the state needs without its idempotency keys. Any thread may ask.
+   *
+   * @param all returns the bytes of the whole state
+   * @param running returns the part of it that is freed when the running calls end
+   */
+  public record State(LongSupplier all, LongSupplier running, int partitions) {}
 
   /**
    * The member that limits the cluster, and the bytes of state for which its heap has room.
@@ -69,13 +85,14 @@ public final class Capacity {
       long bytes,
       long smallestHeap) {}
 
-  private final JsonMapper json = new JsonMapper();
   private final String node;
   private final long heap;
-  private final LongSupplier state;
+  private final MemberValues heaps;
+  private final State state;
+  private final KeyCapacity keys;
 
-  /** The heap of each node in bytes, as the Raft group knows them; may contain former members. */
-  private volatile Map<String, Long> heaps = Map.of();
+  /** Whether all members understand a {@link Room}. */
+  private volatile boolean describesRoom;
 
   private volatile Supplier<Collection<String>> members = List::of;
 
@@ -85,47 +102,61 @@ public final class Capacity {
   /**
    * @param node the name of this node
    * @param heap the maximum heap of this node in bytes
-   * @param state returns how many bytes of the heap the state needs; called by any thread
    */
-  public Capacity(String node, long heap, LongSupplier state) {
+  public Capacity(String node, long heap, State state, KeyCapacity keys) {
     this.node = node;
     this.heap = heap;
+    heaps = new MemberValues(HEAPS, node, heap);
     this.state = state;
+    this.keys = keys;
+  }
+
+  /** Creates the capacity of a state that has neither running calls nor idempotency keys. */
+  public Capacity(String node, long heap, LongSupplier state) {
+    this(
+        node,
+        heap,
+        new State(state, () -> 0, 1),
+        new KeyCapacity(node, Duration.ofDays(1), () -> 0));
   }
 
   public void heapsChanged(String value) {
-    heaps = parse(value);
-  }
-
-  private Map<String, Long> parse(String value) {
-    return value.isEmpty() ? new TreeMap<>() : json.readValue(value, BY_NODE);
+    heaps.changed(value);
   }
 
   /**
-   * Stores the heap of this node in the Raft group, and tries again until that succeeds.
+   * Stores the heap and the retention of this node in the Raft group.
    *
    * @param members returns the names of all members of the cluster
    */
   public void publish(Metadata group, Supplier<Collection<String>> members, EventLoop loop) {
     this.members = members;
-    group
-        .get(HEAPS)
-        .thenCompose(known -> publish(group, known))
-        .whenComplete(
-            (isPublished, failure) -> {
-              if (failure != null || !isPublished) {
-                log.debug("the heap of this node is not published yet", failure);
-                loop.schedule(RETRY_NANOS, () -> publish(group, members, loop));
-              }
-            });
+    heaps.publish(group, loop);
+    keys.publish(group, loop);
   }
 
-  private CompletableFuture<Boolean> publish(Metadata group, Optional<String> known) {
-    Map<String, Long> all = parse(known.orElse(""));
-    Long before = all.put(node, heap);
-    return before != null && before == heap
-        ? CompletableFuture.completedFuture(true)
-        : group.compareAndSet(HEAPS, known, json.writeValueAsString(all));
+  /** Lets the state machines decide what they refuse, because all members understand a room. */
+  public void describeRoom() {
+    describesRoom = true;
+  }
+
+  /** Returns what the next record says about the room; empty while a member would ignore it. */
+  public Optional<Room> room() {
+    if (!describesRoom) {
+      return Optional.empty();
+    }
+    double ratio = ratio();
+    double keyRatio = keyRatio();
+    return Optional.of(
+        Room.newBuilder()
+            .setRetention(keys.retention(limit().members()))
+            .setRefuseKeys(keyRatio >= 1)
+            .setRefuseKeysOfHandlers(keyRatio >= FULL_FOR_HANDLERS)
+            .setRefuseData(ratio >= 1)
+            .setRefuseCalls(ratio >= FULL_FOR_CALLS)
+            .setShrinkOutputs(lastingRatio() >= FULL_FOR_OUTPUTS || ratio >= OVERFULL_FOR_OUTPUTS)
+            .setReplyBytes((long) (limit().bytes() * REPLY_SHARE / state.partitions()))
+            .build());
   }
 
   /**
@@ -136,14 +167,18 @@ public final class Capacity {
   public void describeTo(ServiceCommand.Builder command) {
     long smallest = limit().smallestHeap();
     if (smallest > 0) {
-      command.setHeap(smallest).setFull(ratio() >= 1);
+      // The journals must not keep their own handlers from ending.
+      command.setHeap(smallest).setFull(lastingRatio() >= 1 || ratio() >= OVERFULL);
     }
   }
 
   private Limit limit() {
     Limit known = limit;
-    if (known == null || !known.heaps().equals(heaps) || !known.members().equals(members.get())) {
-      known = limit(heaps, members.get());
+    Map<String, Long> published = heaps.published();
+    if (known == null
+        || !known.heaps().equals(published)
+        || !known.members().equals(members.get())) {
+      known = limit(published, members.get());
       limit = known;
     }
     return known;
@@ -177,17 +212,32 @@ public final class Capacity {
 
   /** Returns how full the cluster is. From 1 on, it accepts no more data. */
   public double ratio() {
-    return (double) state.getAsLong() / limit().bytes();
+    long room = limit().bytes();
+    return (double) (state.all().getAsLong() + keys.bytesTakenFrom(room)) / room;
+  }
+
+  /** Returns how full the cluster is without the calls that have not ended. */
+  private double lastingRatio() {
+    return ratio() - (double) state.running().getAsLong() / limit().bytes();
+  }
+
+  /** Returns how full the room for idempotency keys is. From 1 on, new keys are refused. */
+  public double keyRatio() {
+    return (double) keys.count() / keyLimit();
+  }
+
+  private long keyLimit() {
+    return keys.limit(limit().bytes(), state.all().getAsLong() - state.running().getAsLong());
   }
 
   /**
    * Returns the reply to a command that adds data while the cluster is full; empty for all other
-   * commands. The leader asks this before it appends a command, so the state machines need not
-   * agree on it.
+   * commands. The leader asks this before it appends a command, as long as records have no {@link
+   * #room}. It cannot know whether the command is a repetition.
    */
   public Optional<byte[]> refusal(byte[] command) {
     double ratio = ratio();
-    if (ratio < 1) {
+    if (describesRoom || ratio < 1) {
       return Optional.empty();
     }
     try {
@@ -228,11 +278,26 @@ public final class Capacity {
     return ratio() < WARNING ? Optional.empty() : Optional.of(describe());
   }
 
+  /** Returns a sentence for operators if the room for idempotency keys is nearly full. */
+  public Optional<String> keyWarning() {
+    double ratio = keyRatio();
+    if (ratio < WARNING) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the room for idempotency keys is %d %% full. When it is full, new calls with a key get status 429. Restart all nodes with a shorter 'idempotency-retention' or a larger 'heap'"
+            .formatted(percent(ratio)));
+  }
+
+  /** Returns a multiple of 5, because the page lists each new warning as an event. */
+  private static long percent(double ratio) {
+    return (long) (20 * ratio) * 5;
+  }
+
   /** Returns a sentence that says how full the cluster is and what to do. */
   String describe() {
     Limit now = limit();
-    // The percentage is a multiple of 5, because the page lists each new warning as an event.
     return "the cluster is %d %% full: the heap of %s has room for %d MiB of data. Delete data, or restart the nodes with a larger 'heap'"
-        .formatted(20 * state.getAsLong() / now.bytes() * 5, now.node(), now.bytes() >> 20);
+        .formatted(percent(ratio()), now.node(), now.bytes() >> 20);
   }
 }

@@ -171,6 +171,13 @@ public final class Settings {
           ValueType.time("10ms", "10m"),
           "How long a node tries to get an answer for a client's request.");
 
+  public static final Setting<Duration> IDEMPOTENCY_RETENTION =
+      add(
+          "idempotency-retention",
+          "1d",
+          ValueType.time("1s", "365d"),
+          "How long idempotency keys and workflows are remembered, unless their handler has its own time. A shorter time also applies to the keys that exist. The longest time of all members counts.");
+
   public static final Setting<Integer> MAX_CONNECTIONS =
       add(
           "max-connections",

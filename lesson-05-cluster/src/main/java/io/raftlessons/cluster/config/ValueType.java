@@ -32,7 +32,8 @@ public record ValueType<T>(String describe, Predicate<String> accepts, Function<
   }
 
   static ValueType<Duration> time(String min, String max) {
-    Map<String, Long> millis = Map.of("ms", 1L, "s", 1000L, "m", 60_000L);
+    Map<String, Long> millis =
+        Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
     return quantity("a time", millis, min, max, Duration::ofMillis);
   }
 

@@ -52,11 +52,19 @@ final class HttpError extends RuntimeException {
     return switch (reply.getStatus()) {
       case NOT_FOUND -> new HttpError(404, SERVICE, "the key has no value");
       case INVALID -> new HttpError(400, SERVICE, reply.getText());
-      case FULL -> new HttpError(507, SERVICE, reply.getText());
+      case FULL -> new HttpError(code(reply.getRefusal()), SERVICE, reply.getText());
       case KEY_REUSED ->
           new HttpError(409, SERVICE, "the idempotency key was used with another argument");
       case OK, SESSION_REFUSED, UNRECOGNIZED ->
           new HttpError(500, SERVICE, "unexpected status " + reply.getStatus());
+    };
+  }
+
+  private static int code(Reply.Refusal refusal) {
+    return switch (refusal) {
+      case NO_ROOM_FOR_KEYS -> 429;
+      case REPLY_DELETED -> 410;
+      case NOT_APPENDED, NO_ROOM_FOR_DATA, UNRECOGNIZED -> 507;
     };
   }
 

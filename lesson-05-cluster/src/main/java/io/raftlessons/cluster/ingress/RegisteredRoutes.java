@@ -148,7 +148,9 @@ final class RegisteredRoutes {
             .setKey(key(target.key()))
             .setInput(exchange.takeRaw())
             .setIdempotencyKey(idempotencyKey(exchange))
-            .setNotBefore(notBefore(exchange.queryParameter("delay"), target.send()));
+            .setSend(target.send())
+            .setNotBefore(
+                notBefore(exchange.queryParameter("delay"), target.send(), calls.logTime()));
     addHeaders(exchange, invoke);
     String id = invoke.getId();
     boolean workflow = target.handler().getType() == Handler.Type.WORKFLOW;
@@ -206,12 +208,12 @@ final class RegisteredRoutes {
   }
 
   /**
-   * Returns the time before which the call does not start, in milliseconds since 1970; 0 if there
-   * is no delay.
+   * Returns the log time before which the call does not start, in milliseconds since 1970; 0 if
+   * there is no delay.
    *
    * @param send whether the client does not wait for the output; only such calls can have a delay
    */
-  static long notBefore(@Nullable String text, boolean send) {
+  static long notBefore(@Nullable String text, boolean send, long logTime) {
     if (text == null) {
       return 0;
     }
@@ -225,7 +227,7 @@ final class RegisteredRoutes {
       throw HttpError.badRequest(
           "the delay must be between 0 and " + LONGEST_DELAY.toDays() + " days");
     }
-    return delay.isZero() ? 0 : System.currentTimeMillis() + delay.toMillis();
+    return delay.isZero() ? 0 : logTime + delay.toMillis();
   }
 
   private static void addHeaders(Exchange exchange, Invoke.Builder invoke) {

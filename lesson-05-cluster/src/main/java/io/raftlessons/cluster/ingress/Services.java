@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.ingress;
 
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.http.DurationText;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.wire.Reply;
@@ -37,6 +38,7 @@ import java.util.stream.Collectors;
  */
 final class Services {
   private static final int MAX_KEY = 256;
+  private static final int LONGEST_RETENTION_DAYS = 366;
 
   /**
    * Extra time after the deadline of a call. The router answers by the deadline unless it was
@@ -149,7 +151,10 @@ final class Services {
     Request operation =
         handler
             .argument()
-            .apply(handler.keyed() ? handler.service() + "/" + key : "", exchange.json());
+            .apply(handler.keyed() ? handler.service() + "/" + key : "", exchange.json())
+            .toBuilder()
+            .setRetention(retentionMillis(exchange))
+            .build();
     return router
         .call(operation, idempotencyKey, reads, deadline)
         .orTimeout(deadline + SPARE_NANOS, TimeUnit.NANOSECONDS)
@@ -206,6 +211,21 @@ final class Services {
           }
         });
     return key;
+  }
+
+  /** Returns the retention that the client wants for its idempotency key; 0 for the cluster's. */
+  private static long retentionMillis(Exchange exchange) {
+    return header(exchange, "x-idempotency-retention")
+        .map(
+            text ->
+                DurationText.parse(text)
+                    .filter(time -> time.toSeconds() > 0 && time.toDays() < LONGEST_RETENTION_DAYS)
+                    .orElseThrow(
+                        () ->
+                            HttpError.badRequest(
+                                "x-idempotency-retention must be a time from 1s to a year, like 5m"))
+                    .toMillis())
+        .orElse(0L);
   }
 
   private long deadlineNanos(Exchange exchange) {

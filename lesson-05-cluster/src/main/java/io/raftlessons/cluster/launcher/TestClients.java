@@ -33,6 +33,10 @@ final class TestClients implements AutoCloseable {
   private static final long PAUSE_MILLIS = 40;
   private static final long RETRY_MILLIS = 50;
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
+
+  /** The retention of the clients' keys. With a whole day, they would fill the room in an hour. */
+  private static final Duration RETENTION = Duration.ofMinutes(5);
+
   private static final Logger LOG = LoggerFactory.getLogger(TestClients.class);
 
   private final ClusterConfig config;
@@ -124,9 +128,11 @@ final class TestClients implements AutoCloseable {
   private synchronized void confirm(int client, long expected, long answer) {
     if (running()) {
       lost += Math.max(0, expected - answer);
-      doubled += Math.max(0, answer - expected);
+      long took = System.nanoTime() - begun[client];
+      // After an outage that was longer than the retention, the cluster may repeat the write.
+      doubled += took < RETENTION.toNanos() ? Math.max(0, answer - expected) : 0;
       confirmed++;
-      longest = Math.max(longest, System.nanoTime() - begun[client]);
+      longest = Math.max(longest, took);
       begun[client] = 0;
     }
   }
@@ -139,6 +145,7 @@ final class TestClients implements AutoCloseable {
             .timeout(ATTEMPT)
             .header("content-type", "application/json")
             .header("idempotency-key", run + "-" + write)
+            .header("x-idempotency-retention", RETENTION.toSeconds() + "s")
             .header("x-deadline-ms", Long.toString(ATTEMPT.toMillis()))
             .POST(BodyPublishers.ofString("1"));
     config

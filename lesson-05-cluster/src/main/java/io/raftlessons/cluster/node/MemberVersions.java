@@ -8,30 +8,38 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Keeps nodes of earlier versions out of a cluster with registered services. Such a node ignores
- * commands of services or applies them in another way, so its state would differ from that of the
- * other nodes. Thread-safe.
+ * Keeps nodes of earlier versions out of a cluster whose log they would apply in another way. The
+ * state of such a node would differ from that of the other nodes. Thread-safe.
  */
 final class MemberVersions {
+  /** The content version of the first program that runs registered services in the partitions. */
+  private static final int WITH_SERVICES = 3;
+
   private static final String REFUSAL =
-      "this cluster has registered services, and an earlier version could apply their calls in"
-          + " another way. Upgrade all nodes to the same version";
+      "an earlier version could apply the calls of this cluster in another way. Upgrade all nodes to"
+          + " the same version";
 
   private final String self;
   private final GrpcTransport transport;
-  private volatile boolean refusing;
+  private boolean refusing;
 
   MemberVersions(String self, GrpcTransport transport) {
     this.self = self;
     this.transport = transport;
   }
 
-  /** Disconnects nodes of earlier versions, because a service was registered. Idempotent. */
-  void refuseEarlierVersions() {
+  /** Disconnects nodes before version 0.4, because a service was registered. Idempotent. */
+  synchronized void refuseEarlierVersions() {
     if (!refusing) {
       refusing = true;
-      transport.refuseEarlierVersions(REFUSAL);
+      transport.refuseVersionsBelow(WITH_SERVICES, REFUSAL);
     }
+  }
+
+  /** Disconnects the nodes of all earlier versions, because each member has had this one. */
+  synchronized void refuseAllEarlierVersions() {
+    refusing = true;
+    transport.refuseEarlierVersions(REFUSAL);
   }
 
   /**
@@ -40,12 +48,17 @@ final class MemberVersions {
    * @param members the names of all members
    */
   Optional<String> obstacle(Collection<String> members) {
-    Set<String> current = new TreeSet<>(transport.currentPeers());
-    current.add(self);
-    return obstacle(members, current, transport.earlierPeers());
+    return otherVersion(members).map(why -> why + " before you register the first service");
   }
 
-  static Optional<String> obstacle(
+  /** Names a member that has an earlier version or may have one, and says what to do. */
+  Optional<String> otherVersion(Collection<String> members) {
+    Set<String> current = new TreeSet<>(transport.currentPeers());
+    current.add(self);
+    return otherVersion(members, current, transport.earlierPeers());
+  }
+
+  static Optional<String> otherVersion(
       Collection<String> members, Set<String> current, Set<String> earlier) {
     return members.stream()
         .filter(name -> !current.contains(name))
@@ -53,24 +66,14 @@ final class MemberVersions {
         .map(
             name ->
                 earlier.contains(name)
-                    ? name
-                        + " runs an earlier version. Upgrade all nodes before you register the first"
-                        + " service"
-                    : name
-                        + " does not answer, so its version is unknown. Start it or remove it"
-                        + " before you register the first service");
+                    ? name + " runs an earlier version. Upgrade all nodes"
+                    : name + " does not answer, so its version is unknown. Start it or remove it");
   }
 
   /** Returns one sentence for each node that is refused. */
   List<String> problems() {
-    return refusing
-        ? transport.earlierPeers().stream()
-            .map(
-                name ->
-                    name
-                        + " is disconnected, because it runs an earlier version and this cluster has"
-                        + " registered services. Upgrade it")
-            .toList()
-        : List.of();
+    return transport.peersOfRefusedVersions().stream()
+        .map(name -> name + " is disconnected, because it runs an earlier version. Upgrade it")
+        .toList();
   }
 }

@@ -3,9 +3,12 @@ package io.raftlessons.cluster.node;
 import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.capacity.ClusterVersion;
+import io.raftlessons.cluster.capacity.KeyCapacity;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
+import io.raftlessons.cluster.partition.KeyExpiry;
 import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.partition.PartitionedServices;
@@ -50,6 +53,7 @@ import java.util.function.Function;
  * @param log the log of the Raft server
  * @param machine the state machine of the Raft server
  * @param group the Raft group, which any node can call
+ * @param version stays at the rules of version 0.4 until the owner of the node raises it
  * @param monitor reports calls of registered services that fail, once it is started
  * @param client executes the calls of clients
  */
@@ -59,6 +63,7 @@ public record Node(
     Raft raft,
     Group group,
     Capacity capacity,
+    ClusterVersion version,
     Partitions partitions,
     ServiceCalls services,
     CallMonitor monitor,
@@ -158,13 +163,20 @@ public record Node(
     ClusterMachine machine = new ClusterMachine(division, options.limits(), setup.suspensions());
     KeyValuePartitions keys = machine.keys();
     ServiceMachines services = machine.services();
+    KeyCapacity keyCapacity =
+        new KeyCapacity(name, options.keyRetention(), machine::idempotencyKeys);
     Capacity capacity =
         new Capacity(
             name,
             setup.heap(),
-            () -> keys.heapBytes() + VALUE_BYTES_IN_SNAPSHOT * keys.size() + services.heapBytes());
+            new Capacity.State(
+                () -> machine.heapBytes() + VALUE_BYTES_IN_SNAPSHOT * keys.size(),
+                services::runningBytes,
+                options.count()),
+            keyCapacity);
     requireRoom(capacity, snapshots);
     machine.watch(Capacity.HEAPS, capacity::heapsChanged);
+    machine.watch(KeyCapacity.RETENTIONS, keyCapacity::retentionsChanged);
 
     // The Raft group
     NodeSnapshots covered = new NodeSnapshots(snapshots, keys::written, archive);
@@ -179,6 +191,16 @@ public record Node(
     Metadata metadata = new GroupMetadata(router, METADATA_TIMEOUT_NANOS);
     MemberNames members = new MemberNames(raft);
     capacity.publish(metadata, members::all, host.loop("router"));
+    ClusterVersion version = new ClusterVersion(metadata, host.loop("router"));
+    host.loop("apply")
+        .execute(
+            () ->
+                machine.watch(
+                    ClusterVersion.KEY,
+                    value -> {
+                      version.stored();
+                      capacity.describeRoom();
+                    }));
 
     // The partitions
     LogNode.Identity self = new LogNode.Identity(name, cluster, LogNode.diskId(copiesDisk, random));
@@ -198,6 +220,8 @@ public record Node(
             options, host, random, raft, transport, self, logs, metadata, machine, covered,
             capacity, others, failed);
 
+    new KeyExpiry(host.loop("apply"), partitions, machine, capacity).start();
+
     // The registered services
     PartitionedServices registered =
         new PartitionedServices(host, raft, group, partitions, services, client, setup.attempts());
@@ -212,6 +236,7 @@ public record Node(
         raft,
         group,
         capacity,
+        version,
         partitions,
         registered.calls(),
         registered.monitor(),

@@ -84,6 +84,7 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
             config.get(Settings.DEFAULT_REPLICATION)),
         parts,
         machineLimits(),
+        config.get(Settings.IDEMPOTENCY_RETENTION),
         (long) (electionTimeout * (1 - config.get(Settings.MAX_CLOCK_DRIFT))),
         config.get(Settings.MAX_STALENESS),
         config.get(Settings.SNAPSHOT_INTERVAL));

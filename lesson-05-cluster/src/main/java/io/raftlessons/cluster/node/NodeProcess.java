@@ -105,7 +105,7 @@ final class NodeProcess implements AutoCloseable {
       // The disk and the network
       RealDisk disk = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
       NodeCalls calls = open.add(new NodeCalls(tls.map(ClusterTls::peers)));
-      open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
+      DataDirectory data = open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
       GrpcTransport grpc = open.add(new GrpcTransport(options.transport(operators)));
       MemberAddresses addresses = new MemberAddresses(config, together, grpc);
       transport = new SharedTransport(grpc, addresses);
@@ -171,6 +171,8 @@ final class NodeProcess implements AutoCloseable {
               serviceClient,
               open,
               cause -> failure = cause);
+      node.version().whenRaised(() -> refuseEarlierVersions(versions, data));
+      node.version().raiseUnless(() -> versions.otherVersion(node.members()));
       operators.prepareSnapshots(node.partitions()::beforeSnapshot);
       operators.handOverWith(node.partitions()::handOver);
 
@@ -222,6 +224,16 @@ final class NodeProcess implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  private void refuseEarlierVersions(MemberVersions versions, DataDirectory data) {
+    versions.refuseAllEarlierVersions();
+    try {
+      data.refuseEarlierVersions();
+      log.info("all members have version 0.5 or later, so earlier versions are refused");
+    } catch (IOException e) {
+      failure = e;
     }
   }
 

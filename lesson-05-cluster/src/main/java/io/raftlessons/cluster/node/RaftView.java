@@ -120,6 +120,11 @@ record RaftView(
   }
 
   @Override
+  public double keysFull() {
+    return node.capacity().keyRatio();
+  }
+
+  @Override
   public CallReport calls() {
     return node.monitor().report();
   }
@@ -150,6 +155,8 @@ record RaftView(
       problems.add(ReachablePorts.NO_FSYNC);
     }
     node.capacity().warning().ifPresent(problems::add);
+    node.capacity().keyWarning().ifPresent(problems::add);
+    node.version().warning().ifPresent(problems::add);
     problems.addAll(calls().problems());
     archive.flatMap(copies -> copies.status().warning()).ifPresent(problems::add);
     tls.flatMap(own -> own.problem(Instant.now())).ifPresent(problems::add);

@@ -540,11 +540,13 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       byte[] result = null;
       // A snapshot may already contain the record.
       if (first.lsn() >= machines.next(number)) {
-        Command command = command(first.lsn(), first.record());
+        PartitionRecord record = parse(first.lsn(), first.record());
+        Command command =
+            new Command(first.lsn(), record.getTime(), record.getCommand().toByteArray());
         if (first.lsn() < droppedBelow && ServiceCommands.decode(command.data()).isPresent()) {
           command = new Command(first.lsn(), 0, new byte[0]);
         }
-        result = machine.apply(number, command).orElse(null);
+        result = machine.apply(number, command, record.getRoom()).orElse(null);
         if (result == null) {
           break;
         }
@@ -570,10 +572,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     }
   }
 
-  private static Command command(long lsn, ByteString record) {
+  private static PartitionRecord parse(long lsn, ByteString record) {
     try {
-      PartitionRecord parsed = PartitionRecord.parseFrom(record);
-      return new Command(lsn, parsed.getTime(), parsed.getCommand().toByteArray());
+      return PartitionRecord.parseFrom(record);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("record " + lsn + " is damaged", e);
     }

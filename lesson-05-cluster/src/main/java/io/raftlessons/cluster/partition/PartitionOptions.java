@@ -10,6 +10,7 @@ import java.time.Duration;
  *
  * @param count how many partitions there are
  * @param limits the limits of the state machine of each partition
+ * @param keyRetention how long idempotency keys stay; the longest time of all members applies
  * @param leaseNanos how long a leader may answer reads by lease without asking the other nodes
  *     again
  * @param maxStaleness how old the answer to a stale read may be
@@ -20,6 +21,7 @@ public record PartitionOptions(
     LogConfig log,
     LogParts parts,
     KeyValueMachine.Limits limits,
+    Duration keyRetention,
     long leaseNanos,
     Duration maxStaleness,
     long snapshotInterval) {}

@@ -110,7 +110,12 @@ public final class PartitionedServices {
       processors.add(processor);
       invokers.add(invoker);
     }
-    calls = new ServiceCalls(host.loop("router"), groups, this::read);
+    calls =
+        new ServiceCalls(
+            host.loop("router"),
+            groups,
+            this::read,
+            () -> all.logTime().orElseGet(host::wallClockMillis));
     apply.execute(() -> all.observe(this::changed));
   }
 

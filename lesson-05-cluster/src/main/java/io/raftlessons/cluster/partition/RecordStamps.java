@@ -23,7 +23,9 @@ record RecordStamps(int partition, ClusterMachine machine, Capacity capacity) {
       capacity.describeTo(described);
       stored = ServiceCommands.encode(described.build());
     }
-    return PartitionRecord.newBuilder()
+    PartitionRecord.Builder record = PartitionRecord.newBuilder();
+    capacity.room().ifPresent(record::setRoom);
+    return record
         .setTime(logTimeMillis)
         .setCommand(UnsafeByteOperations.unsafeWrap(stored))
         .build()

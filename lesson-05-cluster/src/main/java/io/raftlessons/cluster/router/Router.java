@@ -398,7 +398,8 @@ public final class Router {
       }
       return;
     }
-    if (reply.getStatus() == Reply.Status.FULL) {
+    if (reply.getStatus() == Reply.Status.FULL
+        && reply.getRefusal() == Reply.Refusal.NOT_APPENDED) {
       // The state machine has not seen this attempt, so the session is not known to be alive.
       call.perhapsAppended--;
       if (call.perhapsAppended > 0) {

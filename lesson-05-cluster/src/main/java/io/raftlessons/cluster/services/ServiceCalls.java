@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.CallException;
 import io.raftlessons.cluster.Group;
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,7 @@ public final class ServiceCalls {
   private final List<Group> groups;
 
   private final Reader reader;
+  private final LongSupplier logTime;
 
   /** Callers that wait for the output of an invocation, by its id. */
   private final ListMultimap<String, Caller> waiting =
@@ -118,8 +121,10 @@ public final class ServiceCalls {
 
   /**
    * @param groups the Raft group, followed by the partitions
+   * @param logTime returns log time in milliseconds; called by any thread
    */
-  public ServiceCalls(EventLoop loop, List<Group> groups, Reader reader) {
+  public ServiceCalls(EventLoop loop, List<Group> groups, Reader reader, LongSupplier logTime) {
+    this.logTime = logTime;
     this.loop = loop;
     this.groups = List.copyOf(groups);
     this.reader = reader;
@@ -132,6 +137,11 @@ public final class ServiceCalls {
    */
   public void limitCallers(int max) {
     loop.execute(() -> maxCallers = max);
+  }
+
+  /** Returns log time in milliseconds, which a wrong clock of this node cannot falsify. */
+  public long logTime() {
+    return logTime.getAsLong();
   }
 
   /** Returns the services that this node knows to be registered. */
@@ -348,8 +358,8 @@ public final class ServiceCalls {
     return divided().thenCompose(known -> append(known.of(id) + 1, command, timeoutNanos));
   }
 
-  private CompletableFuture<ServiceReply> invoke(
-      Placement known, Invoke invoke, long timeoutNanos) {
+  private CompletableFuture<ServiceReply> invoke(Placement known, Invoke call, long timeoutNanos) {
+    Invoke invoke = call.toBuilder().setTimeout(timeoutNanos / 1_000_000).build();
     int place = known.of(invoke.getId()) + 1;
     int missing = invoke.getInput().size() - Limits.PART_BYTES;
     if (missing <= 0) {
@@ -445,6 +455,7 @@ public final class ServiceCalls {
           case OK -> 200;
           case NOT_FOUND -> 404;
           case CONFLICT -> 409;
+          case GONE -> 410;
           case BUSY -> 429;
           case NOT_BEGUN -> 503;
           case FULL -> 507;
@@ -460,7 +471,7 @@ public final class ServiceCalls {
    * Waits for the output of an invocation. This may take as long as its handler runs.
    *
    * @return a future that fails with a {@link ServiceCallException} with status 404 if the
-   *     invocation is unknown or its output has expired
+   *     invocation is unknown or its output has expired, and 410 if its output was deleted early
    */
   public CompletableFuture<OutputCommand> output(String id) {
     Caller caller = new Caller(id);
@@ -565,7 +576,7 @@ public final class ServiceCalls {
   private void look(String id) {
     // An invocation that is accepted during the read may be missing in its result.
     List<Caller> accepted = waiting.get(id).stream().filter(caller -> caller.accepted).toList();
-    read(id, machine -> new Found(machine.output(id), machine.isRunning(id)))
+    read(id, machine -> new Found(machine.output(id), machine.isRunning(id), machine.hasEnded(id)))
         .whenComplete((found, failure) -> loop.execute(() -> found(id, found, accepted)));
   }
 
@@ -581,13 +592,15 @@ public final class ServiceCalls {
       for (Caller caller : accepted) {
         forget(caller);
         caller.answer.completeExceptionally(
-            new ServiceCallException(
-                404, "invocation " + id + " is unknown, or its output has expired"));
+            found.hasEnded()
+                ? new ServiceCallException(410, Refusals.OUTPUT_DELETED)
+                : new ServiceCallException(
+                    404, "invocation " + id + " is unknown, or its output has expired"));
       }
     }
   }
 
-  private record Found(Optional<ByteString> output, boolean isRunning) {}
+  private record Found(Optional<ByteString> output, boolean isRunning, boolean hasEnded) {}
 
   private void ended(String id, ByteString output) {
     if (!waiting.containsKey(id)) {

@@ -28,6 +28,7 @@ public final class SimulatedPartitions {
         LogConfig.defaults(),
         parts,
         KeyValueMachine.Limits.defaults(),
+        Duration.ofDays(1),
         0,
         Duration.ofSeconds(1),
         records);

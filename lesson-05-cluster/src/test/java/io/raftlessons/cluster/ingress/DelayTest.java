@@ -10,6 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reading the delay of a call. */
 class DelayTest {
+  private static final long LOG_TIME = 5_000;
+
   @ParameterizedTest
   @CsvSource({
     "500ms, 500",
@@ -26,17 +28,16 @@ class DelayTest {
     "P1DT1S, 86401000",
     "3650d, 315360000000"
   })
-  void delayIsAddedToThePresentTime(String text, long millis) {
-    long before = System.currentTimeMillis();
-    long notBefore = RegisteredRoutes.notBefore(text, true);
-    assertThat(notBefore).isBetween(before + millis, System.currentTimeMillis() + millis);
+  void delayIsAddedToLogTime(String text, long millis) {
+    long notBefore = RegisteredRoutes.notBefore(text, true, LOG_TIME);
+    assertThat(notBefore).isEqualTo(LOG_TIME + millis);
   }
 
   @Test
   void callWithoutDelayStartsAtOnce() {
-    assertThat(RegisteredRoutes.notBefore(null, true)).isZero();
-    assertThat(RegisteredRoutes.notBefore(null, false)).isZero();
-    assertThat(RegisteredRoutes.notBefore("0s", true)).isZero();
+    assertThat(RegisteredRoutes.notBefore(null, true, LOG_TIME)).isZero();
+    assertThat(RegisteredRoutes.notBefore(null, false, LOG_TIME)).isZero();
+    assertThat(RegisteredRoutes.notBefore("0s", true, LOG_TIME)).isZero();
   }
 
   @ParameterizedTest
@@ -56,7 +57,7 @@ class DelayTest {
       })
   void otherTextIsRefusedWithAnExample(String text) {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.notBefore(text, true))
+        .isThrownBy(() -> RegisteredRoutes.notBefore(text, true, LOG_TIME))
         .withMessage("the delay must be like 10s, 500ms or PT10S");
   }
 
@@ -64,14 +65,14 @@ class DelayTest {
   @ValueSource(strings = {"PT-5S", "3651d", "999999999d", "P99999999D"})
   void negativeAndVeryLongDelaysAreRefused(String text) {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.notBefore(text, true))
+        .isThrownBy(() -> RegisteredRoutes.notBefore(text, true, LOG_TIME))
         .withMessage("the delay must be between 0 and 3650 days");
   }
 
   @Test
   void callThatWaitsForItsOutputCannotHaveADelay() {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.notBefore("10s", false))
+        .isThrownBy(() -> RegisteredRoutes.notBefore("10s", false, LOG_TIME))
         .withMessage("a delay needs /send at the end of the path");
   }
 }

@@ -2,11 +2,19 @@ package io.raftlessons.cluster.integration;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.integration.StandaloneNodes.Program;
-import io.raftlessons.cluster.node.ClusterIdentity;
+import io.raftlessons.cluster.launcher.ThreeNodes;
 import java.io.File;
+import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,69 +28,109 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces the program of a running cluster, one node at a time: the last released program by this
- * one, and then back.
+ * Replaces the program of a running cluster under load, one node at a time: the last released
+ * program by this one.
  *
- * <p>The resource {@code released/program.jar.gz} contains the classes of that program. It needs
- * the same libraries as this one.
+ * <p>The resource {@code released/program.jar.gz} contains the classes of version 0.4, commit
+ * 1a5d2aca. It needs the same libraries as this program.
  */
 @Tag("slow")
 class RollingUpgradeTest {
-  private static final String MAIN = "io.raftlessons.cluster.node.NodeMain";
-
   @TempDir Path temporary;
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void nodesOfTwoVersionsWorkTogetherDuringAnUpgradeAndItsReversal() throws Exception {
+  void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete() throws Exception {
     Program released = released();
-    ClusterIdentity identity =
-        ClusterIdentity.create("raft-lessons").withPartitions(2).afterBootstrap();
-    try (StandaloneNodes nodes = new StandaloneNodes(temporary)) {
+    try (SdkServices services = new SdkServices(temporary.resolve("services"));
+        StandaloneNodes nodes = new StandaloneNodes(temporary)) {
       for (int node = 1; node <= 3; node++) {
-        Files.createDirectory(nodes.data(node));
-        Files.writeString(nodes.data(node).resolve(ClusterIdentity.FILE), identity.json());
-        nodes.start(
-            new Program(released.classPath(), List.of(), List.of(MAIN, "--bootstrap")), node);
+        nodes.start(released, node);
       }
-      Counter counter = new Counter(nodes);
-      counter.add(1);
+      services.start();
+      nodes.manageThrough(3);
+      register(nodes, services.uri());
+      nodes.awaitVoters(1, 2, 3);
+      try (Payments builtIn = new Payments(nodes, "Counter/c/add", "1");
+          Payments registered = new Payments(nodes, "Visits/v/add", "")) {
+        Runnable check = () -> List.of(builtIn, registered).forEach(Payments::check);
+        check.run();
 
-      // The new program follows the old one, then leads it.
-      replace(nodes, 1, Program.CURRENT);
-      counter.add(1);
-      nodes.manageThrough(1);
-      leadAndCount(nodes, counter, 2);
-      leadAndCount(nodes, counter, 1);
-      assertThat(nodes.done("snapshot")).startsWith("snapshot ");
+        // Each program leads the other one, and a node can go back after it has taken a snapshot.
+        replace(nodes, 1, Program.CURRENT);
+        replace(nodes, 2, Program.CURRENT);
+        lead(nodes, 2);
+        check.run();
+        assertThat(nodes.done("snapshot")).startsWith("snapshot ");
+        replace(nodes, 2, released);
+        lead(nodes, 3);
+        check.run();
 
-      // The old program follows the new one, then leads it: an upgrade can be reversed.
-      replace(nodes, 2, Program.CURRENT);
-      counter.add(2);
-      leadAndCount(nodes, counter, 3);
-      replace(nodes, 2, released);
-      counter.add(2);
-      leadAndCount(nodes, counter, 2);
+        replace(nodes, 2, Program.CURRENT);
+        replace(nodes, 3, Program.CURRENT);
+        nodes.awaitOutput(3, "all members have version 0.5");
+        check.run();
+        assertThat(nodes.done("snapshot")).startsWith("snapshot ");
+
+        // The released program would apply the log in another way, so it must refuse the data.
+        stop(nodes, 3);
+        nodes.start(released, 3);
+        nodes.awaitOutput(3, "identity has format 2");
+        nodes.kill(3);
+        nodes.start(Program.CURRENT, 3);
+        awaitReady(nodes, 3);
+        check.run();
+      }
     }
   }
 
-  /** Makes a node the leader of the metadata, and uses all nodes then. */
-  private static void leadAndCount(StandaloneNodes nodes, Counter counter, int leader) {
+  private static void register(StandaloneNodes nodes, String uri) {
+    HttpRequest request =
+        HttpRequest.newBuilder(admin(nodes, 3, "/deployments"))
+            .header("content-type", "application/json")
+            .POST(BodyPublishers.ofString("{\"uri\":\"" + uri + "\"}"))
+            .build();
+    awaitSuccess(nodes, request);
+  }
+
+  private static void awaitReady(StandaloneNodes nodes, int node) {
+    awaitSuccess(nodes, HttpRequest.newBuilder(admin(nodes, node, "/health?ready")).build());
+  }
+
+  private static URI admin(StandaloneNodes nodes, int node, String path) {
+    return URI.create("http://127.0.0.1:" + nodes.commands.port(node, Listener.ADMIN) + path);
+  }
+
+  private static void awaitSuccess(StandaloneNodes nodes, HttpRequest request) {
+    HttpClient http = nodes.client();
+    await()
+        .atMost(ThreeNodes.TIMEOUT)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(
+            () ->
+                assertThat(http.send(request, BodyHandlers.ofString()).statusCode())
+                    .as(nodes::output)
+                    .isBetween(200, 201));
+  }
+
+  /** Makes a node the leader of the metadata. */
+  private static void lead(StandaloneNodes nodes, int leader) {
     if (!nodes.done("members").contains("leader node-" + leader)) {
       assertThat(nodes.done("transfer", "" + leader)).contains("node-" + leader + " is the leader");
     }
-    for (int node = 1; node <= 3; node++) {
-      counter.add(node);
-    }
+  }
+
+  private static void stop(StandaloneNodes nodes, int node) throws InterruptedException {
+    nodes.process(node).destroy();
+    assertThat(nodes.process(node).waitFor(1, TimeUnit.MINUTES)).isTrue();
   }
 
   private static void replace(StandaloneNodes nodes, int node, Program program) throws Exception {
-    nodes.process(node).destroy();
-    assertThat(nodes.process(node).waitFor(1, TimeUnit.MINUTES)).isTrue();
+    stop(nodes, node);
     nodes.start(program, node);
+    awaitReady(nodes, node);
   }
 
-  /** Returns the released program, which runs a node that has data. */
   private Program released() throws Exception {
     Path program = temporary.resolve("program.jar");
     try (InputStream packed = getClass().getResourceAsStream("/released/program.jar.gz")) {
@@ -92,6 +140,7 @@ class RollingUpgradeTest {
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> entry.endsWith(".jar") && !entry.contains("lesson-0"))
             .collect(Collectors.joining(File.pathSeparator));
-    return new Program(program + File.pathSeparator + libraries, List.of(), List.of(MAIN));
+    return new Program(
+        program + File.pathSeparator + libraries, List.of(), Program.CURRENT.command());
   }
 }

@@ -10,24 +10,20 @@ class MemberVersionsTest {
   private static final List<String> OTHERS = List.of("node-2", "node-3");
 
   @Test
-  void nodeOfAnEarlierVersionPreventsTheFirstRegistration() {
-    assertThat(MemberVersions.obstacle(OTHERS, Set.of("node-2"), Set.of("node-3")))
-        .contains(
-            "node-3 runs an earlier version. Upgrade all nodes before you register the first"
-                + " service");
+  void nodeOfAnEarlierVersionIsNamed() {
+    assertThat(MemberVersions.otherVersion(OTHERS, Set.of("node-2"), Set.of("node-3")))
+        .contains("node-3 runs an earlier version. Upgrade all nodes");
   }
 
   @Test
-  void nodeThatDoesNotAnswerPreventsTheFirstRegistration() {
-    assertThat(MemberVersions.obstacle(OTHERS, Set.of("node-3"), Set.of()))
-        .contains(
-            "node-2 does not answer, so its version is unknown. Start it or remove it before you"
-                + " register the first service");
+  void nodeThatDoesNotAnswerIsNamed() {
+    assertThat(MemberVersions.otherVersion(OTHERS, Set.of("node-3"), Set.of()))
+        .contains("node-2 does not answer, so its version is unknown. Start it or remove it");
   }
 
   @Test
-  void servicesCanBeRegisteredIfAllMembersSupportThem() {
-    assertThat(MemberVersions.obstacle(OTHERS, Set.of("node-2", "node-3"), Set.of())).isEmpty();
-    assertThat(MemberVersions.obstacle(List.of(), Set.of(), Set.of())).isEmpty();
+  void noMemberIsNamedIfAllHaveThisVersion() {
+    assertThat(MemberVersions.otherVersion(OTHERS, Set.of("node-2", "node-3"), Set.of())).isEmpty();
+    assertThat(MemberVersions.otherVersion(List.of(), Set.of(), Set.of())).isEmpty();
   }
 }

@@ -180,6 +180,7 @@ final class ReopenedCluster implements AutoCloseable {
             failure -> {
               throw new AssertionError(failure);
             });
+    node.version().raiseUnless(Optional::empty);
     groups.add(node.group());
     ingresses.add(
         open.add(

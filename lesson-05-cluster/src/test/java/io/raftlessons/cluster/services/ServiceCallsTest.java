@@ -33,7 +33,7 @@ class ServiceCallsTest {
 
   private final MachineWithoutInvocations machine = new MachineWithoutInvocations();
   private final ServiceCalls calls =
-      new ServiceCalls(loop, List.of(new PendingGroup(), new PendingGroup()), machine);
+      new ServiceCalls(loop, List.of(new PendingGroup(), new PendingGroup()), machine, () -> 0);
 
   private final class PendingGroup implements Group {
     @Override

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class WaitingCallersTest {
   private final VirtualLoop loop = new VirtualLoop();
   private final ServiceCalls calls =
-      new ServiceCalls(loop, List.of(new SilentGroup()), new SilentReader());
+      new ServiceCalls(loop, List.of(new SilentGroup()), new SilentReader(), () -> 0);
 
   private static final class SilentGroup implements Group {
     @Override

@@ -9,6 +9,7 @@ import io.raftlessons.replication.history.Operation;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.replication.keyvalue.wire.Reply;
+import io.raftlessons.replication.keyvalue.wire.Reply.Refusal;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.replication.sim.Workload;
 import io.raftlessons.sim.SimRandom;
@@ -164,6 +165,7 @@ final class Clients {
    * @param ended receives whether the node has replied, with an answer or with a refusal
    */
   private void send(Node node, ClientRequest request, Consumer<Boolean> ended) {
+    boolean wasDone = request.answer != null;
     node.client()
         .call(request.operation, request.key, request.how, DEADLINE)
         .whenComplete(
@@ -172,7 +174,7 @@ final class Clients {
                 if (reply == null) {
                   failed(request, failure);
                 } else {
-                  replied(request, reply);
+                  replied(request, reply, wasDone);
                 }
                 ended.accept(reply != null);
               } catch (Violation broken) {
@@ -184,9 +186,19 @@ final class Clients {
             });
   }
 
-  private void replied(ClientRequest request, Reply reply) {
+  /**
+   * @param wasDone whether the request had an answer before this attempt began
+   */
+  private void replied(ClientRequest request, Reply reply, boolean wasDone) {
     if (reply.getStatus() == Reply.Status.FULL) {
-      world.reach().count("call refused: " + reply.getStatus());
+      Refusal why = reply.getRefusal();
+      if (wasDone && (why == Refusal.NO_ROOM_FOR_DATA || why == Refusal.NO_ROOM_FOR_KEYS)) {
+        throw new Violation(
+            "OncePerKey",
+            "the request with the idempotency key '%s' was done, but its repetition is refused: %s"
+                .formatted(request.key.orElse(""), reply.getText()));
+      }
+      world.reach().count("call refused: " + why);
       hadNoEffect(request);
     } else if (request.answer == null) {
       world.reach().count("call answered");

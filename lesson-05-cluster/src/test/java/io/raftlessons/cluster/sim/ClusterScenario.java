@@ -116,6 +116,9 @@ final class ClusterScenario implements Scenario {
     private final JumpingClocks clocks;
     private final boolean hasWrongClocks;
 
+    /** The virtual time from which the nodes may leave the rules of version 0.4. */
+    private final long upgradeAt;
+
     ClusterRun(long seed) {
       random = new SimRandom(~seed);
       limits = limits();
@@ -131,6 +134,7 @@ final class ClusterScenario implements Scenario {
       operator = new Operator(world, random.split(), nodes);
       clocks = new JumpingClocks(world, seed, CLOCK_ERRORS);
       hasWrongClocks = random.chance(0.5);
+      upgradeAt = random.chance(0.5) ? 0 : random.between(0, 6_000) * MILLI;
     }
 
     /** Returns random limits. Sometimes there are so few sessions that active ones are evicted. */
@@ -167,6 +171,7 @@ final class ClusterScenario implements Scenario {
           LogConfig.defaults(),
           TestedLog.PARTS,
           limits,
+          Duration.ofDays(1),
           (long) (LogConfig.defaults().electionTimeoutNanos() * (1 - DRIFT)),
           MAX_STALENESS,
           random.chance(0.7) ? random.between(2, 60) : 1_000_000);
@@ -206,6 +211,9 @@ final class ClusterScenario implements Scenario {
       Raft raft = node.raft();
       logs.restarted(
           host.id(), node.log(), raft.latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
+      node.version()
+          .raiseUnless(
+              () -> Optional.of("a node has version 0.4").filter(why -> world.now() < upgradeAt));
       nodes.put(host.id(), node);
     }
 

@@ -27,6 +27,9 @@ final class Operator {
   /** Whether a member has a heap without room for data, so that the cluster is full. */
   private boolean full;
 
+  /** The heap of a full cluster: without any room, or with room for a few keys and values. */
+  private final long smallHeap;
+
   /**
    * @param nodes the running nodes; the scenario keeps this map up to date
    */
@@ -34,6 +37,7 @@ final class Operator {
     this.world = world;
     this.random = random;
     this.nodes = nodes;
+    smallHeap = random.chance(0.5) ? 0 : (40 << 20) + random.between(2_000, 8_000);
   }
 
   void start() {
@@ -125,7 +129,8 @@ final class Operator {
     nodes.forEach(
         (id, node) -> {
           String next = ids.get((ids.indexOf(id) + 1) % ids.size());
-          node.capacity().heapsChanged("{\"" + next + "\":" + (full ? 0 : Long.MAX_VALUE) + "}");
+          node.capacity()
+              .heapsChanged("{\"" + next + "\":" + (full ? smallHeap : Long.MAX_VALUE) + "}");
         });
     world.after(20 * MILLI, this::announceHeap);
   }

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.machine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.services.AttemptStart;
+import io.raftlessons.cluster.services.machine.RefusedCommandException.Lack;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
@@ -100,6 +101,7 @@ final class Attempts {
     if (refusal != null) {
       return refusal;
     }
+    table.journals().stepsOf(invocations.running(told.getId()));
     try {
       for (Frame frame : frames(invocations.running(told.getId()), told.getFrames())) {
         Invocation invocation = table.running(told.getId());
@@ -231,6 +233,14 @@ final class Attempts {
     String reason = String.valueOf(refused.getMessage());
     if (refused.terminalCode() != 0) {
       invocations.end(invocation, Notifications.failedOutput(refused.terminalCode(), reason));
+    } else if (refused.lack() != Lack.NOTHING && table.callKeys().isInUse()) {
+      // The service's retry policy does not apply, because it could pause or kill a healthy call.
+      int failures = invocation.state().getFailures() + 1;
+      long delay = RetryDelays.afterFailures(RetryPolicy.getDefaultInstance(), failures);
+      invocations.retry(invocation, reason, delay);
+      if (refused.lack() == Lack.ROOM_IN_JOURNALS) {
+        invocations.queueForRoom(id, invocation.state().getTicket());
+      }
     } else {
       fail(invocation, 500, reason, Optional.empty());
     }

@@ -2,6 +2,8 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +27,11 @@ final class CheckedMessages {
       throw new EOFException("snapshot ends early");
     }
     return message;
+  }
+
+  /** Returns the same stream, for a part that consists of plain numbers. */
+  DataInput numbers() {
+    return new DataInputStream(in);
   }
 
   void readChecksum() throws IOException {

@@ -2,6 +2,9 @@ package io.raftlessons.cluster.services.machine;
 
 import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
 
+import io.raftlessons.cluster.idempotency.BuiltInGate;
+import io.raftlessons.cluster.idempotency.BuiltInState;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
@@ -18,38 +21,45 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The whole state of a node: that of the Raft group and those of the partitions. Each of them has
  * key-value state for the built-in services, and the state of registered services.
  *
- * <p>As long as no service was ever registered, snapshots have the format of {@link
- * KeyValueMachine}. After that, a snapshot begins with a byte 0 and the number of the format. The
- * states of the registered services follow, and then the snapshot of the key-value machines.
+ * <p>A snapshot begins with a byte 0 and the number of the format. Then come the {@link
+ * BuiltInState}, a byte that is 1 if the states of registered services follow, and the snapshot of
+ * the key-value machines. While nodes of version 0.4 may belong to the cluster, snapshots have a
+ * format of that version: format 3, or that of {@link KeyValueMachine} if no service is registered.
  */
 public final class ClusterMachine implements StateMachine {
   /** No snapshot of a {@link KeyValueMachine} begins with this byte. */
   private static final int WITH_SERVICES = 0;
 
+  private static final int FORMAT = 4;
+
   /**
-   * This program also reads format 2, in which the Raft group has all invocations, and format 1,
-   * which also has no histories of ended invocations.
+   * The format without a {@link BuiltInState}. This program also reads format 2, in which the Raft
+   * group has all invocations, and format 1, which also has no histories of ended invocations.
    */
-  private static final int FORMAT = 3;
+  private static final int FORMAT_WITHOUT_KEYS = 3;
 
   private static final int BUFFER_BYTES = 1 << 16;
   private static final byte[] NO_COMMAND = {};
 
   /** The content of a snapshot. */
   public static final class Content {
-    private final List<MachineState> services;
+    private final Head head;
     private final KeyValuePartitions.Content keys;
 
-    private Content(List<MachineState> services, KeyValuePartitions.Content keys) {
-      this.services = services;
+    private Content(Head head, KeyValuePartitions.Content keys) {
+      this.head = head;
       this.keys = keys;
     }
   }
+
+  /** What a snapshot has before the key-value machines. */
+  private record Head(BuiltInState builtIn, List<MachineState> services) {}
 
   /** Lets a simulation check each command of registered services after it is applied. */
   public interface Inspector {
@@ -60,8 +70,13 @@ public final class ClusterMachine implements StateMachine {
     void applied(int place, long index, ServiceCommand command, ServiceReply reply);
   }
 
+  private final long cluster;
   private final KeyValueMachine group;
   private final KeyValuePartitions keys;
+
+  /** By partition. */
+  private final List<BuiltInGate> gates;
+
   private final ServiceMachines services;
   private final List<Runnable> observers = new ArrayList<>();
   private Inspector inspector = (place, index, command, reply) -> {};
@@ -75,6 +90,11 @@ public final class ClusterMachine implements StateMachine {
       SuspensionRules.Factory rules) {
     group = new KeyValueMachine(limits);
     keys = new KeyValuePartitions(division, group, limits);
+    cluster = division.cluster();
+    gates =
+        IntStream.range(0, division.count())
+            .mapToObj(partition -> new BuiltInGate(keys.machine(partition)))
+            .toList();
     services = new ServiceMachines(division.cluster(), division.count(), Limits.defaults(), rules);
   }
 
@@ -121,13 +141,32 @@ public final class ClusterMachine implements StateMachine {
     return services;
   }
 
+  /** Returns the number of idempotency keys and workflows. May be called on any thread. */
+  public long idempotencyKeys() {
+    return gates.stream().mapToLong(BuiltInGate::keys).sum() + services.keys();
+  }
+
+  /** Returns the heap of the state without its idempotency keys. May be called on any thread. */
+  public long heapBytes() {
+    return keys.heapBytes()
+        + gates.stream().mapToLong(BuiltInGate::replyBytes).sum()
+        + services.heapBytes();
+  }
+
+  /** Returns whether even a record without a command would free memory in a partition. */
+  public boolean isOutdated(int partition, long logTimeMillis, Room room) {
+    int place = partition + 1;
+    return gates.get(partition).isOutdated(logTimeMillis, room)
+        || services.at(place).isOutdated(logTimeMillis, room, services.usageBeside(place));
+  }
+
   @Override
   public List<byte[]> apply(List<Command> batch) {
     List<byte[]> results = new ArrayList<>(batch.size());
     for (Command command : batch) {
       results.add(
           ServiceCommands.decode(command.data())
-              .map(service -> apply(GROUP, command, service))
+              .map(service -> apply(GROUP, command, Room.getDefaultInstance(), service))
               .orElseGet(() -> keys.apply(List.of(command)).get(0)));
     }
     observers.forEach(Runnable::run);
@@ -139,23 +178,29 @@ public final class ClusterMachine implements StateMachine {
    * sent on this node yet.
    *
    * @param record has its LSN as the index
+   * @param room empty if the record has none
    * @return the result; empty if the record must wait
    */
-  public Optional<byte[]> apply(int partition, Command record) {
+  public Optional<byte[]> apply(int partition, Command record, Room room) {
     ServiceCommand command = ServiceCommands.decode(record.data()).orElse(null);
-    if (command == null) {
-      return Optional.of(keys.apply(partition, List.of(record)).get(0));
-    }
-    if (services.mustWait(partition + 1, command)) {
+    if (command != null && services.mustWait(partition + 1, command)) {
       return Optional.empty();
+    }
+    BuiltInGate gate = gates.get(partition);
+    gate.advance(record.timeMillis(), room);
+    if (command == null) {
+      List<Command> batch = List.of(record);
+      return Optional.of(
+          (gate.isInUse() ? keys.apply(partition, batch, gate) : keys.apply(partition, batch))
+              .get(0));
     }
     // The key-value machines count the records of the partition.
     keys.apply(partition, List.of(new Command(record.index(), 0, NO_COMMAND)));
-    return Optional.of(apply(partition + 1, record, command));
+    return Optional.of(apply(partition + 1, record, room, command));
   }
 
-  private byte[] apply(int place, Command record, ServiceCommand command) {
-    ServiceReply reply = services.apply(place, command, record.timeMillis());
+  private byte[] apply(int place, Command record, Room room, ServiceCommand command) {
+    ServiceReply reply = services.apply(place, command, record.timeMillis(), room);
     inspector.applied(place, record.index(), command, reply);
     return reply.toByteArray();
   }
@@ -163,14 +208,19 @@ public final class ClusterMachine implements StateMachine {
   @Override
   public Snapshot snapshot() {
     Snapshot ofKeys = keys.snapshot();
-    if (services.at(GROUP).isEmpty()) {
+    BuiltInState builtIn = BuiltInState.of(cluster, gates);
+    List<MachineState> states = services.at(GROUP).isEmpty() ? List.of() : services.states();
+    if (states.isEmpty() && !builtIn.isInUse()) {
       return ofKeys;
     }
-    List<MachineState> states = services.states();
     return stream -> {
       OutputStream out = new BufferedOutputStream(stream, BUFFER_BYTES);
       out.write(WITH_SERVICES);
-      out.write(FORMAT);
+      out.write(builtIn.isInUse() ? FORMAT : FORMAT_WITHOUT_KEYS);
+      if (builtIn.isInUse()) {
+        builtIn.writeTo(out);
+        out.write(states.isEmpty() ? 0 : 1);
+      }
       ServiceSnapshots.write(states, out);
       ofKeys.writeTo(out);
       out.flush();
@@ -185,52 +235,67 @@ public final class ClusterMachine implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     InputStream in = new BufferedInputStream(snapshot, BUFFER_BYTES);
-    List<MachineState> states = readServices(in);
+    Head head = readHead(in);
     long[] before = keys.next();
     keys.restore(in);
-    services.restore(states, newerThan(before));
+    // A partition that has not begun has the keys of a backup, if the cluster was made from one.
+    restoreGates(head, partition -> before[partition] == 0 || isNewer(partition, before));
+    services.restore(head.services(), newerThan(before));
     observers.forEach(Runnable::run);
   }
 
   /** Takes over the partitions that are newer in the snapshot of another node. */
   public void catchUp(Content snapshot) throws IOException {
     long[] before = keys.next();
-    services.requireCauses(snapshot.services, place -> before[place - 1] > 0);
+    services.requireCauses(snapshot.head.services(), place -> before[place - 1] > 0);
     keys.catchUp(snapshot.keys);
-    services.catchUp(snapshot.services, newerThan(before));
+    restoreGates(snapshot.head, partition -> isNewer(partition, before));
+    services.catchUp(snapshot.head.services(), newerThan(before));
+  }
+
+  private void restoreGates(Head head, IntPredicate partitions) {
+    BuiltInState state = head.builtIn().in(cluster, gates.size());
+    IntStream.range(0, gates.size())
+        .filter(partitions)
+        .forEach(partition -> gates.get(partition).restore(state, partition));
+  }
+
+  private boolean isNewer(int partition, long[] before) {
+    return keys.next(partition) > before[partition];
   }
 
   /** Returns which places have applied more records than these LSNs say. */
   private IntPredicate newerThan(long[] before) {
-    return place -> place != GROUP && keys.next(place - 1) > before[place - 1];
+    return place -> place != GROUP && isNewer(place - 1, before);
   }
 
   /** Reads the snapshot of another node. May be called on any thread. */
   public static Content read(InputStream snapshot) throws IOException {
     InputStream in = new BufferedInputStream(snapshot, BUFFER_BYTES);
-    return new Content(readServices(in), KeyValuePartitions.read(in));
+    return new Content(readHead(in), KeyValuePartitions.read(in));
   }
 
   /** Returns the number of values of the built-in services in a snapshot. */
   public static long countValues(InputStream snapshot) throws IOException {
     InputStream in = new BufferedInputStream(snapshot, BUFFER_BYTES);
-    readServices(in);
+    readHead(in);
     return KeyValueMachine.sizeOf(in);
   }
 
-  /** Reads the states of the registered services, if the snapshot begins with them. */
-  private static List<MachineState> readServices(InputStream in) throws IOException {
+  private static Head readHead(InputStream in) throws IOException {
     in.mark(1);
     if (in.read() != WITH_SERVICES) {
       in.reset();
-      return List.of(MachineState.EMPTY);
+      return new Head(BuiltInState.NONE, List.of(MachineState.EMPTY));
     }
     int format = in.read();
     if (format > FORMAT) {
       throw new IOException(
-          "snapshot format %d of registered services, this server reads formats up to %d"
+          "snapshot format %d of the cluster, this server reads formats up to %d"
               .formatted(format, FORMAT));
     }
-    return ServiceSnapshots.read(in);
+    BuiltInState builtIn = format == FORMAT ? BuiltInState.read(in) : BuiltInState.NONE;
+    boolean hasServices = format < FORMAT || in.read() != 0;
+    return new Head(builtIn, hasServices ? ServiceSnapshots.read(in) : List.of(MachineState.EMPTY));
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.machine.Waits.PromiseId;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.machine.wire.Waiter;
@@ -105,6 +106,9 @@ final class Commands {
   private void requireRoom(Invocation invocation, Frame frame) throws RefusedCommandException {
     Journal journal = invocation.journal();
     if (frame.type() == MessageType.OUTPUT && journal.last(MessageType.OUTPUT) == null) {
+      if (invocation.state().getSend() && !table.mayPin(frame.content().size())) {
+        throw RefusedCommandException.lacksRoom(Invocations.PINNED_FULL);
+      }
       return; // The invocation is about to end, and that makes room.
     }
     // A closure that has run must be able to store its result, so there is as much room for
@@ -243,17 +247,25 @@ final class Commands {
       int idCompletion,
       Message.Builder message)
       throws RefusedCommandException {
-    Invoke call =
-        messages.placed(invoke.setCaller(invocations.isUpgraded() ? caller.id() : "").build());
+    JournalRoom journals = table.journals();
+    invoke
+        .setCaller(invocations.isUpgraded() ? caller.id() : "")
+        .setUsesReserve(message.hasWaiter() && journals.isReserveOpen());
+    Invoke call = messages.placed(invoke.build());
+    boolean isHere = messages.isHere(call.getId());
     ServiceReply planned =
-        invocations.plan(
-            call, messages.isHere(call.getId()) ? table::hasRoom : table::hasRoomElsewhere);
+        invocations.plan(call, bytes -> journals.admitsMessage(bytes, isHere, message.hasWaiter()));
     if (planned.getStatus() == Status.INVALID) {
       throw RefusedCommandException.terminal(400, planned.getText());
     }
-    if (planned.getStatus() != Status.OK) {
-      // The service may be registered later, and there may be room later.
-      throw RefusedCommandException.retriable(planned.getText());
+    if (planned.getStatus() == Status.BUSY) {
+      throw RefusedCommandException.lacksRoomIn(journals);
+    }
+    if (planned.getStatus() == Status.NOT_FOUND) {
+      throw RefusedCommandException.retriable(planned.getText()); // It may be registered later.
+    }
+    if (planned.getCreated() && invocations.lacksRoomForKey(call)) {
+      throw RefusedCommandException.lacksRoom(Refusals.KEYS_FULL);
     }
     Waiter idWaiter = Waits.waiter(caller.id(), idCompletion, MessageType.CALL_INVOCATION_ID);
     storeAndSend(caller, command, message.setCall(call).setIdWaiter(idWaiter));
@@ -277,8 +289,8 @@ final class Commands {
     // A signal without a value, such as a cancellation, must also pass when the journals are full.
     if (!signal.hasVoid()
         && !messages.isHere(receiver)
-        && !table.hasRoomElsewhere(signal.getSerializedSize())) {
-      throw RefusedCommandException.retriable(table.full());
+        && !table.journals().admitsMessage(signal.getSerializedSize(), false, false)) {
+      throw RefusedCommandException.lacksRoomIn(table.journals());
     }
     storeAndSend(sender, command, Message.newBuilder().setInvocation(receiver).setSignal(signal));
   }

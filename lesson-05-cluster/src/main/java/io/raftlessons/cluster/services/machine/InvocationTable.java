@@ -28,21 +28,30 @@ final class InvocationTable {
       Comparator.comparingLong((Invocation past) -> past.state().getEnded())
           .thenComparing(Invocation::id);
 
-  private final long maxJournalBytes;
+  private static final Comparator<EndedInvocation> FIRST_TO_UNPIN =
+      Comparator.comparingLong(EndedInvocation::getPinnedUntil).thenComparing(FIRST_TO_EXPIRE);
+
+  private final JournalRoom journals;
+  private final CallKeys callKeys;
 
   /** The limits for the current command. */
   private Limits.Share room;
 
-  /** The invocation of each idempotency key and of each workflow, until it is forgotten. */
+  /** The latest invocation of each idempotency key and workflow, as long as its output exists. */
   private final Map<CallKey, String> keys = new LinkedHashMap<>();
 
   private PersistentMap<String, Invocation> running = PersistentMap.empty();
 
-  /** The size of all running invocations in bytes. */
-  private long weight;
-
   private PersistentMap<String, EndedInvocation> ended = PersistentMap.empty();
+
+  /** The ended invocations whose outputs may be deleted to make room. */
   private final TreeSet<EndedInvocation> byExpiry = new TreeSet<>(FIRST_TO_EXPIRE);
+
+  /** The other ended invocations: their clients have not had the time to fetch the outputs. */
+  private final TreeSet<EndedInvocation> pinned = new TreeSet<>(FIRST_TO_UNPIN);
+
+  /** The size of the pinned invocations in bytes. */
+  private long pinnedWeight;
 
   /** The size of all ended invocations in bytes. */
   private long endedWeight;
@@ -58,9 +67,10 @@ final class InvocationTable {
   /** Log time in milliseconds. */
   private long time;
 
-  InvocationTable(Limits limits, long time) {
+  InvocationTable(Limits limits, long time, CallKeys callKeys) {
     this.time = time;
-    maxJournalBytes = limits.maxJournalBytes();
+    this.callKeys = callKeys;
+    journals = new JournalRoom(limits);
     room = limits.share(1, Usage.getDefaultInstance());
   }
 
@@ -78,14 +88,20 @@ final class InvocationTable {
 
   /** Returns about how much heap all invocations need, in bytes. */
   long heapBytes() {
-    return weight + endedWeight + historyWeight;
+    return journals.weight() + endedWeight + historyWeight;
   }
 
   PersistentMap<String, EndedInvocation> ended() {
     return ended;
   }
 
+  /** Returns the id of the invocation that has a key. Its output may have been deleted. */
   @Nullable String find(CallKey key) {
+    return callKeys.isInUse() ? callKeys.find(key) : findStored(key);
+  }
+
+  /** Returns the id of the latest invocation with a key, if it runs or its output exists. */
+  @Nullable String findStored(CallKey key) {
     String id = keys.get(key);
     EndedInvocation found = id == null ? null : ended.get(id);
     boolean expired = found != null && found.getKeyExpires() > 0 && found.getKeyExpires() <= time;
@@ -97,8 +113,16 @@ final class InvocationTable {
     return key == null ? attach.getInvocationId() : find(key);
   }
 
-  long weight() {
-    return weight;
+  JournalRoom journals() {
+    return journals;
+  }
+
+  CallKeys callKeys() {
+    return callKeys;
+  }
+
+  long pinnedWeight() {
+    return pinnedWeight;
   }
 
   long endedWeight() {
@@ -108,32 +132,25 @@ final class InvocationTable {
   /** Sets the limits for the current command. */
   void limit(Limits.Share share) {
     room = share;
+    journals.limit(share);
   }
 
-  /** Returns whether there is room for a new invocation with an input of this size. */
-  boolean hasRoom(int bytes) {
-    return weight + bytes <= room.journals();
+  /** Returns whether a client may begin a call whose output will be pinned. */
+  boolean admitsSend() {
+    return pinnedWeight < room.pinned() - room.pinned() / 4;
   }
 
-  /** Returns whether there is room for a message of this size to another partition. */
-  boolean hasRoomElsewhere(int bytes) {
-    return weight + bytes <= room.messages();
-  }
-
-  /** Returns whether running invocations may add entries of this size to their journals. */
-  boolean mayGrowBy(long bytes) {
-    return weight + bytes <= room.journals() + room.journals() / 4;
-  }
-
-  /** Returns the message for a caller or a service that must wait until there is room. */
-  String full() {
-    return "the journals of all running calls have reached the limit of %d bytes; wait until calls end, or kill some"
-        .formatted(maxJournalBytes);
+  /** Returns whether there is room to pin an output of this size. */
+  boolean mayPin(int bytes) {
+    return pinnedWeight == 0 || pinnedWeight + bytes <= room.pinned();
   }
 
   void put(Invocation invocation) {
     Invocation old = running.get(invocation.id());
-    weight += invocation.weight() - (old == null ? 0 : old.weight());
+    if (old != null) {
+      journals.remove(old);
+    }
+    journals.add(invocation);
     running = running.with(invocation.id(), invocation);
     CallKey key = old == null ? CallKey.of(invocation.state()) : null;
     if (key != null) {
@@ -143,12 +160,17 @@ final class InvocationTable {
 
   void remove(Invocation invocation) {
     running = running.without(invocation.id());
-    weight -= invocation.weight();
+    journals.remove(invocation);
   }
 
   void put(EndedInvocation invocation) {
     ended = ended.with(invocation.getId(), invocation);
-    byExpiry.add(invocation);
+    if (invocation.getPinnedUntil() > time) {
+      pinned.add(invocation);
+      pinnedWeight += weight(invocation);
+    } else {
+      byExpiry.add(invocation);
+    }
     endedWeight += weight(invocation);
     CallKey key = CallKey.of(invocation);
     if (key != null) {
@@ -213,10 +235,13 @@ final class InvocationTable {
   /** Removes and returns the ended invocations that have expired or for which there is no room. */
   List<EndedInvocation> expire(long newTime) {
     time = newTime;
+    while (!pinned.isEmpty() && pinned.first().getPinnedUntil() <= time) {
+      byExpiry.add(pinned.first());
+      unpin(pinned.first());
+    }
     List<EndedInvocation> expired = new ArrayList<>();
     while (!byExpiry.isEmpty()
-        && (byExpiry.first().getExpires() <= time
-            || (endedWeight > room.outputs() && byExpiry.size() > 1))) {
+        && (byExpiry.first().getExpires() <= time || hasTooManyOutputs(room))) {
       EndedInvocation first = byExpiry.first();
       remove(first);
       expired.add(first);
@@ -224,7 +249,19 @@ final class InvocationTable {
     return expired;
   }
 
+  /** Returns whether {@link #expire} would delete an output to make room. */
+  boolean hasTooManyOutputs(Limits.Share share) {
+    return endedWeight > share.outputs() && byExpiry.size() > 1;
+  }
+
+  private void unpin(EndedInvocation invocation) {
+    if (pinned.remove(invocation)) {
+      pinnedWeight -= weight(invocation);
+    }
+  }
+
   void remove(EndedInvocation invocation) {
+    unpin(invocation);
     byExpiry.remove(invocation);
     ended = ended.without(invocation.getId());
     endedWeight -= weight(invocation);

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.idempotency.Expiry;
+import io.raftlessons.cluster.idempotency.Refusals;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceDirectory.Entry;
 import io.raftlessons.cluster.services.ServiceEvent;
@@ -48,12 +51,26 @@ final class Invocations {
   /** Time within which the whole input of a call must arrive. */
   private static final long INPUT_MILLIS = 60_000;
 
+  /**
+   * How long a client has to fetch the output of a call with {@code /send}, and how long after its
+   * timeout a command of the ingress may still arrive.
+   */
+  private static final long GRACE_MILLIS = 60_000;
+
+  /** Time without a step after which an invocation loses its ticket; see {@link JournalRoom}. */
+  private static final long IDLE_MILLIS = 10_000;
+
+  static final String PINNED_FULL =
+      "the outputs of calls with /send fill their room, because each one stays for a minute. Try"
+          + " again later, or restart the nodes with a larger 'heap'";
+
   private final Limits limits;
   private final Deployments deployments;
   private final VirtualObjects objects;
   private final Consumer<ServiceEvent> events;
   private final SuspensionRules rules;
   private final boolean upgraded;
+  private final CallKeys keys;
   private final InvocationTable table;
   private final ObjectLocks locks = new ObjectLocks();
   private final Waits waits;
@@ -64,6 +81,9 @@ final class Invocations {
 
   /** Log time in milliseconds. */
   private long time;
+
+  /** What the leader has said about the current command. */
+  private Room room = Room.getDefaultInstance();
 
   Invocations(
       Limits limits,
@@ -78,7 +98,8 @@ final class Invocations {
     this.objects = objects;
     this.events = events;
     this.rules = rules;
-    table = new InvocationTable(limits, state.time());
+    keys = new CallKeys(state.placement(), state.keys());
+    table = new InvocationTable(limits, state.time(), keys);
     waits = new Waits(table);
     messages = new Messages(this, events, state);
     order = state.order();
@@ -143,14 +164,33 @@ final class Invocations {
     return ++order;
   }
 
+  /** Sets the limits for the current command. */
+  void limit(Limits.Share share, Room newRoom) {
+    table.limit(share);
+    room = newRoom;
+  }
+
   /** Moves log time forward, deletes what has expired, and executes the timers that are due. */
   void advance(long logTimeMillis) {
     // The timers need a time that never goes back, even if the caller is faulty.
     time = Math.max(time, logTimeMillis);
-    table.expire(time).forEach(this::forgetObject);
+    keys.advance(time, room.getRetention());
+    table.expire(time).forEach(this::deleted);
     while (waits.nextTimer() <= time) {
       fire(requireNonNull(waits.timers.pollFirst()));
     }
+  }
+
+  /** Cleans up after an output that has expired, or that was deleted to make room. */
+  private void deleted(EndedInvocation ended) {
+    if (keys.isInUse() && ended.getExpires() > time) {
+      keys.rememberId(ended);
+      CallKey run = CallKey.ofWorkflow(new ObjectId(ended.getService(), ended.getKey()));
+      if (!ended.getWorkflow() && keys.find(run) == null) {
+        return; // A workflow that has not begun still needs the promises that this call completed.
+      }
+    }
+    forgetObject(ended);
   }
 
   private void forgetObject(EndedInvocation expired) {
@@ -166,7 +206,7 @@ final class Invocations {
   private boolean hasEarlyPromises(ObjectId object) {
     return upgraded
         && objects.get(object).promises().size() > 0
-        && table.find(CallKey.ofWorkflow(object)) == null;
+        && table.findStored(CallKey.ofWorkflow(object)) == null;
   }
 
   /** Returns the invocation that may change the state of an object; null if there is none. */
@@ -175,10 +215,14 @@ final class Invocations {
     return run != null && table.running(run) != null ? run : locks.holder(object);
   }
 
-  /** Deletes an invocation that has ended, as if its time had passed. */
-  void purge(EndedInvocation invocation) {
-    table.remove(invocation);
-    forgetObject(invocation);
+  /** Deletes an invocation that has ended, with its key, as if their time had passed. */
+  void purge(String id) {
+    keys.forget(id);
+    EndedInvocation ended = table.ended(id);
+    if (ended != null) {
+      table.remove(ended);
+      forgetObject(ended);
+    }
   }
 
   private void fire(Timer timer) {
@@ -194,6 +238,41 @@ final class Invocations {
     } else {
       ready(invocation.with(state -> state.setNotBefore(0)));
     }
+  }
+
+  /** Creates the invocation of a client's call if there is room, or returns the existing one. */
+  ServiceReply invokeForClient(Invoke call) {
+    JournalRoom journals = table.journals();
+    if (!keys.isInUse()) {
+      return invoke(call, bytes -> journals.admitsMessage(bytes, true, false));
+    }
+    ServiceReply refusal;
+    if (room.getRefuseCalls()) {
+      refusal = Replies.refused(ServiceReply.Status.FULL, Refusals.CLUSTER_FULL);
+    } else if (room.getRefuseKeys() && hasKey(call)) {
+      refusal = Replies.refused(ServiceReply.Status.BUSY, Refusals.KEYS_FULL);
+    } else if (call.getSend() && !table.admitsSend()) {
+      refusal = Replies.refused(ServiceReply.Status.BUSY, PINNED_FULL);
+    } else {
+      return invoke(call, journals::admitsClient);
+    }
+    // A repeated call needs no room, and its client must learn that it was accepted.
+    ServiceReply planned = plan(call, bytes -> true);
+    return planned.getCreated() ? refusal : planned;
+  }
+
+  /** Returns whether a handler must wait before it makes this new call. */
+  boolean lacksRoomForKey(Invoke call) {
+    return room.getRefuseKeysOfHandlers() && hasKey(call);
+  }
+
+  private boolean hasKey(Invoke call) {
+    return !call.getIdempotencyKey().isEmpty()
+        || deployments
+            .directory()
+            .handler(call.getService(), call.getHandler())
+            .filter(handler -> handler.getType() == Handler.Type.WORKFLOW)
+            .isPresent();
   }
 
   /**
@@ -217,6 +296,9 @@ final class Invocations {
     }
     if (table.running(call.getId()) != null || table.ended(call.getId()) != null) {
       return Replies.invocation(call.getId(), false);
+    }
+    if (keys.remembersId(call.getId())) {
+      return Replies.gone(call.getId());
     }
     ServiceDirectory directory = deployments.directory();
     Entry entry = directory.services().get(call.getService());
@@ -260,11 +342,20 @@ final class Invocations {
     CallKey key = CallKey.of(description);
     String known = key == null ? null : table.find(key);
     if (known != null) {
-      return Replies.invocation(known, false);
+      boolean exists = table.running(known) != null || table.ended(known) != null;
+      return exists ? Replies.invocation(known, false) : Replies.gone(known);
     }
     Frame input = input(call);
     if (!hasRoom.test(input.content().size() + call.getMissing())) {
-      return Replies.refused(ServiceReply.Status.BUSY, table.full());
+      return Replies.refused(ServiceReply.Status.BUSY, table.journals().full());
+    }
+    if (keys.isInUse()) {
+      description =
+          description.toBuilder()
+              .setSend(call.getSend())
+              .setRepeatedUntil(call.getTimeout() > 0 ? time + call.getTimeout() + GRACE_MILLIS : 0)
+              .setUsesReserve(call.getUsesReserve())
+              .build();
     }
     if (call.getMissing() > 0) {
       description =
@@ -317,6 +408,17 @@ final class Invocations {
 
   /** Adds a new invocation. It begins at once if it need not wait for a time or a lock. */
   private void add(InvocationState description, Frame input) {
+    CallKey key = CallKey.of(description);
+    if (key != null && keys.isInUse()) {
+      // With a short retention, the key of a workflow expires before the state of its last run.
+      String lastRun = description.getWorkflow() ? table.findStored(key) : null;
+      EndedInvocation ended = lastRun == null ? null : table.ended(lastRun);
+      if (ended != null) {
+        table.remove(ended);
+        deleted(ended);
+      }
+      keys.put(key, description.getId(), Expiry.NEVER);
+    }
     schedule(
         new Invocation(
             description.toBuilder()
@@ -368,8 +470,8 @@ final class Invocations {
    * @throws RefusedCommandException if the journals are full. A later attempt may find room
    */
   void requireRoom(long bytes) throws RefusedCommandException {
-    if (bytes > 0 && !table.mayGrowBy(bytes)) {
-      throw RefusedCommandException.retriable(table.full());
+    if (bytes > 0 && !table.journals().mayGrowBy(bytes)) {
+      throw RefusedCommandException.lacksRoomIn(table.journals());
     }
   }
 
@@ -502,6 +604,35 @@ final class Invocations {
             : time + Math.max(1, Math.min(delayMillis, LONGEST_DELAY_MILLIS)));
   }
 
+  /**
+   * Gives a ticket to an invocation that the journals have refused; see {@link JournalRoom}.
+   *
+   * @param ticket the ticket that the invocation had; 0 if it had none
+   */
+  void queueForRoom(String id, long ticket) {
+    // If even the reserve does not suffice, the next invocation may need less.
+    long position = ticket == 0 || table.journals().isReserveOpen() ? nextOrder() : ticket;
+    table.put(running(id).with(state -> state.setTicket(position)));
+    // A handler that sleeps for a day must not keep the reserve from the others.
+    Invocation first = table.journals().firstInQueue();
+    while (first != null
+        && first.state().getFailures() == 0
+        && time - first.state().getLastProgress() >= IDLE_MILLIS) {
+      table.put(first.with(InvocationState.Builder::clearTicket));
+      wakeFirstInQueue();
+      first = table.journals().firstInQueue();
+    }
+  }
+
+  /** Lets the invocation that may use the reserve try again at once. */
+  private void wakeFirstInQueue() {
+    Invocation first = table.journals().firstInQueue();
+    if (first != null && first.state().getNotBefore() > time) {
+      waits.timers.remove(Timer.of(first));
+      ready(first.with(state -> state.setNotBefore(0)));
+    }
+  }
+
   /** Ends the attempt of an invocation that has begun. The next one begins at this log time. */
   private void stop(Invocation invocation, long notBefore) {
     waits.timers.remove(Timer.of(invocation));
@@ -513,6 +644,7 @@ final class Invocations {
                     .clearAwaited()
                     .setAttemptOver(true)
                     .clearPartial()
+                    .clearTicket()
                     .setNotBefore(notBefore));
     table.put(stopped);
     waits.timers.add(Timer.of(stopped));
@@ -558,13 +690,19 @@ final class Invocations {
     long keyExpires = 0;
     // Promises that a call has completed before the run of its workflow are deleted with its
     // output.
-    if (CallKey.of(state) != null || hasEarlyPromises(invocation.object())) {
-      long wanted = retentionOf(state);
+    CallKey key = CallKey.of(state);
+    if (key != null || hasEarlyPromises(invocation.object())) {
+      long own = ownRetention(state);
+      long wanted = own > 0 ? own : clusterRetention();
       if (wanted < retention && !state.getWorkflow()) {
         // The id must stay known, because the ingress may repeat the command of the first call.
         keyExpires = time + wanted;
       } else {
         retention = Math.max(retention, wanted);
+      }
+      if (key != null && keys.isInUse()) {
+        long end = keyExpires > 0 ? keyExpires : time + retention;
+        keys.put(key, state.getId(), own > 0 ? Expiry.at(end) : Expiry.since(time));
       }
     }
     table.put(
@@ -579,6 +717,8 @@ final class Invocations {
             .setExpires(time + retention)
             .setKeyExpires(keyExpires)
             .setOrder(state.getOrder())
+            .setPinnedUntil(state.getSend() ? time + GRACE_MILLIS : 0)
+            .setRepeatedUntil(state.getRepeatedUntil())
             .build());
     if (upgraded) {
       table.putHistory(
@@ -605,15 +745,22 @@ final class Invocations {
         Iterables.concat(waits.outputs.removeAll(invocation.id()), state.getWaitersList())) {
       messages.sendResult(waiter, Notifications.result(output));
     }
+    if (state.getTicket() > 0) {
+      wakeFirstInQueue();
+    }
   }
 
-  /** Returns how long the output of a call with an idempotency key or of a workflow is stored. */
-  private long retentionOf(InvocationState state) {
+  /** Returns the retention that a handler demands for its keys; 0 if it has the cluster's. */
+  private long ownRetention(InvocationState state) {
     long wanted =
         deployments
             .handler(state.getDeployment(), state.getService(), state.getHandler())
             .getRetention();
-    return wanted == 0 ? limits.keyedRetentionMillis() : Math.min(wanted, LONGEST_DELAY_MILLIS);
+    return Math.min(wanted, LONGEST_DELAY_MILLIS);
+  }
+
+  private long clusterRetention() {
+    return keys.isInUse() ? keys.table().retention() : limits.keyedRetentionMillis();
   }
 
   /** Ends an invocation without asking the service, and the invocations that it has called. */

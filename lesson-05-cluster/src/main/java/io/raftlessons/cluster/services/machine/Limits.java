@@ -16,14 +16,15 @@ import java.time.Duration;
  * @param maxStateBytes the most bytes of state and promises of all objects and workflows, with
  *     their keys and 128 added for each object
  * @param maxJournalEntries the most journal entries of one invocation
- * @param maxJournalBytes the total size of the journals of all invocations that have not ended. New
- *     invocations are refused beyond it. Running invocations may use a quarter more
+ * @param maxJournalBytes the total size of the journals of all invocations that have not ended. See
+ *     {@link JournalRoom} for who may use how much of it
  * @param maxOutputBytes the total size of the outputs that are kept. Beyond it, the outputs that
- *     would expire first are deleted early
+ *     would expire first are deleted early, but their keys stay
  * @param maxDeployments the most registered deployments
  * @param outputRetentionMillis how long the id and the output of an ended invocation are kept, in
  *     log time
- * @param keyedRetentionMillis the same for invocations with an idempotency key and for workflows
+ * @param keyedRetentionMillis the same for invocations with an idempotency key and for workflows,
+ *     until a record names the retention of the cluster
  */
 public record Limits(
     int maxMessageBytes,
@@ -125,13 +126,20 @@ public record Limits(
    *
    * @param messages the size of this partition's journals at which calls and signals for other
    *     partitions are refused
+   * @param clients the size of this partition's journals at which the calls of clients are refused
+   * @param pinned the limit for the outputs that must not be deleted yet
    */
-  record Share(long state, long journals, long outputs, long messages) {}
+  record Share(long state, long journals, long outputs, long messages, long clients, long pinned) {
+    /** Returns the limits for a cluster that needs most of the outputs' room for its data. */
+    Share withFewOutputs() {
+      return new Share(state, journals, outputs / 4, messages, clients, pinned);
+    }
+  }
 
   /**
    * Returns the limits of one partition. It may use what the others leave, and always an equal
-   * part. Messages for other partitions get no such part, because their receiver cannot refuse
-   * them.
+   * part, of which clients get a third. Messages for other partitions get no such part, because
+   * their receiver cannot refuse them.
    */
   Share share(int partitions, Usage others) {
     long journals = maxJournalBytes - others.getJournals() - others.getOutboxes();
@@ -139,7 +147,9 @@ public record Limits(
         Math.max(maxStateBytes / partitions, maxStateBytes - others.getState()),
         Math.max(maxJournalBytes / partitions, journals),
         Math.max(maxOutputBytes / partitions, maxOutputBytes - others.getOutputs()),
-        journals);
+        journals,
+        Math.max(maxJournalBytes / 3 / partitions, journals - maxJournalBytes / 4),
+        Math.max(maxOutputBytes / partitions, maxOutputBytes - others.getPinned()));
   }
 
   /** Returns these limits in an earlier version, for a log that has not reached the newest one. */

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.machine.Outboxes.Channel;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
  * @param running the invocations that have not ended, by id
  * @param ended the invocations that have ended, by id
  * @param histories the last states of those whose journals are still stored, by id
+ * @param keys the idempotency keys and workflows; see {@link CallKeys}
  * @param place 0 for the Raft group, or the number of the partition plus 1
  * @param channels what this machine has exchanged with each place; empty before the division
  */
@@ -39,6 +41,7 @@ record MachineState(
     PersistentMap<String, Invocation> running,
     PersistentMap<String, EndedInvocation> ended,
     PersistentMap<String, Invocation> histories,
+    KeyTable keys,
     Placement placement,
     int place,
     List<Channel> channels) {
@@ -54,9 +57,29 @@ record MachineState(
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
+          KeyTable.UNUSED,
           Placement.NONE,
           0,
           List.of());
+
+  /** Returns this state with a table of its keys, if it has none yet. */
+  MachineState withKeys(Limits defaults) {
+    return new MachineState(
+        time,
+        epoch,
+        limits,
+        heap,
+        order,
+        directory,
+        objects,
+        running,
+        ended,
+        histories,
+        keys.isInUse() ? keys : CallKeys.collect(this, defaults),
+        placement,
+        place,
+        channels);
+  }
 
   /**
    * Divides the state of the Raft group. The group keeps the deployments, and has one message for
@@ -89,6 +112,7 @@ record MachineState(
                     runningOf.get(at),
                     endedOf.get(at),
                     historiesOf.get(at),
+                    at == 0 ? KeyTable.UNUSED : keys.of(at - 1, partitions),
                     divided,
                     at,
                     at == 0 ? first.view() : unused))
@@ -120,7 +144,15 @@ record MachineState(
    * Returns the state in which the Raft group has everything that these places have, except
    * messages.
    */
-  static MachineState join(List<MachineState> all) {
+  static MachineState join(List<MachineState> all, Limits defaults) {
+    // A backup of version 0.4 must give the same state as in that version.
+    KeyTable keys =
+        all.stream()
+            .map(MachineState::keys)
+            .filter(KeyTable::isInUse)
+            .findFirst()
+            .map(used -> joinKeys(all, defaults, used.retention()))
+            .orElse(KeyTable.UNUSED);
     return new MachineState(
         max(all, MachineState::time),
         0,
@@ -132,9 +164,21 @@ record MachineState(
         join(all, MachineState::running),
         join(all, MachineState::ended),
         join(all, MachineState::histories),
-        Placement.NONE,
+        keys,
+        keys.isInUse() ? all.get(0).placement.joined() : Placement.NONE,
         0,
         List.of());
+  }
+
+  private static KeyTable joinKeys(List<MachineState> all, Limits defaults, long retention) {
+    return KeyTable.join(
+        all.stream()
+            .map(
+                state ->
+                    state.keys.isInUse()
+                        ? state.keys
+                        : CallKeys.collect(state, defaults).advance(state.time, retention))
+            .toList());
   }
 
   private static long max(List<MachineState> all, ToLongFunction<MachineState> number) {

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.Message;
@@ -115,7 +116,7 @@ final class Messages {
   private void call(Message message) {
     Invoke call = message.getCall();
     ServiceReply callee = invocations.invoke(call, bytes -> true);
-    boolean exists = callee.getStatus() == Status.OK;
+    boolean exists = callee.getStatus() == Status.OK || callee.getStatus() == Status.GONE;
     // The caller gets the id only now. So no message that names the callee can overtake this call.
     sendResult(
         message.getIdWaiter(),
@@ -127,6 +128,8 @@ final class Messages {
     if (!exists) {
       // The service was removed or changed while the call was on its way.
       sendResult(message.getWaiter(), Notifications.failure(404, callee.getText()));
+    } else if (callee.getStatus() == Status.GONE) {
+      sendResult(message.getWaiter(), Notifications.failure(410, callee.getText()));
     } else if (invocations.isUpgraded()
         && !callee.getCreated()
         && callee.getId().equals(table.find(workflow))) {
@@ -144,6 +147,8 @@ final class Messages {
     Invocation running = id == null ? null : table.running(id);
     if (ended != null) {
       sendResult(waiter, Notifications.result(ended.getOutput()));
+    } else if (running == null && id != null && table.callKeys().knows(id)) {
+      sendResult(waiter, Notifications.failure(410, Refusals.OUTPUT_DELETED));
     } else if (running == null) {
       sendResult(
           waiter,

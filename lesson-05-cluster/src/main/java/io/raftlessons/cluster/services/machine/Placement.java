@@ -40,7 +40,18 @@ public record Placement(long cluster, int partitions, SortedSet<Integer> earlier
   }
 
   int of(CallKey call) {
-    return of(call.object().service(), call.object().key(), call.handler(), call.idempotencyKey());
+    return of(prefix(call));
+  }
+
+  /** Returns the first four bytes of the id that a call with this key gets. */
+  int prefix(CallKey call) {
+    ObjectId object = call.object();
+    return prefix(object.service(), object.key(), call.handler(), call.idempotencyKey());
+  }
+
+  /** Returns the placement of a Raft group that has taken all invocations of a backup. */
+  Placement joined() {
+    return new Placement(0, 0, earlierKeys);
   }
 
   private int of(int prefix) {
@@ -75,7 +86,7 @@ public record Placement(long cluster, int partitions, SortedSet<Integer> earlier
 
   /** Returns the placement in which all invocations of a state keep their ids. */
   static Placement keeping(MachineState state, long cluster, int partitions) {
-    SortedSet<Integer> earlier = new TreeSet<>();
+    SortedSet<Integer> earlier = new TreeSet<>(state.placement().earlierKeys());
     state.running().forEach(call -> note(call.key(), CallKey.of(call.value().state()), earlier));
     state.ended().forEach(call -> note(call.key(), CallKey.of(call.value()), earlier));
     return new Placement(cluster, partitions, Collections.unmodifiableSortedSet(earlier));

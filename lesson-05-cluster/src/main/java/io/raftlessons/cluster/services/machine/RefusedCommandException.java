@@ -6,22 +6,46 @@ package io.raftlessons.cluster.services.machine;
 final class RefusedCommandException extends Exception {
   private static final long serialVersionUID = 1;
 
+  /** What the command lacks. A lack of room is no fault of the service. */
+  enum Lack {
+    NOTHING,
+    ROOM,
+    ROOM_IN_JOURNALS
+  }
+
+  private final Lack lack;
+
   /** The code of the terminal error that ends the invocation; 0 if a later attempt may succeed. */
   private final int terminalCode;
 
-  private RefusedCommandException(int terminalCode, String message) {
+  private RefusedCommandException(int terminalCode, Lack lack, String message) {
     super(message);
+    this.lack = lack;
     this.terminalCode = terminalCode;
   }
 
   /** Returns an exception that fails the attempt. The service sends the command again later. */
   static RefusedCommandException retriable(String message) {
-    return new RefusedCommandException(0, message);
+    return new RefusedCommandException(0, Lack.NOTHING, message);
+  }
+
+  /** Returns an exception after which the call is retried until there is room. */
+  static RefusedCommandException lacksRoom(String message) {
+    return new RefusedCommandException(0, Lack.ROOM, message);
+  }
+
+  /** Returns an exception after which the call is retried until the journals have room. */
+  static RefusedCommandException lacksRoomIn(JournalRoom journals) {
+    return new RefusedCommandException(0, Lack.ROOM_IN_JOURNALS, journals.full());
   }
 
   /** Returns an exception that ends the invocation with an error. */
   static RefusedCommandException terminal(int code, String message) {
-    return new RefusedCommandException(code, message);
+    return new RefusedCommandException(code, Lack.NOTHING, message);
+  }
+
+  Lack lack() {
+    return lack;
   }
 
   int terminalCode() {

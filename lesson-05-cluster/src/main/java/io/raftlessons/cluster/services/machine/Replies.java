@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
@@ -16,6 +17,11 @@ final class Replies {
 
   static ServiceReply deployment(Deployment deployment, boolean created) {
     return ServiceReply.newBuilder().setDeployment(deployment).setCreated(created).build();
+  }
+
+  /** Returns the reply to a call that was done by an invocation whose output was deleted. */
+  static ServiceReply gone(String id) {
+    return refused(Status.GONE, Refusals.OUTPUT_DELETED).toBuilder().setId(id).build();
   }
 
   static ServiceReply invalid(String text) {

@@ -2,6 +2,8 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.idempotency.KeyTable;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceEvent;
@@ -94,15 +96,23 @@ public final class ServiceMachine {
    * @param logTimeMillis the log time of the command, which is the same on every replica
    */
   public ServiceReply apply(ServiceCommand command, long logTimeMillis) {
-    return apply(command, logTimeMillis, List.of());
+    return apply(command, logTimeMillis, Room.getDefaultInstance(), List.of());
   }
 
-  /** Applies a command. A Receive comes with the messages that it has taken from other machines. */
-  ServiceReply apply(ServiceCommand command, long logTimeMillis, List<Message> received) {
+  /**
+   * Applies a command. A Receive comes with the messages that it has taken from other machines.
+   *
+   * @param room empty if the record has none
+   */
+  ServiceReply apply(
+      ServiceCommand command, long logTimeMillis, Room room, List<Message> received) {
     if (isEmpty() && !command.hasPutDeployment()) {
       return applyWithoutServices(command);
     }
-    limit(command);
+    if (room.getRetention() > 0 && !keys().isInUse()) {
+      install(state().withKeys(limits));
+    }
+    limit(command, room);
     invocations.advance(logTimeMillis);
     if (command.getEpoch() < 1 && isOfLeader(command)) {
       return Replies.invalid("only a leader appends such a command, but the epoch is missing");
@@ -117,7 +127,7 @@ public final class ServiceMachine {
       if (command.getHeap() > 0 && command.getHeap() != heap) {
         heap = command.getHeap();
         install(state());
-        limit(command);
+        limit(command, room);
       }
     }
     return switch (command.getKindCase()) {
@@ -128,7 +138,7 @@ public final class ServiceMachine {
       case INVOKE ->
           isRegistry()
               ? Replies.invalid("the partitions run the calls of registered services")
-              : invocations.invoke(command.getInvoke(), invocations.table()::hasRoom);
+              : invocations.invokeForClient(command.getInvoke());
       case INPUT_PART -> addInput(command.getInputPart());
       case TOLD -> attempts.told(command.getTold(), command.getEpoch());
       case ATTEMPT_FAILED -> attempts.failed(command.getAttemptFailed(), command.getEpoch());
@@ -146,10 +156,27 @@ public final class ServiceMachine {
     };
   }
 
-  private void limit(ServiceCommand command) {
-    Limits.Share share = limits.share(Math.max(1, placement.partitions()), command.getOthers());
-    invocations.table().limit(share);
+  private void limit(ServiceCommand command, Room room) {
+    Limits.Share share = share(command.getOthers(), room);
+    invocations.limit(share, room);
     objects.limit(share, command.getFull());
+  }
+
+  private Limits.Share share(Usage others, Room room) {
+    Limits.Share share = limits.share(Math.max(1, placement.partitions()), others);
+    return room.getShrinkOutputs() ? share.withFewOutputs() : share;
+  }
+
+  KeyTable keys() {
+    return invocations.table().callKeys().table();
+  }
+
+  /** Returns whether a record at this time would let keys expire, or free the room of outputs. */
+  boolean isOutdated(long logTimeMillis, Room room, Usage others) {
+    return keys().isInUse()
+        ? keys().isOutdated(logTimeMillis, room.getRetention())
+            || invocations.table().hasTooManyOutputs(share(others, room))
+        : invocations.table().ended().size() > 0;
   }
 
   /** Returns whether this is the machine of the Raft group, and it has only the deployments. */
@@ -300,8 +327,10 @@ public final class ServiceMachine {
     if (invocation.journal().size() >= limits.maxJournalEntries()) {
       return Replies.refused(Status.BUSY, "the journal of " + command.getId() + " is full");
     }
-    if (!invocations.table().mayGrowBy(command.getSignal().size())) {
-      return Replies.refused(Status.BUSY, invocations.table().full());
+    JournalRoom journals = invocations.table().journals();
+    int bytes = command.getSignal().size();
+    if (!journals.mayGrowBy(bytes) || (keys().isInUse() && !journals.admitsSignal(bytes))) {
+      return Replies.refused(Status.BUSY, journals.full());
     }
     invocations.signal(command.getId(), signal);
     return Replies.invocation(command.getId(), false);
@@ -349,18 +378,17 @@ public final class ServiceMachine {
   private ServiceReply control(Control command) {
     String id = command.getId();
     Invocation running = invocations.table().running(id);
-    EndedInvocation ended = invocations.table().ended(id);
     if (!invocations.isUpgraded()) {
       return Replies.refused(Status.BUSY, "the cluster is being upgraded; try again in a moment");
     }
-    if (running == null && ended == null) {
+    if (running == null && !hasEnded(id)) {
       return endedOrUnknown(id);
     }
     if (command.getAction() == Action.PURGE) {
-      if (ended == null) {
+      if (running != null) {
         return conflict(id + " has not ended; cancel or kill it first");
       }
-      invocations.purge(ended);
+      invocations.purge(id);
     } else if (running == null) {
       return conflict(id + " has ended");
     } else if (!running.hasBegun()) {
@@ -399,12 +427,18 @@ public final class ServiceMachine {
 
   /** A repeated command finds that the invocation has ended. That is no error. */
   private ServiceReply endedOrUnknown(String id) {
-    return invocations.table().ended(id) == null
-        ? Replies.refused(Status.NOT_FOUND, "invocation " + id + " is unknown")
-        : Replies.invocation(id, false);
+    return hasEnded(id)
+        ? Replies.invocation(id, false)
+        : Replies.refused(Status.NOT_FOUND, "invocation " + id + " is unknown");
   }
 
-  /** Returns the estimated heap that the state needs, in bytes. */
+  /** Returns whether an invocation is known to have ended. Its output may have been deleted. */
+  public boolean hasEnded(String id) {
+    InvocationTable table = invocations.table();
+    return table.ended(id) != null || (!isRunning(id) && table.callKeys().knows(id));
+  }
+
+  /** Returns the estimated heap that the state needs without its {@link #keys}, in bytes. */
   long heapBytes() {
     return objects.heapBytes() + invocations.table().heapBytes() + outboxes().weight();
   }
@@ -412,8 +446,9 @@ public final class ServiceMachine {
   Usage usage() {
     return Usage.newBuilder()
         .setState(objects.weight())
-        .setJournals(invocations.table().weight())
+        .setJournals(invocations.table().journals().weight())
         .setOutputs(invocations.table().endedWeight())
+        .setPinned(invocations.table().pinnedWeight())
         .setOutboxes(outboxes().weight())
         .build();
   }
@@ -553,6 +588,7 @@ public final class ServiceMachine {
         invocations.table().running(),
         invocations.table().ended(),
         invocations.table().histories(),
+        keys(),
         placement,
         place,
         outboxes().view());

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.wire.Receive;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -34,6 +35,7 @@ public final class ServiceMachines {
   public static final int GROUP = 0;
 
   private final long cluster;
+  private final Limits limits;
 
   /** By place. */
   private final List<ServiceMachine> machines;
@@ -45,6 +47,9 @@ public final class ServiceMachines {
 
   private volatile long heapBytes;
 
+  /** The number of idempotency keys after the last batch. Other threads may read it. */
+  private volatile long keys;
+
   /**
    * @param cluster the fingerprint of the cluster
    * @param limits the limits for all partitions together
@@ -52,6 +57,7 @@ public final class ServiceMachines {
   public ServiceMachines(
       long cluster, int partitions, Limits limits, SuspensionRules.Factory rules) {
     this.cluster = cluster;
+    this.limits = limits;
     machines =
         Stream.generate(() -> new ServiceMachine(limits, rules.create()))
             .limit(partitions + 1L)
@@ -99,7 +105,7 @@ public final class ServiceMachines {
   }
 
   /** Applies a command for which {@link #mustWait} is false. */
-  ServiceReply apply(int place, ServiceCommand command, long logTimeMillis) {
+  ServiceReply apply(int place, ServiceCommand command, long logTimeMillis, Room room) {
     if (place != GROUP && !hasBegun(place) && !command.hasReceive()) {
       // Nodes that have applied Divide would give another answer than those that have not.
       return Replies.refused(Status.NOT_BEGUN, "the partition does not know the deployments yet");
@@ -114,7 +120,7 @@ public final class ServiceMachines {
       messages.addAll(at(sender).outboxes().take(place, number));
       at(place).outboxes().received(sender, number);
     }
-    return at(place).apply(command, logTimeMillis, messages);
+    return at(place).apply(command, logTimeMillis, room, messages);
   }
 
   /** Updates what {@link #heapBytes} and {@link #usageBeside} return. */
@@ -127,6 +133,17 @@ public final class ServiceMachines {
     }
     usages = all;
     heapBytes = sum;
+    keys = machines.stream().mapToLong(machine -> machine.keys().size()).sum();
+  }
+
+  /** Returns the number of idempotency keys and workflows. May be called on any thread. */
+  long keys() {
+    return keys;
+  }
+
+  /** Returns the size of the invocations that have not ended. May be called on any thread. */
+  public long runningBytes() {
+    return usages.stream().mapToLong(usage -> usage.getJournals() + usage.getOutboxes()).sum();
   }
 
   /** Returns the estimated heap of all machines in bytes. May be called on any thread. */
@@ -144,7 +161,8 @@ public final class ServiceMachines {
       if (other != place) {
         sum.setState(sum.getState() + one.getState())
             .setJournals(sum.getJournals() + one.getJournals())
-            .setOutputs(sum.getOutputs() + one.getOutputs());
+            .setOutputs(sum.getOutputs() + one.getOutputs())
+            .setPinned(sum.getPinned() + one.getPinned());
       }
     }
     return sum.build();
@@ -166,7 +184,7 @@ public final class ServiceMachines {
     Placement placement = states.get(GROUP).placement();
     if (placement.isDivided() && placement.cluster() != cluster) {
       // The backup of another cluster, which may have had another number of partitions.
-      install(List.of(MachineState.join(states)));
+      install(List.of(MachineState.join(states, limits)));
       for (MachineState sender : states) {
         sender.channels().forEach(to -> to.outbox().forEach(sent -> group.deliver(sent.value())));
       }

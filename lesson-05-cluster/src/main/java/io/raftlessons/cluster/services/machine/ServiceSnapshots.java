@@ -4,6 +4,7 @@ import static io.raftlessons.cluster.services.machine.CheckedMessages.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.machine.Outboxes.Channel;
 import io.raftlessons.cluster.services.machine.wire.ChannelState;
@@ -20,6 +21,8 @@ import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.replication.keyvalue.PersistentMap;
+import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -69,6 +72,7 @@ final class ServiceSnapshots {
         .setInvocations(state.running().size())
         .setEnded(state.ended().size())
         .setHistories(state.histories().size())
+        .setKeyTable(state.keys().isInUse())
         .build()
         .writeDelimitedTo(out);
     for (Deployment deployment : state.directory().deployments().values()) {
@@ -90,6 +94,9 @@ final class ServiceSnapshots {
       for (PersistentMap.Entry<Long, Message> message : channel.outbox()) {
         message.value().writeDelimitedTo(out);
       }
+    }
+    if (state.keys().isInUse()) {
+      state.keys().writeTo(new DataOutputStream(out));
     }
     stream.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
   }
@@ -136,6 +143,8 @@ final class ServiceSnapshots {
       return states;
     } catch (InvalidProtocolBufferException e) {
       throw new IOException("snapshot is damaged: a message cannot be read", e);
+    } catch (EOFException e) {
+      throw new IOException("snapshot ends early", e);
     }
   }
 
@@ -151,6 +160,7 @@ final class ServiceSnapshots {
     PersistentMap<String, EndedInvocation> ended = readEnded(in, header.getEnded());
     PersistentMap<String, Invocation> histories = readInvocations(in, header.getHistories());
     List<Channel> channels = readChannels(in, header);
+    KeyTable keys = header.getKeyTable() ? KeyTable.read(in.numbers()) : KeyTable.UNUSED;
     in.readChecksum();
     ServiceDirectory directory = Deployments.directoryOf(deployments);
     check(directory.deployments().size() == deployments.size(), "deployment twice");
@@ -166,6 +176,7 @@ final class ServiceSnapshots {
         running,
         ended,
         histories,
+        keys,
         before.isEmpty()
             ? new Placement(
                 header.getCluster(),

@@ -48,7 +48,7 @@ final class VirtualObjects {
   /** Checks that the cluster was not full when the leader appended the current command. */
   void requireNotFull() throws RefusedCommandException {
     if (full) {
-      throw RefusedCommandException.retriable(
+      throw RefusedCommandException.lacksRoom(
           "the cluster is full; delete data, and this call continues, or kill it");
     }
   }
@@ -78,7 +78,7 @@ final class VirtualObjects {
       requireNotFull();
     }
     if (growth > 0 && weight + growth > maxWeight) {
-      throw RefusedCommandException.retriable(
+      throw RefusedCommandException.lacksRoom(
           "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it"
               .formatted(limits.maxStateBytes()));
     }

@@ -162,6 +162,7 @@ public final class ServicesScenario implements Scenario {
           host.id(),
           node.log(),
           node.raft().latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));
+      node.version().raiseUnless(Optional::empty);
       hosts.put(host.id(), host);
       servers.put(host.id(), node);
       calls.put(host.id(), node.services());

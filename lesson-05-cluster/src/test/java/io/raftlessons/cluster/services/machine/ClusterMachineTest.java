@@ -98,8 +98,8 @@ class ClusterMachineTest {
 
   @Test
   void snapshotOfALaterFormatIsRefused() {
-    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[] {0, 4})))
-        .hasMessage("snapshot format 4 of registered services, this server reads formats up to 3");
+    assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(new byte[] {0, 5})))
+        .hasMessage("snapshot format 5 of the cluster, this server reads formats up to 4");
   }
 
   @Test

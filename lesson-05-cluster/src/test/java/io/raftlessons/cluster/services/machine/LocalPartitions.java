@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCalls;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.protocol.Frame;
@@ -46,6 +47,10 @@ public final class LocalPartitions {
 
   private final int partitions;
   long time = 1_000;
+
+  /** What the leaders add to each record; empty for the rules of version 0.4. */
+  final Room.Builder room = Room.newBuilder();
+
   private long attempts;
   private int ids;
 
@@ -65,7 +70,7 @@ public final class LocalPartitions {
     for (int place = 0; place <= partitions; place++) {
       groups.add(group(place, () -> tell(calls[0])));
     }
-    calls[0] = new ServiceCalls(loop, groups, this::read);
+    calls[0] = new ServiceCalls(loop, groups, this::read, System::currentTimeMillis);
     tell(calls[0]);
     return calls[0];
   }
@@ -119,7 +124,11 @@ public final class LocalPartitions {
   ServiceReply apply(Logged record) {
     assertThat(machines.mustWait(record.place(), record.command())).isFalse();
     log.add(record);
-    return machines.apply(record.place(), record.command(), record.time());
+    return machines.apply(
+        record.place(),
+        record.command(),
+        record.time(),
+        record.place() == GROUP ? Room.getDefaultInstance() : room.build());
   }
 
   /** Registers a deployment, and lets the partitions receive it. */
@@ -175,6 +184,12 @@ public final class LocalPartitions {
 
   /** Calls a handler such as {@code Counter/visits/add}, and returns the id of the invocation. */
   public String call(String target, String idempotencyKey) {
+    ServiceReply reply = invoke(target, idempotencyKey, "");
+    assertThat(reply.getStatus()).as(reply.getText()).isEqualTo(ServiceReply.Status.OK);
+    return reply.getId();
+  }
+
+  ServiceReply invoke(String target, String idempotencyKey, String input) {
     String[] parts = target.split("/");
     String key = parts.length == 3 ? parts[1] : "";
     byte[] unique = ByteString.copyFromUtf8("new%09d".formatted(++ids)).toByteArray();
@@ -187,10 +202,9 @@ public final class LocalPartitions {
                     .setKey(key)
                     .setHandler(parts[parts.length - 1])
                     .setIdempotencyKey(idempotencyKey)
+                    .setInput(ByteString.copyFromUtf8(input))
                     .build());
-    ServiceReply reply = apply(placeOf(call.getId()), ServiceCommand.newBuilder().setInvoke(call));
-    assertThat(reply.getStatus()).as(reply.getText()).isEqualTo(ServiceReply.Status.OK);
-    return reply.getId();
+    return apply(placeOf(call.getId()), ServiceCommand.newBuilder().setInvoke(call));
   }
 
   /** Applies what a service says in a new attempt. */

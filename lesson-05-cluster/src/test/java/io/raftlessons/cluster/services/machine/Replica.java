@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -56,6 +57,10 @@ final class Replica {
   final List<ServiceEvent> events = new ArrayList<>();
   long time = 1_000;
   long epoch = 1;
+
+  /** What the leader adds to each record; empty for the rules of version 0.4. */
+  Room.Builder room = Room.newBuilder();
+
   long nextDue = Long.MAX_VALUE;
 
   /** Number of attempts of each invocation, and what the latest one was sent. */
@@ -86,7 +91,7 @@ final class Replica {
   ServiceReply apply(ServiceCommand.Builder command) {
     ServiceCommand built = command.build();
     log.add(new LogEntry(time, built));
-    ServiceReply reply = machine.apply(built, time);
+    ServiceReply reply = machine.apply(built, time, room.build(), List.of());
     for (ServiceEvent event : machine.takeEvents()) {
       events.add(event);
       if (event instanceof ServiceEvent.Notified notified) {

@@ -1,0 +1,36 @@
+package io.raftlessons.cluster.idempotency;
+
+/**
+ * Says when a key expires. A key has either a retention of its own, or that of the cluster, which
+ * an operator can change while the key exists.
+ *
+ * @param time in milliseconds of log time: the end of a fixed retention, or else the beginning of
+ *     the cluster's retention
+ */
+public record Expiry(long time, boolean isFixed) {
+  /** The expiry of a key whose call has not ended. */
+  public static final Expiry NEVER = at(Long.MAX_VALUE >> 1);
+
+  /** Returns the expiry of a key with a retention of its own, which ends at this log time. */
+  public static Expiry at(long time) {
+    return new Expiry(time, true);
+  }
+
+  /** Returns the expiry of a key whose retention is the cluster's and begins at this log time. */
+  public static Expiry since(long time) {
+    return new Expiry(time, false);
+  }
+
+  /** Returns the log time from which the key is forgotten, if the cluster has this retention. */
+  public long end(long retentionMillis) {
+    return isFixed ? time : time + retentionMillis;
+  }
+
+  long pack() {
+    return time << 1 | (isFixed ? 1 : 0);
+  }
+
+  static Expiry unpack(long packed) {
+    return new Expiry(packed >> 1, (packed & 1) == 1);
+  }
+}

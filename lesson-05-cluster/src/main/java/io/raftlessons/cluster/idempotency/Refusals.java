@@ -1,0 +1,18 @@
+package io.raftlessons.cluster.idempotency;
+
+/** The sentences for clients that built-in and registered services have in common. */
+public final class Refusals {
+  public static final String KEYS_FULL =
+      "the room for idempotency keys is full, so this call was not done. Try again when keys have"
+          + " expired. An operator can shorten 'idempotency-retention', or restart the nodes with"
+          + " a larger 'heap'";
+
+  public static final String OUTPUT_DELETED =
+      "this call was done earlier and does not run again, but its output was deleted to make room";
+
+  public static final String CLUSTER_FULL =
+      "the cluster is full, so this call was not done. Delete data, or restart the nodes with a"
+          + " larger 'heap'";
+
+  private Refusals() {}
+}

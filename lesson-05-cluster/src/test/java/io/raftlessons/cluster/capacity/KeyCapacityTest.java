@@ -1,0 +1,78 @@
+package io.raftlessons.cluster.capacity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.log.wire.Room;
+import io.raftlessons.replication.keyvalue.KeyValueCommands;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the leader of a partition says about the room, on a node with the default heap. */
+class KeyCapacityTest {
+  private static final long MIB = 1 << 20;
+
+  private long data;
+  private long running;
+  private long count;
+  private final KeyCapacity keys = new KeyCapacity("node-1", Duration.ofHours(1), () -> count);
+  private final Capacity capacity =
+      new Capacity(
+          "node-1", 247 * MIB, new Capacity.State(() -> data + running, () -> running, 3), keys);
+
+  private Room room() {
+    capacity.describeRoom();
+    return capacity.room().orElseThrow();
+  }
+
+  @Test
+  void defaultHeapHoldsHalfAMillionKeysBesideAllOutputsAndWarnsBeforeItRefuses() {
+    data = 45 * MIB;
+    count = 480_000;
+    assertThat(capacity.keyWarning()).isEmpty();
+    count = 600_000;
+    assertThat(capacity.keyWarning().orElseThrow()).contains("95 % full", "idempotency-retention");
+    assertThat(room().getRefuseKeys()).isFalse();
+    count = 620_000;
+    assertThat(room().getRefuseKeys()).isTrue();
+    assertThat(room().getRefuseKeysOfHandlers()).isFalse();
+    assertThat(capacity.warning()).isEmpty();
+  }
+
+  @Test
+  void keysAreRefusedBeforeTheyFillTheRoomForData() {
+    for (data = 0; data < 92 * MIB; data += MIB) {
+      for (count = 0; !room().getRefuseKeysOfHandlers(); count += 5_000) {
+        assertThat(room().getRefuseData()).as("%d bytes, %d keys", data, count).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void outputsShrinkBeforeTheyFillTheClusterButNotForABacklogOfCalls() {
+    data = 40 * MIB;
+    running = 60 * MIB;
+    assertThat(room().getShrinkOutputs()).isFalse();
+    data = 85 * MIB;
+    running = 0;
+    assertThat(room().getShrinkOutputs()).isTrue();
+    assertThat(room().getRefuseData()).isFalse();
+  }
+
+  @Test
+  void longestRetentionOfAllMembersApplies() {
+    keys.retentionsChanged("{\"node-1\":1000,\"node-2\":7200000,\"removed\":9000000}");
+    assertThat(keys.retention(List.of("node-1", "node-2"))).isEqualTo(7_200_000);
+    assertThat(keys.retention(List.of("node-1"))).as("its own setting").isEqualTo(3_600_000);
+  }
+
+  @Test
+  void leaderRefusesByTheTypeOfARequestOnlyWhileAMemberWouldIgnoreTheRoom() {
+    data = 200 * MIB;
+    byte[] put = KeyValueCommands.inSession(KeyValueCommands.put("S/k", "1"), 1, 1, 1);
+    assertThat(capacity.room()).isEmpty();
+    assertThat(capacity.refusal(put)).isPresent();
+    assertThat(room().getRefuseData()).isTrue();
+    assertThat(capacity.refusal(put)).isEmpty();
+  }
+}

@@ -1,0 +1,202 @@
+package io.raftlessons.cluster.services.machine;
+
+import static io.raftlessons.cluster.services.machine.ServiceMessages.END;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.completePromise;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.output;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.log.wire.Room;
+import io.raftlessons.cluster.services.protocol.Frame;
+import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.wire.CallCommand;
+import io.raftlessons.cluster.services.protocol.wire.Completion;
+import io.raftlessons.cluster.services.wire.Control.Action;
+import io.raftlessons.cluster.services.wire.Invoke;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.cluster.services.wire.ServiceReply.Status;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the keys of registered services when outputs or keys fill their room. */
+class CallKeysTest {
+  private static final long RETENTION = Replica.SMALL.keyedRetentionMillis();
+  private static final long MINUTE = 60_000;
+  private static final Invoke SEND = Invoke.newBuilder().setSend(true).build();
+
+  private final Replica replica = new Replica(Replica.SMALL);
+
+  CallKeysTest() {
+    replica.room.setRetention(RETENTION);
+  }
+
+  private ServiceReply call(String target, String key) {
+    return replica.apply(
+        replica.invoke(target, Invoke.newBuilder().setIdempotencyKey(key).build()));
+  }
+
+  private String done(ServiceReply accepted, Frame... steps) {
+    assertThat(accepted.getCreated()).as(accepted::toString).isTrue();
+    replica.start(accepted.getId());
+    replica.tell(accepted.getId(), steps);
+    replica.finish(accepted.getId(), "x".repeat(900));
+    return accepted.getId();
+  }
+
+  private void fillOutputs() {
+    for (int number = 0; number < 20; number++) {
+      done(call("Greeter/greet", "filler " + replica.time++));
+    }
+  }
+
+  @Test
+  void repeatedCallWhoseOutputWasDeletedDoesNotRunAgain() throws IOException {
+    String payment = done(call("Counter/a/add", "k"));
+    String workflow = done(call("Signup/me/run", ""));
+    fillOutputs();
+    Replica.restore(replica.machine, replica.snapshot());
+    assertThat(replica.machine.output(payment)).isEmpty();
+    assertThat(replica.machine.hasEnded(payment)).isTrue();
+    assertThat(call("Counter/a/add", "k")).isEqualTo(Replies.gone(payment));
+    assertThat(call("Signup/me/run", "")).isEqualTo(Replies.gone(workflow));
+    assertThat(replica.machine.invocationCount()).isZero();
+    replica.passTo(replica.time + RETENTION);
+    assertThat(replica.machine.keys().size()).isZero();
+    assertThat(call("Counter/a/add", "k").getCreated()).isTrue();
+  }
+
+  @Test
+  void handlerThatRepeatsACallWhoseOutputWasDeletedGetsError410() {
+    done(call("Counter/a/add", "k"));
+    fillOutputs();
+    String caller = replica.call("Greeter/relay");
+    replica.start(caller);
+    replica.events.clear();
+    replica.tell(caller, keyedCall("k"));
+    Frame result = replica.takeNotified(caller).get(1);
+    assertThat(
+            Replica.parse(Completion.getDefaultInstance(), result.content()).getFailure().getCode())
+        .isEqualTo(410);
+    assertThat(replica.machine.invocationCount()).isOne();
+  }
+
+  private static Frame keyedCall(String key) {
+    CallCommand call =
+        Replica.parse(
+            CallCommand.getDefaultInstance(), ServiceMessages.call(1, "Counter/a/add").content());
+    return Frame.of(MessageType.CALL, call.toBuilder().setIdempotencyKey(key).build());
+  }
+
+  @Test
+  void commandThatTheIngressRepeatsAfterItsOutputWasDeletedDoesNotRunAgain() {
+    ServiceCommand.Builder command =
+        replica.invoke("Greeter/greet", Invoke.newBuilder().setTimeout(10_000).build());
+    String id = done(replica.apply(command));
+    fillOutputs();
+    assertThat(replica.apply(command)).isEqualTo(Replies.gone(id));
+  }
+
+  @Test
+  void outputOfASendStaysForAMinuteAndFurtherSendsAreRefused() {
+    List<String> sent = new ArrayList<>();
+    String late = replica.apply(replica.invoke("Greeter/greet", SEND)).getId();
+    ServiceReply reply = replica.apply(replica.invoke("Greeter/greet", SEND));
+    for (; reply.getCreated() && sent.size() < 50; ) {
+      sent.add(done(reply));
+      reply = replica.apply(replica.invoke("Greeter/greet", SEND));
+    }
+    assertThat(reply.getStatus()).isEqualTo(Status.BUSY);
+    assertThat(reply.getText()).contains("/send");
+    replica.start(late);
+    assertThat(replica.tell(late, output("x".repeat(9_000)), END).getText()).contains("/send");
+    long ended = replica.time;
+    fillOutputs();
+    replica.passTo(ended + MINUTE - 1);
+    assertThat(sent).hasSizeGreaterThan(5).allMatch(id -> replica.machine.output(id).isPresent());
+    replica.passTo(ended + MINUTE);
+    replica.start(late);
+    replica.finish(late, "x".repeat(9_000));
+    done(replica.apply(replica.invoke("Greeter/greet", SEND)));
+  }
+
+  @Test
+  void fullRoomForKeysRefusesOnlyNewKeysAndClientsBeforeHandlers() {
+    String first = done(call("Counter/a/add", "old"));
+    replica.room.setRefuseKeys(true);
+    assertThat(call("Counter/a/add", "new").getStatus()).isEqualTo(Status.BUSY);
+    assertThat(call("Signup/me/run", "").getText()).contains("idempotency-retention");
+    assertThat(call("Counter/a/add", "old").getId()).isEqualTo(first);
+    String caller = replica.call("Greeter/relay");
+    replica.start(caller);
+    assertThat(replica.tell(caller, keyedCall("one")).getStatus()).isEqualTo(Status.OK);
+    replica.room.setRefuseKeysOfHandlers(true);
+    assertThat(replica.tell(caller, keyedCall("two")).getText()).contains("idempotency keys");
+    assertThat(replica.machine.isRunning(caller)).isTrue();
+  }
+
+  @Test
+  void fullClusterAnswersARepeatedCall() {
+    String first = done(call("Counter/a/add", "old"));
+    replica.room.setRefuseCalls(true);
+    assertThat(call("Counter/a/add", "old")).isEqualTo(Replies.invocation(first, false));
+    assertThat(call("Counter/a/add", "new").getStatus()).isEqualTo(Status.FULL);
+  }
+
+  @Test
+  void shorterRetentionAppliesToKeysOfVersion04AndStartsAWorkflowWithoutItsOldState() {
+    replica.room = Room.newBuilder();
+    String payment = done(call("Counter/a/add", "k"));
+    done(call("Signup/me/run", ""), setState("step", "last"));
+    String running = call("Counter/b/add", "k").getId();
+    replica.room.setRetention(RETENTION);
+    replica.time += 5_000;
+    assertThat(call("Counter/a/add", "k").getId()).isEqualTo(payment);
+    replica.room.setRetention(5_000);
+    assertThat(call("Counter/a/add", "k").getCreated()).isTrue();
+    assertThat(call("Counter/b/add", "k").getId()).isEqualTo(running);
+    assertThat(call("Signup/me/run", "").getCreated()).isTrue();
+    assertThat(replica.machine.objects()).isEmpty();
+  }
+
+  @Test
+  void promiseOfAWorkflowThatHasNotBegunSurvivesTheOutputOfItsCall() {
+    String click = done(call("Signup/me/click", ""), completePromise(1, "clicked", "yes"));
+    fillOutputs();
+    assertThat(replica.machine.output(click)).isEmpty();
+    assertThat(replica.machine.objects()).hasSize(1);
+  }
+
+  @Test
+  void purgeFreesAKeyWhoseOutputWasDeleted() {
+    String id = done(call("Counter/a/add", "k"));
+    fillOutputs();
+    assertThat(replica.control(id, Action.PURGE, "").getStatus()).isEqualTo(Status.OK);
+    assertThat(call("Counter/a/add", "k").getCreated()).isTrue();
+  }
+
+  @Test
+  void backupHasKeysWithoutOutputsAlsoInAClusterWithOtherPartitions() throws IOException {
+    LocalPartitions old = new LocalPartitions(1, 2, Replica.SMALL);
+    old.room.setRetention(RETENTION);
+    old.register(Replica.deployment("dp_1"));
+    List<String> ids = new ArrayList<>();
+    for (int number = 0; number < 60; number++) {
+      ids.add(old.call(target(number), "k" + number));
+      old.says(ids.get(number), output("x".repeat(900)), END);
+    }
+    assertThat(old.machineOf(ids.get(0)).output(ids.get(0))).isEmpty();
+    LocalPartitions restored = new LocalPartitions(2, 5, Replica.SMALL).restore(old.snapshot());
+    restored.deliverAll();
+    for (int number = 0; number < 60; number++) {
+      assertThat(restored.invoke(target(number), "k" + number, "").getId())
+          .isEqualTo(ids.get(number));
+    }
+  }
+
+  private static String target(int number) {
+    return number % 2 == 0 ? "Greeter/greet" : "Counter/c" + number + "/add";
+  }
+}

@@ -1,0 +1,166 @@
+package io.raftlessons.cluster.services.machine;
+
+import static io.raftlessons.cluster.services.machine.ServiceMessages.END;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.output;
+import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.services.protocol.Frame;
+import io.raftlessons.cluster.services.protocol.MessageType;
+import io.raftlessons.cluster.services.protocol.wire.CallCommand;
+import io.raftlessons.cluster.services.protocol.wire.OneWayCallCommand;
+import io.raftlessons.cluster.services.protocol.wire.SendSignalCommand;
+import io.raftlessons.cluster.services.protocol.wire.Signal;
+import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Due;
+import io.raftlessons.cluster.services.wire.RetryPolicy;
+import io.raftlessons.cluster.services.wire.SendSignal;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.services.wire.ServiceReply.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Lets clients fill the journals while the service is down. When the service returns, its handlers
+ * need more room, and all accepted calls must end.
+ */
+class JournalRoomTest {
+  private static final int JOURNALS = 1_000_000;
+  private static final String DOCUMENT = "x".repeat(10_000);
+  private static final ByteString BYTES = ByteString.copyFromUtf8(DOCUMENT);
+
+  private final LocalPartitions cluster =
+      new LocalPartitions(
+          1, 3, new Limits(20_000, 30, 1_000, 5_000, 50, JOURNALS, JOURNALS, 3, 600_000, 600_000));
+  private final List<String> accepted = new ArrayList<>();
+
+  JournalRoomTest() {
+    // With this policy, each failure that counts kills the call.
+    Deployment.Builder deployment = Replica.deployment("dp_1").toBuilder();
+    RetryPolicy kill = RetryPolicy.newBuilder().setMaxAttempts(1).setKill(true).build();
+    deployment
+        .getServicesBuilderList()
+        .forEach(s -> s.getHandlersBuilderList().forEach(handler -> handler.setRetryPolicy(kill)));
+    cluster.room.setRetention(600_000);
+    cluster.register(deployment.build());
+  }
+
+  private void fill() {
+    for (int call = 0; call < 200; call++) {
+      var reply = cluster.invoke("Greeter/relay", "", DOCUMENT);
+      if (reply.getCreated()) {
+        accepted.add(reply.getId());
+      }
+    }
+    assertThat(accepted).hasSizeBetween(60, 100);
+  }
+
+  /**
+   * Runs all handlers side by side, each one step in each round, until no call is left.
+   *
+   * @param step returns the step of a handler that has taken so many; other handlers only end
+   */
+  private void runUntilAllEnd(int steps, BiFunction<Invocation, Integer, Frame> step) {
+    for (int round = 0; round < 3_000 && !cluster.running().isEmpty(); round++) {
+      for (Invocation call : cluster.running()) {
+        int taken = call.journal().countCommands() - 1;
+        boolean isRelay = call.state().getHandler().equals("relay");
+        if (!call.canRun(cluster.time) || waitsForCallee(call)) {
+          continue;
+        }
+        if (isRelay && taken < steps) {
+          cluster.says(call.id(), step.apply(call, taken));
+        } else if (!isRelay && taken == 0) {
+          cluster.says(call.id(), run(1), ServiceMessages.proposal(1, DOCUMENT));
+        } else {
+          cluster.says(call.id(), output("done"), END);
+        }
+      }
+      cluster.time += 50;
+      for (int place = 1; place <= 3; place++) {
+        cluster.apply(place, ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()));
+      }
+      cluster.deliverAll();
+      assertThat(cluster.machines.runningBytes()).isLessThan(2 * JOURNALS);
+    }
+    assertThat(cluster.running()).isEmpty();
+    assertThat(accepted).allMatch(id -> cluster.invocation(id).state().getLastError().isEmpty());
+  }
+
+  private boolean waitsForCallee(Invocation call) {
+    return call.journal().last(MessageType.CALL) != null
+        && cluster.running().stream()
+            .anyMatch(other -> other.state().getCaller().equals(call.id()));
+  }
+
+  private static Frame callOf(String service, String key, String handler, int step) {
+    return Frame.of(
+        MessageType.CALL,
+        CallCommand.newBuilder()
+            .setServiceName(service)
+            .setKey(key)
+            .setHandlerName(handler)
+            .setParameter(BYTES)
+            .setResultCompletionId(2 * step + 1)
+            .setInvocationIdNotificationIdx(2 * step + 2)
+            .build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6})
+  void handlersThatCallObjectsEnd(int calls) {
+    fill();
+    runUntilAllEnd(calls, (call, step) -> callOf("Counter", call.id().substring(10), "add", step));
+  }
+
+  @Test
+  void handlersThatCallOneObjectEnd() {
+    fill();
+    runUntilAllEnd(3, (call, step) -> callOf("Counter", "hot", "add", step));
+  }
+
+  @Test
+  void handlersThatSendEnd() {
+    fill();
+    OneWayCallCommand.Builder send =
+        OneWayCallCommand.newBuilder()
+            .setServiceName("Greeter")
+            .setHandlerName("greet")
+            .setParameter(BYTES);
+    runUntilAllEnd(
+        4,
+        (call, step) ->
+            Frame.of(MessageType.ONE_WAY_CALL, send.setInvocationIdNotificationIdx(step).build()));
+  }
+
+  @Test
+  void handlersThatSignalEndAlthoughClientsHaveSentSignalsUntilTheyWereRefused() {
+    fill();
+    Signal signal =
+        Signal.newBuilder().setIdx(17).setValue(ServiceMessages.value(DOCUMENT)).build();
+    List<Status> answers = new ArrayList<>();
+    for (String id : accepted) {
+      SendSignal.Builder send = SendSignal.newBuilder().setId(id).setSignal(signal.toByteString());
+      answers.add(
+          cluster
+              .apply(cluster.placeOf(id), ServiceCommand.newBuilder().setSignal(send))
+              .getStatus());
+    }
+    assertThat(answers).startsWith(Status.OK).endsWith(Status.BUSY);
+    runUntilAllEnd(
+        2,
+        (call, step) ->
+            Frame.of(
+                MessageType.SEND_SIGNAL,
+                SendSignalCommand.newBuilder()
+                    .setTargetInvocationId(accepted.get(accepted.indexOf(call.id()) / 2))
+                    .setIdx(18 + step)
+                    .setValue(ServiceMessages.value(DOCUMENT))
+                    .build()));
+  }
+}
