@@ -131,6 +131,13 @@ groups:
 
   - name: raft-resources
     rules:
+      - alert: RaftDiskHangs
+        expr: raft_disk_sync_pending_seconds > 10
+        labels: {severity: critical}
+        annotations:
+          summary: "A sync on {{ $labels.node_name }} has not ended after {{ $value | humanizeDuration }}. The node stores nothing."
+          action: "Check the disk of this node, or replace its machine. Until then, do not stop another node."
+
       - alert: RaftDiskNearlyFull
         expr: raft_disk_free_bytes / raft_disk_total_bytes < 0.1
         for: 5m

@@ -93,6 +93,10 @@ public final class NodeMetrics implements AutoCloseable {
           "size of the disk with this server's data",
           () -> node.health().disk().map(Disk::totalBytes).orElse(0L));
     }
+    gauge(
+        "raft.disk.sync.pending.seconds",
+        "how long the oldest running sync of this node's logs has taken; 0 if none is running",
+        () -> node.pendingSync().toMillis() / 1_000.0);
     if (node.health().archive().isPresent()) {
       archive("index", "log index of the newest snapshot", node, ArchiveStatus::newestIndex);
       archive("oldest.index", "log index of the oldest snapshot", node, ArchiveStatus::oldestIndex);

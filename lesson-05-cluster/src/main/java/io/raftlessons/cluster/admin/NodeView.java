@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.admin;
 
 import io.raftlessons.cluster.services.monitor.CallReport;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The state of a node that the admin server shows. Thread-safe; no method blocks. */
@@ -22,6 +23,11 @@ public interface NodeView {
   /** Returns the numbers of the calls of registered services. */
   default CallReport calls() {
     return CallReport.EMPTY;
+  }
+
+  /** Returns how long the oldest running sync of this node's logs has taken; zero if none runs. */
+  default Duration pendingSync() {
+    return Duration.ZERO;
   }
 
   /** Returns the reason why this node cannot serve clients; empty if it can. */

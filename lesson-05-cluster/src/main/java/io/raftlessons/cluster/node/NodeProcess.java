@@ -187,7 +187,8 @@ final class NodeProcess implements AutoCloseable {
               archive,
               movedFrom,
               grpc,
-              versions);
+              versions,
+              DiskSpace.of(host.loop("space"), config.dataDirectory()));
       node.monitor().start();
       NodeMetrics metrics = open.add(new NodeMetrics(view));
       ServiceAdmin admin =
@@ -280,6 +281,7 @@ final class NodeProcess implements AutoCloseable {
     new NodeShutdown(node)
         .run(handsOver, failure().isEmpty(), this::close, () -> Runtime.getRuntime().halt(FAULT));
     log.info("stopped");
+    OutputQueue.drainStandardStreams();
   }
 
   /** Returns the reason why the node has stopped working; empty if it works. */

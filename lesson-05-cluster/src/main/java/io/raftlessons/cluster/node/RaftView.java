@@ -6,7 +6,6 @@ import io.raftlessons.cluster.admin.ClusterView.Log;
 import io.raftlessons.cluster.admin.ClusterView.Member;
 import io.raftlessons.cluster.admin.ClusterView.Sending;
 import io.raftlessons.cluster.admin.Health;
-import io.raftlessons.cluster.admin.Health.Disk;
 import io.raftlessons.cluster.admin.NodeView;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.config.ClusterConfig;
@@ -15,6 +14,7 @@ import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.core.Standing;
+import io.raftlessons.core.SyncWatch;
 import io.raftlessons.membership.ConfigurationStatus;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.Replica;
@@ -22,17 +22,13 @@ import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Server;
 import io.raftlessons.wire.SnapshotMeta;
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides the state of a node to the admin API.
@@ -49,10 +45,9 @@ record RaftView(
     Optional<Archive> archive,
     Optional<String> movedFrom,
     GrpcTransport transport,
-    MemberVersions versions)
+    MemberVersions versions,
+    DiskSpace space)
     implements NodeView {
-  private static final Logger log = LoggerFactory.getLogger(RaftView.class);
-
   private Raft raft() {
     return node.raft();
   }
@@ -99,19 +94,14 @@ record RaftView(
         System.currentTimeMillis(),
         snapshotIndex(),
         version,
-        disk(),
+        space.latest(),
         archive.map(Archive::status),
         problems());
   }
 
-  private Optional<Disk> disk() {
-    try {
-      FileStore disk = Files.getFileStore(config.dataDirectory());
-      return Optional.of(new Disk(disk.getUsableSpace(), disk.getTotalSpace()));
-    } catch (IOException e) {
-      log.debug("cannot read the free space of {}", config.dataDirectory(), e);
-      return Optional.empty();
-    }
+  @Override
+  public Duration pendingSync() {
+    return raft().pendingSync();
   }
 
   @Override
@@ -150,6 +140,7 @@ record RaftView(
     List<String> problems =
         new ArrayList<>(
             problems(raft().refusedMembers(), transport.copies(), transport.refusals()));
+    hungDisk(pendingSync()).ifPresent(problems::add);
     problems.addAll(versions.problems());
     if (!config.get(Settings.LOG_FSYNC)) {
       problems.add(ReachablePorts.NO_FSYNC);
@@ -187,6 +178,15 @@ record RaftView(
                     .formatted(address, name, name)));
     refusals.forEach((name, why) -> problems.add("%s refuses this node: %s".formatted(name, why)));
     return problems;
+  }
+
+  /** Returns a problem if a sync has been running for so long that the disk counts as hung. */
+  static Optional<String> hungDisk(Duration pendingSync) {
+    return pendingSync.compareTo(SyncWatch.REPORTED_AFTER) < 0
+        ? Optional.empty()
+        : Optional.of(
+            "the disk of this node hangs: a sync has not ended after %d s, so the node stores nothing. Check the disk, and stop no other node until it works"
+                .formatted(pendingSync.toSeconds()));
   }
 
   private List<Member> members(io.raftlessons.wire.Configuration configuration) {

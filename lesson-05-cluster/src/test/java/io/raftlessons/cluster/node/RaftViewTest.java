@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,13 @@ class RaftViewTest {
             "a second process at 10.0.0.9:5122 uses the name node-3 and is refused. It probably runs"
                 + " on a copy of the data of node-3: stop it",
             "node-4 refuses this node: UNAVAILABLE: busy");
+  }
+
+  @Test
+  void syncIsAProblemFromThreeSecondsOn() {
+    assertThat(RaftView.hungDisk(Duration.ofMillis(2_999))).isEmpty();
+    assertThat(RaftView.hungDisk(Duration.ofSeconds(3)).orElseThrow())
+        .startsWith("the disk of this node hangs: a sync has not ended after 3 s");
   }
 
   @Test
