@@ -68,8 +68,8 @@ final class Launcher implements AutoCloseable {
   }
 
   /**
-   * Time limit for the nodes to stop after a signal. This limit is short, because the user is
-   * waiting.
+   * Time limit for the nodes to stop after a signal, once their handlers have finished their steps.
+   * This limit is short, because the user is waiting.
    */
   private static final Duration SIGNAL_STOP_LIMIT = Duration.ofMillis(600);
 
@@ -570,6 +570,7 @@ final class Launcher implements AutoCloseable {
     closing = true;
     drills.close();
     statusChanged.release();
+    drainAll();
     CompletableFuture<?>[] stopping =
         nodes.values().stream()
             .filter(LocalNode::running)
@@ -582,6 +583,22 @@ final class Launcher implements AutoCloseable {
     nodes.values().forEach(LocalNode::destroy);
   }
 
+  /**
+   * Lets running handlers finish their steps, which the next start would repeat. No node stops
+   * earlier, because the leaders need a majority to store the results.
+   */
+  private synchronized void drainAll() {
+    CompletableFuture<?>[] draining =
+        nodes.values().stream()
+            .filter(node -> ready && node.running())
+            .map(LocalNode::drain)
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(draining)
+        .completeOnTimeout(
+            null, config.get(Settings.STOP_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
   private CompletableFuture<?> stop(LocalNode node, Duration timeout) {
     return CompletableFuture.supplyAsync(
             () -> node.stop(NodeMain.STOP_WITH_ALL, timeout),
@@ -590,7 +607,10 @@ final class Launcher implements AutoCloseable {
             failure -> event(String.valueOf(requireNonNull(failure.getCause()).getMessage())));
   }
 
-  /** Stops all nodes within a second, and unlocks the data directory. Idempotent. */
+  /**
+   * Lets running handlers finish their steps, stops all nodes within a further second, and unlocks
+   * the data directory. Idempotent.
+   */
   @Override
   public synchronized void close() {
     if (closed) {

@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
 final class LocalNode {
   private static final int MAX_LINE_CHARS = 8192;
   private static final int LAST_LINES = 20;
+
+  /** Time after which a node counts as hung if it has not begun to drain. */
+  private static final long CONFIRM_MILLIS = 1_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(LocalNode.class);
 
   private final ClusterConfig config;
@@ -41,6 +45,12 @@ final class LocalNode {
   private volatile String endReason = "";
 
   private volatile boolean isolated;
+
+  /** Completes when the node confirms the last {@link #drain}. */
+  private volatile CompletableFuture<Boolean> draining = new CompletableFuture<>();
+
+  /** Completes when the node has finished the last {@link #drain}, or has ended. */
+  private volatile CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
   /** Completes when the end of the last process was reported. */
   private CompletableFuture<?> reported = CompletableFuture.completedFuture(null);
@@ -136,20 +146,25 @@ final class LocalNode {
     BoundedLines lines = new BoundedLines(from.getInputStream(), MAX_LINE_CHARS);
     try {
       for (String line = lines.next(); line != null; line = lines.next()) {
-        synchronized (lastLines) {
-          lastLines.add(line);
-          if (lastLines.size() > LAST_LINES) {
-            lastLines.remove();
-          }
+        switch (line) {
+          case NodeMain.DRAINING -> draining.complete(true);
+          case NodeMain.DRAINED -> drained.complete(true);
+          default -> write(line);
         }
-        write(line);
       }
     } catch (IOException e) {
       LOG.debug("output of process {} ended", from.pid(), e);
     }
+    drained.complete(false);
   }
 
   private void write(String line) {
+    synchronized (lastLines) {
+      lastLines.add(line);
+      if (lastLines.size() > LAST_LINES) {
+        lastLines.remove();
+      }
+    }
     try {
       log.line(line);
     } catch (IOException e) {
@@ -157,6 +172,26 @@ final class LocalNode {
       console.output(name(), "(cannot write its log file: " + e.getMessage() + ")");
     }
     console.output(name(), line);
+  }
+
+  /**
+   * Lets the node's running handlers finish their steps, and begins no others until its restart.
+   *
+   * @return a future that completes when no handler runs, or when the node seems to hang
+   */
+  CompletableFuture<?> drain() {
+    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    draining = confirmed;
+    drained = done;
+    Process current = process;
+    if (current != null) {
+      // Without the lock, because another command may hold it while it waits for this node.
+      writeTo(current, NodeMain.DRAIN);
+    }
+    return confirmed
+        .completeOnTimeout(false, CONFIRM_MILLIS, TimeUnit.MILLISECONDS)
+        .thenCompose(answers -> answers ? done : confirmed);
   }
 
   /**
@@ -222,6 +257,11 @@ final class LocalNode {
   private Process send(String line, String end) {
     Process current = required();
     endReason = end;
+    writeTo(current, line);
+    return current;
+  }
+
+  private void writeTo(Process current, String line) {
     try {
       OutputStream in = current.getOutputStream();
       in.write((line + "\n").getBytes(StandardCharsets.UTF_8));
@@ -229,7 +269,6 @@ final class LocalNode {
     } catch (IOException e) {
       LOG.debug("{} has already ended", name(), e);
     }
-    return current;
   }
 
   private Process required() {

@@ -31,6 +31,12 @@ final class NodeCommand {
   /** Executes its arguments as a command that the terminal's signals do not reach. */
   private static final String DETACHED = "exec $(command -v setsid || command -v nohup) \"$@\"";
 
+  /**
+   * Executes its arguments as a command that ignores Ctrl-C. The launcher then stops the nodes in
+   * order. Otherwise idle nodes would end while the others need them to store their last steps.
+   */
+  private static final String UNINTERRUPTED = "trap '' INT; exec \"$@\"";
+
   private NodeCommand() {}
 
   /**
@@ -55,6 +61,7 @@ final class NodeCommand {
       options.add(0, "-XX:TieredStopAtLevel=1");
     }
     ProcessBuilder command = java(options, classPath, NodeMain.class.getName(), arguments);
+    command.command().addAll(0, List.of("/bin/sh", "-c", UNINTERRUPTED, "sh"));
     command.environment().putAll(config.environmentOf(node));
     return command;
   }

@@ -35,6 +35,15 @@ public final class NodeMain implements Callable<Integer> {
    */
   public static final String STOP_WITH_ALL = "stop with all";
 
+  /**
+   * The line on standard input that lets running handlers finish their steps before {@link
+   * #STOP_WITH_ALL}. The node prints {@link #DRAINING} at once and {@link #DRAINED} at the end.
+   */
+  public static final String DRAIN = "drain";
+
+  public static final String DRAINING = "draining";
+  public static final String DRAINED = "drained";
+
   /** The line on standard input that cuts the node off from the others, for drills. */
   public static final String ISOLATE = "isolate";
 
@@ -144,7 +153,9 @@ public final class NodeMain implements Callable<Integer> {
           log.warn("{} from the other nodes", line.equals(HEAL) ? "no longer cut off" : "cut off");
           node.isolate(line.equals(ISOLATE));
         } else if (node != null && line.equals(HAND_OVER)) {
-          node.handOver();
+          daemon(node::handOver, "hand-over");
+        } else if (line.equals(DRAIN)) {
+          daemon(this::drain, "drain");
         }
       }
     } catch (IOException e) {
@@ -154,6 +165,16 @@ public final class NodeMain implements Callable<Integer> {
       // Do not log a message: the launcher, which reads the output, is dead.
       Runtime.getRuntime().halt(ORPHANED);
     }
+  }
+
+  /** Answers the launcher without the logger, which the user may have configured to be silent. */
+  private void drain() {
+    System.out.println(DRAINING);
+    NodeProcess node = running;
+    if (node != null) {
+      node.drain();
+    }
+    System.out.println(DRAINED);
   }
 
   private static void daemon(Runnable task, String name) {

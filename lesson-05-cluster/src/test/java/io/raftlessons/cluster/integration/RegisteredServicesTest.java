@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
@@ -223,6 +224,48 @@ class RegisteredServicesTest {
     assertThat(answer(call(last, "/Visits/home/add"))).isEqualTo("4");
     assertThat(cluster.done("invocations")).isEqualTo("no call is in progress\n");
     assertThat(services.noneRuns()).isTrue();
+  }
+
+  @Test
+  void noStepIsRepeatedIfTheLeaderAndThenAllNodesAreStopped() throws Exception {
+    String[] key = {"idempotency-key", "planned"};
+    CompletableFuture<HttpResponse<String>> unused = call(1, "/Orders/planned/add", key);
+    Closure paying = running("pay");
+    String leader = "" + leaderOfObject("Orders", "planned");
+    returnDuringDrain(paying, "paid", "stop", leader);
+    Closure shipping = running("ship");
+    cluster.done("start", leader);
+    returnDuringDrain(shipping, "shipped", "down");
+    cluster.up("--detach");
+
+    assertThat(call(1, "/Orders/planned/add", key))
+        .succeedsWithin(ThreeNodes.TIMEOUT)
+        .extracting(HttpResponse::body)
+        .isEqualTo("\"1 paid shipped\"");
+    assertThat(services.noneRuns()).isTrue();
+  }
+
+  /** Runs a command, and ends a closure when a node has begun to wait for that closure. */
+  private static void returnDuringDrain(Closure closure, String result, String... command)
+      throws IOException {
+    long earlier = countDrains();
+    CompletableFuture<String> done =
+        CompletableFuture.supplyAsync(
+            () -> cluster.done(command), task -> new Thread(task).start());
+    await().atMost(ThreeNodes.TIMEOUT).until(() -> countDrains() > earlier);
+    closure.returns(result);
+    assertThat(done).succeedsWithin(ThreeNodes.TIMEOUT);
+  }
+
+  private static long countDrains() throws IOException {
+    long count = 0;
+    for (int node = 1; node <= 3; node++) {
+      count +=
+          Files.readAllLines(temporary.resolve("raft-data/logs/node-" + node + ".log")).stream()
+              .filter(line -> line.contains("for running handlers to finish their steps"))
+              .count();
+    }
+    return count;
   }
 
   /** Returns the node that runs the handlers of an object. It need not lead the Raft group. */
