@@ -18,6 +18,8 @@ class ClusterBugsTest extends BugSuite {
     if (bug.file().startsWith("cluster/log/")) {
       return PartitionLogSimulationTest.class;
     }
-    return bug.file().startsWith("cluster/services/") ? ServicesSimulationTest.class : simulation();
+    return bug.id().startsWith("J") || bug.file().startsWith("cluster/services/")
+        ? ServicesSimulationTest.class
+        : simulation();
   }
 }

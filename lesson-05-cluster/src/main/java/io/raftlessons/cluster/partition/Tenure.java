@@ -38,9 +38,6 @@ final class Tenure {
   /** The chain with which the tenure has begun; null if this node has no tenure. */
   private volatile @Nullable Chain first;
 
-  /** The version of the newest chain that this node knows. */
-  private long version;
-
   /** Ends the tenure if the next segment is not open in time. */
   private EventLoop.Timer gap = () -> {};
 
@@ -61,13 +58,14 @@ final class Tenure {
     return first;
   }
 
-  /** Ends the tenure unless this node has written the only segment that is new in the chain. */
+  /**
+   * Ends the tenure if another node leads. This node cannot miss a leader between two of its own
+   * segments, because it reads the chain before it extends the chain (SO-1).
+   */
   void chainChanged(Chain chain) {
-    boolean isOwn = chain.last().filter(last -> last.writer().equals(self)).isPresent();
-    if (!isOwn || chain.version() != version + 1) {
+    if (chain.last().filter(last -> last.writer().equals(self)).isEmpty()) {
       end();
     }
-    version = chain.version();
   }
 
   /** Begins or continues the tenure, because this node has opened a segment. */

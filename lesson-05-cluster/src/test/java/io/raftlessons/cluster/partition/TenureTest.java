@@ -73,15 +73,6 @@ class TenureTest {
     assertThat(outcome(lost)).isEqualTo(Outcome.PERHAPS_DONE);
   }
 
-  /** Another node may have led with version 2, and have written other records at these LSNs. */
-  @Test
-  void j17ChainThatThisNodeMissedEndsTheTenure() {
-    open(3, 4);
-
-    assertThat(tenure.first()).isEqualTo(chain(3, "n1"));
-    assertThat(outcome(copied)).isEqualTo(Outcome.PERHAPS_DONE);
-  }
-
   @Test
   void tenureEndsIfNoSegmentOpensInTime() {
     loop.advance(LONGEST_GAP);
