@@ -26,7 +26,7 @@ final class NodeShutdown {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
   /** Time after which closing the ports and files counts as hung. */
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(1_600);
+  private static final Duration CLOSE_LIMIT = Duration.ofMillis(2_500);
 
   private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
 
