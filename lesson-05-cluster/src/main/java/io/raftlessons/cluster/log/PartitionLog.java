@@ -336,7 +336,7 @@ public final class PartitionLog {
    * the last segment, if possible one that can answer calls. Empty if there is none.
    */
   public Optional<String> successor() {
-    Collection<String> copies = chain.last().map(last -> last.disks().keySet()).orElse(Set.of());
+    Set<String> copies = chain.last().map(last -> last.disks().keySet()).orElseGet(TreeSet::new);
     List<String> others =
         nodes.get().stream().filter(node -> copies.contains(node) && !node.equals(self)).toList();
     List<String> complete = others.stream().filter(node -> !incomplete.contains(node)).toList();

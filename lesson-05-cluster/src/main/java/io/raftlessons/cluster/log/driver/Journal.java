@@ -8,7 +8,6 @@ import io.raftlessons.replication.LogStore;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,7 @@ final class Journal {
    */
   private record Records(long entry, long end) {}
 
-  private final Map<String, Place> places = new HashMap<>();
+  private final Map<String, Place> places = new TreeMap<>();
 
   private long last;
 

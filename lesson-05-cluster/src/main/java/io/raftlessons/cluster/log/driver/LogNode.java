@@ -23,11 +23,11 @@ import io.raftlessons.wire.Records;
 import io.raftlessons.wire.SegmentMessage;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -72,10 +72,10 @@ public final class LogNode {
   private final Metadata metadata;
 
   /** The chains that were read last. */
-  private final Map<Integer, StoredChain> chains = new HashMap<>();
+  private final Map<Integer, StoredChain> chains = new TreeMap<>();
 
   /** For each partition, the number of the newest request for its chain. */
-  private final Map<Integer, Long> newestRead = new HashMap<>();
+  private final Map<Integer, Long> newestRead = new TreeMap<>();
 
   /** The partitions whose step has begun and must be ended. */
   private final SortedSet<Integer> active = new TreeSet<>();

@@ -23,7 +23,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -82,8 +81,8 @@ final class ExploredLog implements StateSearch.State<ExploredLog.Choice> {
   /** The time at which copies are asked to be sealed: long after they have heard their writer. */
   private static final long LONG_AFTER = 10;
 
-  private static final Set<Class<?>> CONSTANT =
-      Set.of(
+  private static final List<Class<?>> CONSTANT =
+      List.of(
           LogConfig.class,
           LogParts.class,
           Supplier.class,

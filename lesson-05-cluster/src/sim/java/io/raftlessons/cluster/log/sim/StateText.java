@@ -10,8 +10,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +19,19 @@ import org.jspecify.annotations.Nullable;
 final class StateText {
   private static final String OWN = "io.raftlessons.cluster.log.";
 
-  private final Map<Class<?>, List<Field>> fields = new ConcurrentHashMap<>();
-  private final Set<Class<?>> ignored;
+  private final List<Class<?>> ignored;
+  private final ClassValue<List<Field>> fields =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return fieldsOf(type);
+        }
+      };
 
   /**
    * @param ignored types of fields that are the same in all states, such as settings
    */
-  StateText(Set<Class<?>> ignored) {
+  StateText(List<Class<?>> ignored) {
     this.ignored = ignored;
   }
 
@@ -60,7 +64,7 @@ final class StateText {
   }
 
   private void appendFields(StringBuilder text, Object value) {
-    for (Field field : fields.computeIfAbsent(value.getClass(), this::fieldsOf)) {
+    for (Field field : fields.get(value.getClass())) {
       try {
         append(text, field.get(value));
       } catch (IllegalAccessException e) {
