@@ -12,6 +12,9 @@ import java.util.TreeSet;
 public final class Nemesis {
   private static final long MILLI = 1_000_000;
 
+  /** How long a cut of the network lasts at most, in nanoseconds. */
+  private static final long LONGEST_CUT = 1_500 * MILLI;
+
   private final SimWorld world;
   private final SimRandom random;
   private boolean active = true;
@@ -85,12 +88,30 @@ public final class Nemesis {
       case 3 -> crashInDiskOperation(any());
       case 4 -> partition();
       case 5 -> cutOneWay();
-      case 6 -> isolate(any());
+      case 6 -> isolate(any(), LONGEST_CUT);
       case 7 -> pause(any());
       case 8 -> badWeather();
       case 9 -> goodWeather();
       case 10 -> slowDisk(any());
       default -> diskTrouble(any());
+    }
+  }
+
+  /**
+   * Causes a random fault of this server now, in addition to the faults that {@link #start} causes.
+   * A scenario calls this method at a moment that matters. Does nothing after {@link #stop}.
+   */
+  public void aimAt(String id) {
+    if (!active) {
+      return;
+    }
+    switch (random.nextInt(9)) {
+      case 0, 1 -> crash(id);
+      case 2 -> crashSeveral();
+      case 3 -> crashInDiskOperation(id);
+      case 4, 5, 6 -> isolate(id, 2 * LONGEST_CUT);
+      case 7 -> pause(id);
+      default -> slowDisk(id);
     }
   }
 
@@ -174,7 +195,7 @@ public final class Nemesis {
         }
       }
     }
-    healLater(happens);
+    healLater(happens, LONGEST_CUT);
   }
 
   private void cutOneWay() {
@@ -185,10 +206,10 @@ public final class Nemesis {
       count("one-way cut");
       world.network().cut(from, to);
     }
-    healLater(happens);
+    healLater(happens, LONGEST_CUT);
   }
 
-  private void isolate(String id) {
+  private void isolate(String id, long longest) {
     boolean in = random.chance(0.7);
     boolean out = !in || random.chance(0.6);
     boolean happens = happens("isolate " + id + (in ? " in" : "") + (out ? " out" : ""));
@@ -203,11 +224,11 @@ public final class Nemesis {
         }
       }
     }
-    healLater(happens);
+    healLater(happens, longest);
   }
 
-  private void healLater(boolean happens) {
-    long pause = random.between(20 * MILLI, 1_500 * MILLI);
+  private void healLater(boolean happens, long longest) {
+    long pause = random.between(20 * MILLI, longest);
     if (happens) {
       later(
           pause,

@@ -104,6 +104,13 @@ public final class SimNetwork {
     Arrays.fill(cut, false);
   }
 
+  /** Delivers a duplicate of a message that was sent earlier, however long ago. */
+  public void repeat(Envelope envelope) {
+    if (deliverLater(envelope, world.indexOf(envelope.getTo()))) {
+      world.noteSent(envelope);
+    }
+  }
+
   void send(Envelope envelope) {
     world.sent(envelope);
     int to = world.indexOf(envelope.getTo());

@@ -25,7 +25,7 @@ public class PartitionLogSimulationTest extends SimulationSuite {
   @Bugs("P22")
   @Test
   void gradedSeeds(TestReporter reporter) {
-    grade(reporter, 10);
+    grade(reporter, 20);
   }
 
   @Override
@@ -35,12 +35,31 @@ public class PartitionLogSimulationTest extends SimulationSuite {
 
   @Override
   protected List<String> mustReach() {
+    return mustReachSoon();
+  }
+
+  @Override
+  protected List<String> mustReachSoon() {
     return List.of(
         "record acknowledged",
         "read answered",
         "leadership handed over",
         "copies of a node lost",
-        "only two nodes at the end",
+        "node down for good",
+        "long run without faults",
+        "fault: old messages",
+        "fault aimed at: SEAL_REQUEST",
+        "fault aimed at: SEAL",
+        "fault aimed at: BEGIN",
+        "fault aimed at: PROPOSAL",
+        "fault aimed at: LEADERSHIP",
+        "fault aimed at: TRIM",
+        "fault aimed at: DELETION",
+        "chain: trimmed",
+        "log: records deleted",
+        "log: copy deleted",
+        "log: reader referred to a snapshot",
+        "log: caught up with a snapshot",
         "leader changed",
         "leader opened again",
         "segment added",
@@ -58,6 +77,6 @@ public class PartitionLogSimulationTest extends SimulationSuite {
 
   @Override
   protected long seeds() {
-    return 50;
+    return 500;
   }
 }

@@ -17,7 +17,7 @@ public class ClusterSimulationTest extends SimulationSuite {
   /** Runs only the first seeds and shrinks no run, so that the bug zoo gets a quick answer. */
   @Test
   void repeatedRequestsTakeEffectOnceAlthoughAClockIsWrong() throws ReflectiveOperationException {
-    assertThat(firstFailure(getClass().getName(), 10)).isEmpty();
+    assertThat(firstFailure(getClass().getName(), 30)).isEmpty();
   }
 
   @Override

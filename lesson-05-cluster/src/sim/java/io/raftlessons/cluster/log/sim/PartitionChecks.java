@@ -6,10 +6,12 @@ import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
+import io.raftlessons.wire.Store;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** Checks the log of one partition from outside, with everything that its nodes and clients see. */
 final class PartitionChecks {
@@ -26,6 +28,18 @@ final class PartitionChecks {
   /** The first LSN after everything that a client knows to be committed. */
   private long acknowledged;
 
+  /** For each node, the first LSN that is not in its snapshot. Snapshots survive all faults. */
+  private final Map<String, Long> snapshots = new TreeMap<>();
+
+  /** The first LSN that was never on as many disks as a commit needs. */
+  private long committable = 1;
+
+  /** The first LSN that no writer has sent. */
+  private long sent = 1;
+
+  /** The first LSN that no writer has announced as committed. */
+  private long announced = 1;
+
   private Chain chain = Chain.EMPTY;
 
   PartitionChecks(int partition, SimWorld world) {
@@ -34,15 +48,52 @@ final class PartitionChecks {
     this.reach = world.reach();
   }
 
-  /** Notes that a node has started. It delivers the whole log again. */
+  /** Notes that a node has started. The node delivers the records after its snapshot again. */
   void started(String node) {
-    next.put(node, 1L);
+    next.put(node, snapshotOf(node));
+  }
+
+  /** Returns the first LSN that is not in the snapshot of a node. */
+  long snapshotOf(String node) {
+    return snapshots.getOrDefault(node, 1L);
+  }
+
+  /** Lets the snapshot of a node contain all records that it has delivered or skipped. */
+  void takeSnapshot(String node) {
+    snapshots.put(node, next.getOrDefault(node, 1L));
+  }
+
+  /** Notes that a node continues at this LSN, with the snapshot of another node. */
+  void skipped(String node, long lsn) {
+    next.merge(node, lsn, Math::max);
+  }
+
+  /** Notes that enough disks of a segment in the chain have the records below this LSN. */
+  void onEnoughDisks(long lsn) {
+    committable = Math.max(committable, lsn);
+  }
+
+  /** Notes a message of a writer. */
+  void sent(Store store) {
+    sent = Math.max(sent, store.getFirst() + store.getRecordsCount());
+    announced = Math.max(announced, store.getCommit());
+  }
+
+  /** Returns a condition that holds when a record is committed that no writer has sent so far. */
+  BooleanSupplier commitsNewRecord() {
+    long before = sent;
+    return () -> announced > before;
   }
 
   /** Checks that all nodes deliver the same records, without gaps. */
   void delivered(String node, long first, List<ByteString> delivered) {
     if (next.getOrDefault(node, 1L) != first) {
       throw violation("NoGaps", node + " delivers " + first + " instead of " + next.get(node));
+    }
+    if (first + delivered.size() > committable) {
+      throw violation(
+          "CommittedOnEnoughDisks",
+          node + " delivers record " + committable + ", which too few disks have (SQ-1)");
     }
     long lsn = first;
     for (ByteString record : delivered) {
@@ -120,7 +171,7 @@ final class PartitionChecks {
     return nodes.stream().allMatch(node -> next.getOrDefault(node, 1L) > records.size());
   }
 
-  private Violation violation(String rule, String what) {
+  Violation violation(String rule, String what) {
     return new Violation(rule, "partition " + partition + ": " + what);
   }
 }

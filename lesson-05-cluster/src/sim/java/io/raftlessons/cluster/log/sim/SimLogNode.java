@@ -6,10 +6,11 @@ import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
-import io.raftlessons.cluster.log.LogServer;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
+import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.driver.LogNode;
+import io.raftlessons.cluster.log.sim.AimedFaults.Moment;
 import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.node.RaftParts;
@@ -22,115 +23,98 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MembershipNode;
+import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
+import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.FileStableStore;
-import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.SimHost;
 import io.raftlessons.sim.SimRandom;
+import io.raftlessons.sim.SimWorld;
 import io.raftlessons.snapshots.FileSnapshotStore;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotConfig;
+import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.SegmentMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated node: a Raft server for the metadata, and the logs of the partitions. It makes the
- * clients' calls at this node.
+ * clients' calls at this node, and shows the checks what the node sends, writes and answers.
  */
 final class SimLogNode {
   private static final long METADATA_TIMEOUT = 1_000_000_000;
 
-  /** The records of clients at this node that are not committed yet, by partition and LSN. */
-  private final List<Map<Long, ByteString>> pending = new ArrayList<>();
+  /** How long this node takes to read the snapshot of another node, in nanoseconds. */
+  private static final long SNAPSHOT_NANOS = 20_000_000;
 
+  /** The size of a file of the Raft log. */
+  private static final int FILE_BYTES = 16_384;
+
+  private final SimLogCluster cluster;
+  private final SimWorld world;
   private final String id;
-  private final List<PartitionChecks> checks;
-  private final LogNode logs;
   private final long disk;
+  private final EventLoop observing;
+  private final SharedTransport transport;
+  private final CopyChecks copies;
+  private final List<Replica> replicas = new ArrayList<>();
+  private final LogNode logs;
 
   /**
    * Opens the stores of a node and starts it.
    *
-   * @param ids all nodes
-   * @param random the random numbers of this node
    * @param directory where the copies are on its disk
-   * @param config the settings of the logs
    * @param parts the tested implementations
-   * @param reach counts what Raft answers
    */
   SimLogNode(
-      SimHost host,
-      List<String> ids,
-      SimRandom random,
-      String directory,
-      LogConfig config,
-      LogParts parts,
-      List<PartitionChecks> checks,
-      ReachCounters reach,
-      StepObserver observer)
+      SimLogCluster cluster, SimHost host, String directory, LogParts parts, StepObserver observer)
       throws IOException {
-    this.id = host.id();
-    this.checks = checks;
-    SharedTransport transport = new SharedTransport(host.transport());
-    // The partitions of this node have no state machines.
-    ClusterMachine machine =
-        new ClusterMachine(
-            new KeyValuePartitions.Division(0, 0),
-            KeyValueMachine.Limits.defaults(),
-            ReferenceSuspensionRules::new);
-    for (int number = 0; number < checks.size(); number++) {
-      int partition = number;
-      machine.watch(
-          KeyValuePartitions.chainKey(0, number), chain -> chainChanged(partition, chain));
-    }
-    FileStableStore stable = new FileStableStore(host.disk(), "raft");
-    SegmentedLogStore log = store(host, "raft/log", "prealloc");
-    if (!MembershipNode.hasExistingState(stable, log)) {
-      MembershipNode.bootstrapCluster(stable, log, Configurations.ofVoters(ids));
-    }
-    FileSnapshotStore snapshots =
-        FileSnapshotStore.open(
-            host.disk(), host::wallClockMillis, FileSnapshotStore.Options.defaults("raft"));
-    SegmentedLogStore copies = store(host, directory + "/log", "prealloc-partitions");
+    this.cluster = cluster;
+    world = cluster.world();
+    id = host.id();
+    observing = host.loop("observing");
+    transport = new SharedTransport(host.transport());
+    SimRandom random = new SimRandom(host.random().nextLong());
+    LogConfig config = cluster.config();
     disk = LogNode.diskId(new FileStableStore(host.disk(), directory), random);
-    long firstRequest = random.nextLong() >>> 1;
-    Raft node =
-        Raft.create(
-            RaftParts.REFERENCE.raft(
-                RaftConfig.defaults(host.id()), SnapshotConfig.defaults(), observer),
-            machine,
-            log,
-            stable,
-            snapshots,
-            transport.on(host));
-    Group group =
-        new RaftMember(node, machine.group(), new Capacity("", Long.MAX_VALUE, () -> 0))
-            .group(host.loop("group"), transport, 0, firstRequest);
-    Router router = new Router(host.loop("router"), group);
-    LogServer server = parts.server().create(config);
+    copies = new CopyChecks(cluster, id, disk);
+    for (int number = 0; number < cluster.partitions().size(); number++) {
+      replicas.add(new Replica(number));
+    }
+    LogStore journal =
+        new ObservedJournal(
+            store(host, directory, cluster.settings().journalFileBytes()),
+            cluster.unsynced(disk),
+            observing,
+            copies::synced);
     logs =
         new LogNode(
             config,
             new LogNode.Identity(id, 0, disk),
             host,
-            transport::send,
-            counting(new GroupMetadata(router, METADATA_TIMEOUT), reach),
-            copies,
-            server,
+            this::send,
+            new ObservedMetadata(startRaft(host, random, observer)),
+            journal,
+            new ObservedLogServer(
+                parts.server().create(config),
+                copies,
+                replicas.stream().map(replica -> replica.timer).toList()),
             observer::failed);
-    transport.handleSegments(logs::receive);
-    checks.forEach(partition -> pending.add(new TreeMap<>()));
+    transport.handleSegments(this::receive);
     OpeningDelay delay = new OpeningDelay(config, random);
     logs.start(
-        checks.size(),
+        replicas.size(),
         (partition, own, now) ->
             new PartitionLog(
                 config,
@@ -141,10 +125,51 @@ final class SimLogNode {
                 random,
                 delay,
                 own,
-                () -> ids,
-                new Listener(partition),
-                1,
+                world::ids,
+                replicas.get(partition),
+                cluster.partition(partition).snapshotOf(id),
                 now));
+  }
+
+  private Metadata startRaft(SimHost host, SimRandom random, StepObserver observer)
+      throws IOException {
+    // The partitions of this node have no state machines.
+    ClusterMachine machine =
+        new ClusterMachine(
+            new KeyValuePartitions.Division(0, 0),
+            KeyValueMachine.Limits.defaults(),
+            ReferenceSuspensionRules::new);
+    for (Replica replica : replicas) {
+      machine.watch(replica.chainKey, chain -> chainChanged(replica.number, chain));
+    }
+    FileStableStore stable = new FileStableStore(host.disk(), "raft");
+    SegmentedLogStore log = store(host, "raft", FILE_BYTES);
+    if (!MembershipNode.hasExistingState(stable, log)) {
+      MembershipNode.bootstrapCluster(stable, log, Configurations.ofVoters(world.ids()));
+    }
+    FileSnapshotStore snapshots =
+        FileSnapshotStore.open(
+            host.disk(), host::wallClockMillis, FileSnapshotStore.Options.defaults("raft"));
+    Raft node =
+        Raft.create(
+            RaftParts.REFERENCE.raft(RaftConfig.defaults(id), SnapshotConfig.defaults(), observer),
+            machine,
+            log,
+            stable,
+            snapshots,
+            transport.on(host));
+    Group group =
+        new RaftMember(node, machine.group(), new Capacity("", Long.MAX_VALUE, () -> 0))
+            .group(host.loop("group"), transport, 0, random.nextLong() >>> 1);
+    return new GroupMetadata(new Router(host.loop("router"), group), METADATA_TIMEOUT);
+  }
+
+  private static SegmentedLogStore store(SimHost host, String directory, int fileBytes)
+      throws IOException {
+    return SegmentedLogStore.open(
+        host.disk(),
+        host.loop("prealloc-" + directory),
+        new SegmentedLogStore.Options(directory + "/log", fileBytes, 65_536, 65_536));
   }
 
   /** Returns the id of the disk that holds this node's copies. */
@@ -152,103 +177,175 @@ final class SimLogNode {
     return disk;
   }
 
-  private static Metadata counting(Metadata metadata, ReachCounters reach) {
-    return new Metadata() {
-      @Override
-      public CompletableFuture<Optional<String>> get(String key) {
-        return metadata.get(key);
-      }
-
-      @Override
-      public CompletableFuture<Boolean> compareAndSet(
-          String key, Optional<String> expected, String value) {
-        return metadata
-            .compareAndSet(key, expected, value)
-            .whenComplete(
-                (done, failure) ->
-                    reach.count(
-                        done == null
-                            ? "chain: no answer"
-                            : done ? "chain: replaced" : "chain: another node was faster"));
-      }
-    };
+  private void send(Envelope envelope) {
+    transport.send(envelope);
+    SegmentMessage message = envelope.getSegmentMessage();
+    if (message.hasStore()) {
+      replicas.get(message.getPartition()).writer.sent(message.getSegment(), message.getStore());
+    } else {
+      copies.sent(message);
+    }
   }
 
-  private static SegmentedLogStore store(SimHost host, String directory, String loop)
-      throws IOException {
-    return SegmentedLogStore.open(
-        host.disk(),
-        host.loop(loop),
-        new SegmentedLogStore.Options(directory, 65_536, 65_536, 65_536));
+  private void receive(Envelope envelope) {
+    replicas.get(envelope.getSegmentMessage().getPartition()).writer.received(envelope);
+    logs.receive(envelope);
   }
 
   private void chainChanged(int partition, String text) {
-    checks.get(partition).changed(Chain.parse(text));
+    cluster.chainChanged(partition, Chain.parse(text));
     if (logs != null) {
       logs.chainChanged(partition, text);
     }
   }
 
-  /** Appends a record if this node leads the partition. */
-  void append(int partition, ByteString record) {
+  private void call(int partition, Consumer<LogNode.PartitionCall> task) {
     logs.call(
         partition,
         call -> {
-          OptionalLong lsn = call.log().append(record);
-          lsn.ifPresent(at -> pending.get(partition).put(at, record));
+          replicas.get(partition).timer.inspect(call.log());
+          task.accept(call);
         });
+  }
+
+  /** Appends a record if this node leads the partition. */
+  void append(int partition, ByteString record) {
+    Map<Long, ByteString> pending = replicas.get(partition).pending;
+    call(partition, call -> call.log().append(record).ifPresent(lsn -> pending.put(lsn, record)));
   }
 
   /** Reads at this node if it leads the partition. */
   void read(int partition) {
-    PartitionChecks check = checks.get(partition);
-    long before = check.acknowledged();
-    logs.call(
-        partition,
-        call ->
-            call.log()
-                .readIndex(
-                    call.step(),
-                    0,
-                    index -> {
-                      if (index >= 0) {
-                        check.read(id, index, before);
-                      }
-                    }));
+    Replica replica = replicas.get(partition);
+    long before = replica.checks.acknowledged();
+    long began = world.now();
+    LongConsumer answer =
+        index -> {
+          if (index >= 0) {
+            replica.checks.read(id, index, before);
+            replica.writer.answersRead(began);
+          }
+        };
+    call(partition, call -> call.log().readIndex(call.step(), 0, answer));
   }
 
-  /** Hands the leadership of the partition over if this node has it. */
-  void handOver(int partition, String to) {
-    logs.call(
+  /** Hands the partition over to its successor if this node leads it. */
+  void handOver(int partition) {
+    call(
         partition,
         call -> {
-          if (call.log().leads()) {
-            call.log().handOver(call.step(), to);
+          Optional<String> successor = call.log().successor();
+          if (call.log().leads() && successor.isPresent()) {
+            world.reach().count("leadership handed over");
+            call.log().handOver(call.step(), successor.get());
           }
         });
   }
 
-  private final class Listener implements PartitionLog.Listener {
-    private final int partition;
+  /** Takes a snapshot of all partitions, and deletes the records that it contains. */
+  void takeSnapshot() {
+    cluster.partitions().forEach(partition -> partition.takeSnapshot(id));
+    logs.trim(cluster.partitions().stream().mapToLong(p -> p.snapshotOf(id)).toArray());
+    cluster.reached(Moment.TRIM, id, "");
+  }
 
-    Listener(int partition) {
-      this.partition = partition;
+  /** Shows the checks what this node asks of the Raft group. */
+  private final class ObservedMetadata implements Metadata {
+    private final Metadata metadata;
+
+    ObservedMetadata(Metadata metadata) {
+      this.metadata = metadata;
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> get(String key) {
+      TimerChecks timer = replicaOf(key).timer;
+      timer.restart();
+      return metadata.get(key).whenComplete((text, failure) -> timer.restart());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> compareAndSet(
+        String key, Optional<String> expected, String value) {
+      new OpeningChecks(cluster, replicaOf(key).checks, id)
+          .proposes(expected.map(Chain::parse).orElse(Chain.EMPTY), Chain.parse(value));
+      cluster.reached(Moment.PROPOSAL, id, "");
+      return metadata.compareAndSet(key, expected, value).whenComplete((done, e) -> count(done));
+    }
+
+    private void count(@Nullable Boolean done) {
+      String answer = done == null ? "no answer" : done ? "replaced" : "another node was faster";
+      world.reach().count("chain: " + answer);
+    }
+
+    private Replica replicaOf(String key) {
+      return replicas.stream().filter(r -> r.chainKey.equals(key)).findFirst().orElseThrow();
+    }
+  }
+
+  /** Takes the place of one partition's state machine on this node. */
+  private final class Replica implements PartitionLog.Listener {
+    final int number;
+    final String chainKey;
+    final PartitionChecks checks;
+    final WriterChecks writer;
+    final TimerChecks timer;
+
+    /** The records of clients at this node that are not committed yet, by LSN. */
+    final Map<Long, ByteString> pending = new TreeMap<>();
+
+    Replica(int number) {
+      this.number = number;
+      chainKey = KeyValuePartitions.chainKey(0, number);
+      checks = cluster.partition(number);
+      writer = new WriterChecks(cluster, checks, id, disk);
+      timer = new TimerChecks(cluster, checks, id);
     }
 
     @Override
     public void committed(long first, List<ByteString> records) {
-      checks.get(partition).delivered(id, first, records);
+      checks.delivered(id, first, records);
       for (int i = 0; i < records.size(); i++) {
-        ByteString mine = pending.get(partition).remove(first + i);
+        ByteString mine = pending.remove(first + i);
         if (mine != null) {
-          checks.get(partition).acknowledged(first + i, mine);
+          checks.acknowledged(first + i, mine);
         }
       }
     }
 
     @Override
+    public void leads(Chain chain) {
+      Segment last = chain.last().orElseThrow();
+      writer.leads(last);
+      cluster.reached(Moment.LEADERSHIP, id, last.id());
+    }
+
+    @Override
     public void deposed() {
-      pending.get(partition).clear();
+      pending.clear();
+      writer.deposed();
+      timer.restart();
+    }
+
+    @Override
+    public void behind(String node) {
+      observing.schedule(SNAPSHOT_NANOS, () -> readSnapshot(node));
+    }
+
+    private void readSnapshot(String node) {
+      if (!world.isUp(node)) {
+        return;
+      }
+      long lsn = checks.snapshotOf(node);
+      logs.call(
+          number,
+          call -> {
+            if (lsn > call.log().next()) {
+              world.reach().count("log: caught up with a snapshot");
+            }
+            checks.skipped(id, lsn);
+            call.log().skipTo(lsn);
+          });
     }
   }
 }

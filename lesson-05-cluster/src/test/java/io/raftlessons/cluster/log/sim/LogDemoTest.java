@@ -7,14 +7,7 @@ import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.TestedLog;
-import io.raftlessons.core.StepObserver;
-import io.raftlessons.sim.SimHost;
-import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.SimWorld;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,40 +17,24 @@ import org.junit.jupiter.api.Test;
  */
 class LogDemoTest {
   private static final long MILLI = 1_000_000;
-  private static final List<String> IDS = List.of("n1", "n2", "n3");
 
-  private final Map<String, SimLogNode> nodes = new HashMap<>();
-  private final SimWorld world = new SimWorld(7, IDS, this::start, List.of());
-  private final PartitionChecks log = new PartitionChecks(0, world);
+  private final SimLogCluster cluster =
+      new SimLogCluster(
+          7, new SimLogCluster.Settings(3, 1, LogConfig.defaults(), 65_536), TestedLog.PARTS);
+  private final SimWorld world = cluster.world();
+  private final PartitionChecks log = cluster.partition(0);
   private int appended;
   private boolean done;
 
-  private void start(SimHost host, StepObserver observer) throws IOException {
-    log.started(host.id());
-    SimRandom random = new SimRandom(host.random().nextLong());
-    nodes.put(
-        host.id(),
-        new SimLogNode(
-            host,
-            IDS,
-            random,
-            "partitions",
-            LogConfig.defaults(),
-            TestedLog.PARTS,
-            List.of(log),
-            world.reach(),
-            observer));
-  }
-
   private String leader() {
-    return log.chain().last().map(Segment::writer).orElse("");
+    return cluster.leader(0);
   }
 
   /** Appends a record every 20 ms, at whatever node leads. */
   private void append() {
-    SimLogNode node = nodes.get(leader());
-    if (node != null && world.isUp(leader()) && !done) {
-      node.append(0, ByteString.copyFromUtf8("record " + ++appended));
+    if (!done) {
+      ByteString record = ByteString.copyFromUtf8("record " + ++appended);
+      cluster.node(leader()).ifPresent(node -> node.append(0, record));
     }
     world.after(20 * MILLI, this::append);
   }
@@ -72,7 +49,7 @@ class LogDemoTest {
 
   @Test
   void logGrowsWhileItsLeadersCrash() {
-    IDS.forEach(world::start);
+    world.ids().forEach(world::start);
     world.after(0, this::append);
     untilSegment(1);
     StringBuilder times = new StringBuilder();
@@ -91,7 +68,7 @@ class LogDemoTest {
     done = true;
     world.runUntil(world.now() + 1_000 * MILLI);
     System.out.println(text(log.chain()) + times);
-    assertThat(log.complete(IDS)).as("every node has delivered all records").isTrue();
+    assertThat(log.complete(world.ids())).as("every node has delivered all records").isTrue();
   }
 
   private static String text(Chain chain) {
