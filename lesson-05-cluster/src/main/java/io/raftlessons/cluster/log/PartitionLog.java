@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One node's part in the log of one partition. It follows the leader and delivers the committed
  * records in order. If the leader is silent, it opens a new segment, and then it leads. The rules
- * SW-1 to SW-8 in {@code docs/figure2.md} say when.
+ * SW-1 to SW-9 in {@code docs/figure2.md} say when.
  */
 public final class PartitionLog {
   /** After this number of election timeouts, an attempt to open a segment begins anew. */

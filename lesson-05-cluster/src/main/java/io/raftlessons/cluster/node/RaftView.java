@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.node;
 
+import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.ClusterView.Configuration;
 import io.raftlessons.cluster.admin.ClusterView.Log;
@@ -101,7 +102,7 @@ record RaftView(
 
   @Override
   public Duration pendingSync() {
-    return raft().pendingSync();
+    return Comparators.max(raft().pendingSync(), node.partitions().pendingSync());
   }
 
   @Override

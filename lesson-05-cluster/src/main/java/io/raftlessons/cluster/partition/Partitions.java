@@ -340,6 +340,11 @@ public final class Partitions implements Partition.Siblings {
     return Math.max(0, ends[partition] - 1);
   }
 
+  /** See {@link LogNode#pendingSync}. */
+  public Duration pendingSync() {
+    return logs.pendingSync();
+  }
+
   /** Returns the state of each partition on this node, not older than a moment. */
   public List<PartitionStatus> status() {
     return partitions.stream().map(Partition::status).toList();

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.log.wire.CopyChange;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.core.GroupCommit;
+import io.raftlessons.core.SyncWatch;
 import io.raftlessons.replication.LogStore;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.EventLoop;
@@ -22,6 +23,7 @@ import io.raftlessons.wire.ReadRecords;
 import io.raftlessons.wire.Records;
 import io.raftlessons.wire.SegmentMessage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +82,11 @@ public final class LogNode {
   /** The partitions whose step has begun and must be ended. */
   private final SortedSet<Integer> active = new TreeSet<>();
 
+  /** The partitions that wait for records from this node's own disk. */
+  private final SortedSet<Integer> readingFromDisk = new TreeSet<>();
+
   private final GroupCommit<CopyChange> commit;
+  private final SyncWatch watch;
   private boolean stopped;
 
   /**
@@ -105,7 +111,8 @@ public final class LogNode {
     this.network = network;
     this.metadata = metadata;
     this.journal = new Journal(store);
-    commit = new GroupCommit<>(loop, disk, journal::write, this::written, this::failSoon);
+    commit = new GroupCommit<>(loop, disk, this::write, this::written, this::failSoon);
+    watch = new SyncWatch(identity.node(), "the partitions' logs", config.electionTimeoutNanos());
     this.server = server;
     this.failed = failed;
   }
@@ -158,14 +165,40 @@ public final class LogNode {
 
   /** Lets the partitions do what is due by time. */
   private void tick() {
-    for (int partition = 0; partition < partitions.size(); partition++) {
-      run(partition, step -> {});
+    for (int number = 0; number < partitions.size(); number++) {
+      int partition = number;
+      run(partition, step -> handOverIfDiskHangs(step, partition));
     }
     if (!stopped) {
+      watch.report(loop.now());
       // An idle node sends all its heartbeats together.
       long heartbeat = config.heartbeatNanos();
       loop.schedule(isOpening() ? heartbeat / 4 : 2 * heartbeat, this::tick);
     }
+  }
+
+  /**
+   * Hands a partition over if this node leads it with a disk that hangs (SW-9). A leader commits
+   * with the other copies, and reads from them the records that its own copy lacks. So clients wait
+   * for the leader's disk only if the leader needs a record that has left its memory.
+   */
+  private void handOverIfDiskHangs(LogStep step, int partition) {
+    PartitionLog led = partitions.get(partition);
+    if (led.leads() && watch.mustResign(step.now(), () -> readingFromDisk.contains(partition))) {
+      Optional<String> successor = led.successor();
+      if (successor.isPresent()) {
+        watch.resigns(step.now(), "partition " + partition);
+        led.handOver(step, successor.get());
+      }
+    }
+  }
+
+  /**
+   * Returns how long the current sync of the journal has taken so far; zero if none is running. May
+   * be called on any thread.
+   */
+  public Duration pendingSync() {
+    return Duration.ofNanos(watch.pendingNanos(loop.now()));
   }
 
   private boolean isOpening() {
@@ -302,7 +335,17 @@ public final class LogNode {
 
   private void writeNext() {
     if (commit.isDue()) {
+      watch.started(loop.now());
       commit.start();
+    }
+  }
+
+  /** Makes changes durable, on the loop {@code journal}. */
+  private void write(List<CopyChange> changes) throws IOException {
+    try {
+      journal.write(changes);
+    } finally {
+      watch.ended(disk.now());
     }
   }
 
@@ -369,6 +412,10 @@ public final class LogNode {
 
     @Override
     public void sendRecords(String to, SegmentMessage request) {
+      boolean isOwn = to.equals(identity.node());
+      if (isOwn) {
+        readingFromDisk.add(request.getPartition());
+      }
       disk.execute(
           () -> {
             ReadRecords read = request.getReadRecords();
@@ -392,7 +439,13 @@ public final class LogNode {
                     .setSegment(request.getSegment())
                     .setRecords(answer)
                     .build();
-            loop.execute(() -> deliverOrSend(envelope(to, message)));
+            loop.execute(
+                () -> {
+                  if (isOwn) {
+                    readingFromDisk.remove(request.getPartition());
+                  }
+                  deliverOrSend(envelope(to, message));
+                });
           });
     }
 
