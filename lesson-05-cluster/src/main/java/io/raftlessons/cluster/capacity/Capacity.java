@@ -59,7 +59,7 @@ public final class Capacity {
   /** How far the journals may fill the cluster before their handlers cannot add state either. */
   private static final double OVERFULL = 1.5;
 
-  /** How full the room for keys must be before the calls of handlers are refused, too. */
+  /** How full the largest room for keys must be before the calls of handlers are refused, too. */
   private static final double FULL_FOR_HANDLERS = 1.1;
 
   /** The part of the room that the replies of built-in services may use beside their keys. */
@@ -146,12 +146,12 @@ public final class Capacity {
       return Optional.empty();
     }
     double ratio = ratio();
-    double keyRatio = keyRatio();
     return Optional.of(
         Room.newBuilder()
             .setRetention(keys.retention(limit().members()))
-            .setRefuseKeys(keyRatio >= 1)
-            .setRefuseKeysOfHandlers(keyRatio >= FULL_FOR_HANDLERS)
+            .setRefuseKeys(keyRatio() >= 1)
+            .setRefuseKeysOfHandlers(
+                keys.count() >= FULL_FOR_HANDLERS * keys.limit(limit().bytes(), 0))
             .setRefuseData(ratio >= 1)
             .setRefuseCalls(ratio >= FULL_FOR_CALLS)
             .setShrinkOutputs(lastingRatio() >= FULL_FOR_OUTPUTS || ratio >= OVERFULL_FOR_OUTPUTS)

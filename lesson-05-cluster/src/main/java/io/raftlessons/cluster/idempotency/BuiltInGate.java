@@ -79,9 +79,8 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
       return;
     }
     keys = keys.advance(logTimeMillis, room.getRetention());
-    // Version 0.4 has stamped records with the wall clock of their leader, which may have been
-    // years
-    // ahead. Without these lines, sessions and keys would not expire until then.
+    // Version 0.4 has stamped records with the wall clock of their leader, which may have been far
+    // ahead. Without these lines, sessions and keys would not expire until that time.
     machine.rewind(keys.time() + MOST_AHEAD);
     for (KeyedReply old : machine.takeIdempotencyKeys()) {
       Expiry expiry = Expiry.since(Math.min(old.time(), keys.time()));

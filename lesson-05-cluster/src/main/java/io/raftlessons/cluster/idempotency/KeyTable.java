@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -92,15 +91,24 @@ public final class KeyTable {
     return key != null && key.hash().equals(hash) && isValid(key) ? key : null;
   }
 
-  /** Returns a key with this route that fulfils a condition; null if there is none. */
-  public @Nullable Key find(int route, Predicate<Key> condition) {
-    return blocks()
-        .filter(block -> block.length > 0 && keyAt(block, 0).hash().route() <= route)
-        .filter(block -> keyAt(block, block.length - NUMBERS_PER_KEY).hash().route() >= route)
-        .flatMap(KeyTable::keysOf)
-        .filter(key -> isValid(key) && condition.test(key))
-        .findFirst()
-        .orElse(null);
+  /** Returns a key with this route and these 16 bytes; null if there is none. */
+  public @Nullable Key find(int route, long first, long second) {
+    for (PersistentMap.Entry<KeyHash, long[]> entry : blocks) {
+      long[] block = entry.value();
+      if (entry.key().route() > route) {
+        break;
+      }
+      if (block.length == 0
+          || (int) (block[block.length - NUMBERS_PER_KEY] >> Integer.SIZE) < route) {
+        continue;
+      }
+      for (int at = 0; at < block.length; at += NUMBERS_PER_KEY) {
+        if (block[at + 3] == first && block[at + 4] == second && isValid(keyAt(block, at))) {
+          return keyAt(block, at);
+        }
+      }
+    }
+    return null;
   }
 
   private boolean isValid(Key key) {

@@ -544,7 +544,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
         Command command =
             new Command(first.lsn(), record.getTime(), record.getCommand().toByteArray());
         if (first.lsn() < droppedBelow && ServiceCommands.decode(command.data()).isPresent()) {
-          command = new Command(first.lsn(), 0, new byte[0]);
+          command = new Command(first.lsn(), record.hasRoom() ? record.getTime() : 0, new byte[0]);
         }
         result = machine.apply(number, command, record.getRoom()).orElse(null);
         if (result == null) {

@@ -42,10 +42,18 @@ class KeyCapacityTest {
   @Test
   void keysAreRefusedBeforeTheyFillTheRoomForData() {
     for (data = 0; data < 92 * MIB; data += MIB) {
-      for (count = 0; !room().getRefuseKeysOfHandlers(); count += 5_000) {
+      for (count = 0; !room().getRefuseKeys(); count += 5_000) {
         assertThat(room().getRefuseData()).as("%d bytes, %d keys", data, count).isFalse();
       }
     }
+  }
+
+  @Test
+  void handlersKeepTheirRoomForKeysWhenTheDataGrows() {
+    count = 300_000;
+    data = 88 * MIB;
+    assertThat(room().getRefuseKeys()).isTrue();
+    assertThat(room().getRefuseKeysOfHandlers()).isFalse();
   }
 
   @Test

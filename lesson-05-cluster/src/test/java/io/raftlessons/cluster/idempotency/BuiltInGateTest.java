@@ -133,12 +133,12 @@ class BuiltInGateTest {
 
   @Test
   void fullClusterRefusesOnlyRequestsThatAddData() {
-    call(put("S/a", "[123]"), "done");
+    call(append("S/a", "123"), "done");
     pay("n", "paid");
     room.setRefuseData(true);
     assertThat(
             List.of(
-                call(put("S/a", "[123]"), "done"),
+                call(append("S/a", "123"), "done"),
                 call(get("S/a"), "read"),
                 call(put("S/a", "[1]")),
                 call(compareAndSet("S/a", "[1]", "[2]")),

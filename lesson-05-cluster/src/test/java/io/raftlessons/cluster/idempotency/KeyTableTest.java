@@ -62,8 +62,7 @@ class KeyTableTest {
     }
     assertThat(expected).hasSizeGreaterThan(200);
     for (Key key : expected.values()) {
-      assertThat(table.find(key.hash().route(), other -> other.first() == key.first()))
-          .isEqualTo(key);
+      assertThat(table.find(key.hash().route(), key.first(), key.second())).isEqualTo(key);
     }
     assertThat(table.advance(time + 10_000, retention).size()).isZero();
   }

@@ -130,8 +130,7 @@ final class CallKeys {
       return null;
     }
     KeyHash bits = bitsOf(id);
-    return table.find(
-        bits.route(), key -> key.first() == bits.high() && key.second() == bits.low());
+    return table.find(bits.route(), bits.high(), bits.low());
   }
 
   private KeyHash hash(CallKey key) {

@@ -106,7 +106,7 @@ final class Commands {
   private void requireRoom(Invocation invocation, Frame frame) throws RefusedCommandException {
     Journal journal = invocation.journal();
     if (frame.type() == MessageType.OUTPUT && journal.last(MessageType.OUTPUT) == null) {
-      if (invocation.state().getSend() && !table.mayPin(frame.content().size())) {
+      if (invocation.state().getSend() && !table.mayPin()) {
         throw RefusedCommandException.lacksRoom(Invocations.PINNED_FULL);
       }
       return; // The invocation is about to end, and that makes room.
@@ -120,7 +120,11 @@ final class Commands {
           "the journal is full: it has %d entries. Divide the work among several calls"
               .formatted(journal.size()));
     }
-    invocations.requireRoom(frame.content().size());
+    // If its result is refused, a closure runs again.
+    boolean isSmallResult = places == 2 && frame.content().size() <= JournalRoom.SMALL_RESULT_BYTES;
+    if (!isSmallResult || !table.callKeys().isInUse()) {
+      invocations.requireRoom(frame.content().size());
+    }
   }
 
   /** Stores the result of a closure. The service continues when it gets the stored result. */

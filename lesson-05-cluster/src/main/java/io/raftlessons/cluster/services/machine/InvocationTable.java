@@ -140,9 +140,11 @@ final class InvocationTable {
     return pinnedWeight < room.pinned() - room.pinned() / 4;
   }
 
-  /** Returns whether there is room to pin an output of this size. */
-  boolean mayPin(int bytes) {
-    return pinnedWeight == 0 || pinnedWeight + bytes <= room.pinned();
+  /**
+   * Returns whether an output may be pinned. Its size does not count, or it could wait for ever.
+   */
+  boolean mayPin() {
+    return pinnedWeight < room.pinned();
   }
 
   void put(Invocation invocation) {
@@ -249,8 +251,13 @@ final class InvocationTable {
     return expired;
   }
 
-  /** Returns whether {@link #expire} would delete an output to make room. */
-  boolean hasTooManyOutputs(Limits.Share share) {
+  /** Returns whether {@link #expire} at this log time may delete an output to make room. */
+  boolean hasOutputsToDelete(Limits.Share share, long now) {
+    boolean unpins = !pinned.isEmpty() && pinned.first().getPinnedUntil() <= now;
+    return hasTooManyOutputs(share) || (unpins && endedWeight > share.outputs());
+  }
+
+  private boolean hasTooManyOutputs(Limits.Share share) {
     return endedWeight > share.outputs() && byExpiry.size() > 1;
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.wire.Usage;
 import java.util.Comparator;
 import java.util.TreeSet;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * its journal, and the next one follows.
  */
 final class JournalRoom {
-  /** A signal up to this size needs less room than the invocation that it lets continue. */
-  private static final int SMALL_SIGNAL_BYTES = 512;
+  /** A result up to this size needs less room than the invocation that it lets continue. */
+  static final int SMALL_RESULT_BYTES = 512;
 
   /** The limit for all partitions together, in bytes. */
   private final long maxBytes;
@@ -29,6 +30,9 @@ final class JournalRoom {
 
   /** The size of all running invocations in bytes. */
   private long weight;
+
+  /** The number of invocations that can continue without a result or an operator. */
+  private int runnable;
 
   /** The running invocations that have a ticket. */
   private final TreeSet<Invocation> queue =
@@ -44,6 +48,7 @@ final class JournalRoom {
   /** Counts a running invocation, or its new state. */
   void add(Invocation invocation) {
     weight += invocation.weight();
+    runnable += isRunnable(invocation) ? 1 : 0;
     if (invocation.state().getTicket() > 0) {
       queue.add(invocation);
     }
@@ -51,7 +56,12 @@ final class JournalRoom {
 
   void remove(Invocation invocation) {
     weight -= invocation.weight();
+    runnable -= isRunnable(invocation) ? 1 : 0;
     queue.remove(invocation);
+  }
+
+  private static boolean isRunnable(Invocation invocation) {
+    return invocation.status() == Status.READY && !invocation.isPaused();
   }
 
   long weight() {
@@ -87,7 +97,9 @@ final class JournalRoom {
 
   /** Returns whether a client may send a signal of this size. */
   boolean admitsSignal(int bytes) {
-    return bytes <= SMALL_SIGNAL_BYTES || weight + bytes <= share.messages() + maxBytes / 8;
+    // If all calls wait, only a signal can let one of them end.
+    boolean isUrgent = bytes <= SMALL_RESULT_BYTES || runnable == 0;
+    return weight + bytes <= (isUrgent ? 2 * maxBytes : share.messages() + maxBytes / 8);
   }
 
   /**

@@ -175,7 +175,7 @@ public final class ServiceMachine {
   boolean isOutdated(long logTimeMillis, Room room, Usage others) {
     return keys().isInUse()
         ? keys().isOutdated(logTimeMillis, room.getRetention())
-            || invocations.table().hasTooManyOutputs(share(others, room))
+            || invocations.table().hasOutputsToDelete(share(others, room), logTimeMillis)
         : invocations.table().ended().size() > 0;
   }
 
@@ -329,7 +329,7 @@ public final class ServiceMachine {
     }
     JournalRoom journals = invocations.table().journals();
     int bytes = command.getSignal().size();
-    if (!journals.mayGrowBy(bytes) || (keys().isInUse() && !journals.admitsSignal(bytes))) {
+    if (keys().isInUse() ? !journals.admitsSignal(bytes) : !journals.mayGrowBy(bytes)) {
       return Replies.refused(Status.BUSY, journals.full());
     }
     invocations.signal(command.getId(), signal);

@@ -16,6 +16,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
+import io.raftlessons.cluster.services.wire.Usage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,8 @@ class CallKeysTest {
   private static final long RETENTION = Replica.SMALL.keyedRetentionMillis();
   private static final long MINUTE = 60_000;
   private static final Invoke SEND = Invoke.newBuilder().setSend(true).build();
+
+  private static final Usage NO_OTHERS = Usage.getDefaultInstance();
 
   private final Replica replica = new Replica(Replica.SMALL);
 
@@ -102,20 +105,25 @@ class CallKeysTest {
   @Test
   void outputOfASendStaysForAMinuteAndFurtherSendsAreRefused() {
     List<String> sent = new ArrayList<>();
+    String large = replica.apply(replica.invoke("Greeter/greet", SEND)).getId();
     String late = replica.apply(replica.invoke("Greeter/greet", SEND)).getId();
     ServiceReply reply = replica.apply(replica.invoke("Greeter/greet", SEND));
-    for (; reply.getCreated() && sent.size() < 50; ) {
+    while (reply.getCreated() && sent.size() < 50) {
       sent.add(done(reply));
       reply = replica.apply(replica.invoke("Greeter/greet", SEND));
     }
     assertThat(reply.getStatus()).isEqualTo(Status.BUSY);
     assertThat(reply.getText()).contains("/send");
+    replica.start(large);
+    replica.finish(large, "x".repeat(9_000));
     replica.start(late);
     assertThat(replica.tell(late, output("x".repeat(9_000)), END).getText()).contains("/send");
     long ended = replica.time;
     fillOutputs();
     replica.passTo(ended + MINUTE - 1);
     assertThat(sent).hasSizeGreaterThan(5).allMatch(id -> replica.machine.output(id).isPresent());
+    assertThat(replica.machine.isOutdated(ended + MINUTE, replica.room.build(), NO_OTHERS))
+        .isTrue();
     replica.passTo(ended + MINUTE);
     replica.start(late);
     replica.finish(late, "x".repeat(9_000));

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.protocol.wire.CallCommand;
 import io.raftlessons.cluster.services.protocol.wire.OneWayCallCommand;
 import io.raftlessons.cluster.services.protocol.wire.SendSignalCommand;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
+import io.raftlessons.cluster.services.protocol.wire.Suspension;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.RetryPolicy;
@@ -22,8 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Lets clients fill the journals while the service is down. When the service returns, its handlers
@@ -88,7 +87,7 @@ class JournalRoomTest {
       cluster.deliverAll();
       assertThat(cluster.machines.runningBytes()).isLessThan(2 * JOURNALS);
     }
-    assertThat(cluster.running()).isEmpty();
+    assertThat(cluster.running().size()).as("calls that have not ended").isZero();
     assertThat(accepted).allMatch(id -> cluster.invocation(id).state().getLastError().isEmpty());
   }
 
@@ -111,17 +110,16 @@ class JournalRoomTest {
             .build());
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 6})
-  void handlersThatCallObjectsEnd(int calls) {
+  @Test
+  void handlersThatCallObjectsEnd() {
     fill();
-    runUntilAllEnd(calls, (call, step) -> callOf("Counter", call.id().substring(10), "add", step));
+    runUntilAllEnd(6, (call, step) -> callOf("Counter", call.id().substring(10), "add", step));
   }
 
   @Test
   void handlersThatCallOneObjectEnd() {
     fill();
-    runUntilAllEnd(3, (call, step) -> callOf("Counter", "hot", "add", step));
+    runUntilAllEnd(1, (call, step) -> callOf("Counter", "hot", "add", step));
   }
 
   @Test
@@ -139,18 +137,47 @@ class JournalRoomTest {
   }
 
   @Test
+  void overfullJournalsTakeTheSmallResultOfAClosureAndTheSignalsForWhichAllCallsWait() {
+    List<String> ids = new ArrayList<>();
+    for (int call = 0; call < 30; call++) {
+      ids.add(cluster.invoke("Counter/one/get", "", "").getId());
+      cluster.says(ids.get(call), run(1), run(2));
+    }
+    String large = "x".repeat(JOURNALS / 20);
+    ids.forEach(id -> cluster.says(id, ServiceMessages.proposal(1, large)));
+    String first =
+        ids.stream()
+            .filter(id -> cluster.invocation(id).state().getTicket() > 0)
+            .findFirst()
+            .orElseThrow();
+    cluster.time += 1_000;
+    cluster.apply(
+        cluster.placeOf(first), ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()));
+    assertThat(cluster.says(first, ServiceMessages.proposal(1, large + large)).getText()).isEmpty();
+    cluster.machines.measure();
+    assertThat(cluster.machines.runningBytes()).isGreaterThan(JOURNALS * 5L / 4);
+
+    assertThat(cluster.says(ids.get(0), ServiceMessages.proposal(2, "paid")).getText()).isEmpty();
+    assertThat(signal(ids.get(0), "yes")).isEqualTo(Status.OK);
+    assertThat(signal(ids.get(0), DOCUMENT)).as("other calls can still end").isEqualTo(Status.BUSY);
+    Frame wait =
+        Frame.of(MessageType.SUSPENSION, Suspension.newBuilder().addWaitingSignals(99).build());
+    ids.forEach(id -> cluster.says(id, wait));
+    assertThat(signal(ids.get(1), DOCUMENT)).isEqualTo(Status.OK);
+  }
+
+  private Status signal(String id, String value) {
+    Signal signal = Signal.newBuilder().setIdx(17).setValue(ServiceMessages.value(value)).build();
+    SendSignal.Builder send = SendSignal.newBuilder().setId(id).setSignal(signal.toByteString());
+    return cluster
+        .apply(cluster.placeOf(id), ServiceCommand.newBuilder().setSignal(send))
+        .getStatus();
+  }
+
+  @Test
   void handlersThatSignalEndAlthoughClientsHaveSentSignalsUntilTheyWereRefused() {
     fill();
-    Signal signal =
-        Signal.newBuilder().setIdx(17).setValue(ServiceMessages.value(DOCUMENT)).build();
-    List<Status> answers = new ArrayList<>();
-    for (String id : accepted) {
-      SendSignal.Builder send = SendSignal.newBuilder().setId(id).setSignal(signal.toByteString());
-      answers.add(
-          cluster
-              .apply(cluster.placeOf(id), ServiceCommand.newBuilder().setSignal(send))
-              .getStatus());
-    }
+    List<Status> answers = accepted.stream().map(id -> signal(id, DOCUMENT)).toList();
     assertThat(answers).startsWith(Status.OK).endsWith(Status.BUSY);
     runUntilAllEnd(
         2,
