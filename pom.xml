@@ -185,6 +185,7 @@
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource><directory>src/course/resources</directory></testResource>
+      <testResource><directory>support/course/resources</directory></testResource>
       <testResource><directory>..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></testResource>
     </testResources>
     <pluginManagement>
@@ -201,9 +202,13 @@
           <configuration><skipAddSourceIfMissing>true</skipAddSourceIfMissing><skipAddTestSourceIfMissing>true</skipAddTestSourceIfMissing></configuration>
           <executions>
             <execution><id>simulator</id><phase>generate-sources</phase><goals><goal>add-source</goal></goals>
-              <configuration><sources><source>src/sim/java</source></sources></configuration></execution>
+              <configuration><sources><source>src/sim/java</source><source>support/runtime/main/java</source><source>support/simulator/main/java</source></sources></configuration></execution>
             <execution><id>course</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-              <configuration><sources><source>src/course/java</source><source>src/exercise/java</source></sources></configuration></execution>
+              <configuration><sources>
+                <source>src/course/java</source><source>src/exercise/java</source>
+                <source>support/runtime/test/java</source><source>support/simulator/test/java</source><source>support/course/java</source>
+                <source>tools/docs/java</source><source>tools/guards/java</source>
+              </sources></configuration></execution>
           </executions>
         </plugin>
         <plugin>
@@ -268,7 +273,7 @@
       <plugin>
         <!-- Checks the format of all sources except the student's. "mvn spotless:apply" formats them. -->
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
-        <configuration><java><includes><include>src/*/java/**/*.java</include></includes><excludes><exclude>src/exercise/**</exclude></excludes><googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat></java></configuration>
+        <configuration><java><includes><include>src/*/java/**/*.java</include><include>support/**/*.java</include><include>tools/**/*.java</include></includes><excludes><exclude>src/exercise/**</exclude></excludes><googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat></java></configuration>
         <executions><execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
       <plugin>

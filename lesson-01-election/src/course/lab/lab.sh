@@ -90,7 +90,8 @@ find_java() {
 # Prints the sources of this lesson and of the earlier ones.
 sources() { # conditions for find
   for other in "$root"/lesson-0*; do
-    find "$other/pom.xml" "$other/src" -path "$other/src/exercise" -prune -o -type f \
+    find "$other" \( -path "$other/src/exercise" -o -path "$other/target" -o -path "$other/raft-data" \) -prune -o \
+      -type f \( -path "$other/pom.xml" -o -path "$other/src/*" -o -path "$other/support/*" -o -path "$other/tools/*" \) \
       ! -name '.*' ! -name '*~' "$@" -print
     [ "$other" != "$lesson" ] || break
   done

@@ -46,6 +46,7 @@ final class Gradescope {
   private static final List<String> SOURCES =
       List.of(
           "src/main/java",
+          "support/runtime/main/java",
           "src/exercise",
           "src/test/scripts",
           "src/test/bugs",

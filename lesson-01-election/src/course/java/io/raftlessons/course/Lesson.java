@@ -16,7 +16,25 @@ import java.util.stream.Stream;
  * @param directory the directory of the module, such as {@code .../lesson-01-election}
  */
 public record Lesson(Path directory) {
-  private static final String SOURCES = "src/main/java/io/raftlessons";
+  /** The source roots of the jar. Most lessons have only some of them. */
+  private static final List<String> PRODUCT_ROOTS =
+      List.of(
+          "src/main/java",
+          "src/sim/java",
+          "support/runtime/main/java",
+          "support/simulator/main/java");
+
+  /** The source roots of the tests, the course and the tools. */
+  private static final List<String> TEST_ROOTS =
+      List.of(
+          "src/test/java",
+          "src/course/java",
+          "support/runtime/test/java",
+          "support/simulator/test/java",
+          "support/course/java",
+          "tools/docs/java",
+          "tools/guards/java");
+
   private static final String BUGS = "src/test/bugs";
   private static final Pattern NUMBERED = Pattern.compile("lesson-0([1-9])-.*");
 
@@ -89,9 +107,11 @@ public record Lesson(Path directory) {
    */
   public String source(Bug bug) throws IOException {
     for (Lesson lesson : in(directory.resolveSibling(""))) {
-      Path source = lesson.directory().resolve(SOURCES).resolve(bug.file());
-      if (lesson.name().compareTo(name()) <= 0 && Files.isRegularFile(source)) {
-        return Files.readString(source).replace("\r\n", "\n");
+      for (Path root : lesson.existing(PRODUCT_ROOTS)) {
+        Path source = root.resolve("io/raftlessons").resolve(bug.file());
+        if (lesson.name().compareTo(name()) <= 0 && Files.isRegularFile(source)) {
+          return Files.readString(source).replace("\r\n", "\n");
+        }
       }
     }
     throw new BrokenBugException(
@@ -102,25 +122,31 @@ public record Lesson(Path directory) {
    * Returns the directories with this lesson's Java code, except for that of the student's code.
    */
   public List<Path> sourceRoots() {
-    return sourceRoots("main", "sim", "test", "course");
+    return existing(Stream.concat(PRODUCT_ROOTS.stream(), TEST_ROOTS.stream()).toList());
   }
 
-  private List<Path> sourceRoots(String... kinds) {
-    return Stream.of(kinds)
-        .map(kind -> directory.resolve("src").resolve(kind).resolve("java"))
-        .filter(Files::isDirectory)
-        .toList();
+  private List<Path> existing(List<String> roots) {
+    return roots.stream().map(directory::resolve).filter(Files::isDirectory).toList();
   }
 
   /** Returns the Java files in {@link #sourceRoots()}. */
   public List<Path> javaFiles() throws IOException {
-    return javaFiles("main", "sim", "test", "course");
+    return javaFiles(sourceRoots());
   }
 
-  /** Returns the Java files in some source roots, for example in {@code src/main/java}. */
-  public List<Path> javaFiles(String... kinds) throws IOException {
+  /** Returns the Java files of the lesson's jar. */
+  public List<Path> productFiles() throws IOException {
+    return javaFiles(existing(PRODUCT_ROOTS));
+  }
+
+  /** Returns the Java files that students edit. */
+  public List<Path> exerciseFiles() throws IOException {
+    return javaFiles(existing(List.of("src/exercise/java")));
+  }
+
+  private static List<Path> javaFiles(List<Path> roots) throws IOException {
     List<Path> all = new ArrayList<>();
-    for (Path root : sourceRoots(kinds)) {
+    for (Path root : roots) {
       try (Stream<Path> files = Files.walk(root)) {
         files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(all::add);
       }

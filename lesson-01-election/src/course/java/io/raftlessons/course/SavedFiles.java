@@ -22,7 +22,7 @@ final class SavedFiles {
   /** Remembers the present state of all files. */
   SavedFiles(Lesson lesson) throws IOException {
     this.lesson = lesson;
-    exercises = times(lesson.javaFiles("exercise"));
+    exercises = times(lesson.exerciseFiles());
     others = times(lesson.javaFiles());
   }
 
@@ -37,7 +37,7 @@ final class SavedFiles {
         if (!times(lesson.javaFiles()).equals(others)) {
           return false;
         }
-        Map<Path, Long> now = times(lesson.javaFiles("exercise"));
+        Map<Path, Long> now = times(lesson.exerciseFiles());
         if (!now.equals(exercises)) {
           exercises = now;
           return true;

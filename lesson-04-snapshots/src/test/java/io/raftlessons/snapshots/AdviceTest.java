@@ -2,6 +2,7 @@ package io.raftlessons.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Reads the messages in the sources of lessons 1 to 4. */
@@ -24,13 +24,10 @@ class AdviceTest {
   @Test
   void noMessageAdvisesToDeleteOrRestoreFiles() throws IOException {
     List<String> harmful = new ArrayList<>();
-    for (String lesson :
-        List.of("01-election", "02-replication", "03-membership", "04-snapshots")) {
-      try (Stream<Path> files = Files.walk(Path.of("..", "lesson-" + lesson, "src", "main"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          String joined = Files.readString(file).replaceAll("\"\\s*\\+ \"", "");
-          HARMFUL.matcher(joined).results().map(MatchResult::group).forEach(harmful::add);
-        }
+    for (Lesson lesson : Lesson.all().subList(0, 4)) {
+      for (Path file : lesson.productFiles()) {
+        String joined = Files.readString(file).replaceAll("\"\\s*\\+ \"", "");
+        HARMFUL.matcher(joined).results().map(MatchResult::group).forEach(harmful::add);
       }
     }
     assertThat(harmful).isEmpty();

@@ -28,7 +28,7 @@ final class Messages {
       text.append(Files.readString(root.resolve(script)));
     }
     for (Lesson lesson : Lesson.all()) {
-      for (Path file : lesson.javaFiles("main", "sim")) {
+      for (Path file : lesson.productFiles()) {
         text.append(Files.readString(file));
       }
     }
