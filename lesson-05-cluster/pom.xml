@@ -175,7 +175,7 @@
       <build><plugins><plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
         <executions><execution><id>browser</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-          <configuration><sources><source>src/browser/java</source></sources></configuration></execution></executions>
+          <configuration><sources><source>tools/browser/java</source></sources></configuration></execution></executions>
       </plugin></plugins></build>
     </profile>
     <profile>
@@ -187,11 +187,11 @@
         <dependency><groupId>org.teavm</groupId><artifactId>teavm-tooling</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
       </dependencies>
       <build>
-        <testResources><testResource><directory>src/page/resources</directory></testResource></testResources>
+        <testResources><testResource><directory>tools/page/resources</directory></testResource></testResources>
         <plugins><plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
           <executions><execution><id>page</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/page/java</source></sources></configuration></execution></executions>
+            <configuration><sources><source>tools/page/java</source></sources></configuration></execution></executions>
         </plugin></plugins>
       </build>
     </profile>

@@ -123,7 +123,7 @@ class PlaybackTest {
   @Test
   void everyRuleOfElectionsHasASentence() throws Exception {
     String checks =
-        Files.readString(Path.of("src/sim/java/io/raftlessons/sim/ElectionChecks.java"));
+        Files.readString(Path.of("support/simulator/main/java/io/raftlessons/sim/ElectionChecks.java"));
     assertThat(checks.split("new Violation\\(\\s*\"")).hasSizeGreaterThan(4);
     for (String part : checks.split("new Violation\\(\\s*\"")) {
       String name = part.substring(0, Math.max(0, part.indexOf('"')));

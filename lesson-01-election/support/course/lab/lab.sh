@@ -13,7 +13,7 @@ lesson=$(cd "$1" && pwd) || exit 1
 shift
 root=$(dirname "$lesson")
 # Lists the scenarios whose names differ from those of their scripts.
-scenarios=$root/lesson-01-election/src/course/resources/io/raftlessons/course/trace/scenarios.txt
+scenarios=$root/lesson-01-election/support/course/resources/io/raftlessons/course/trace/scenarios.txt
 
 fail() {
   printf 'lab: %s\n' "$1" >&2

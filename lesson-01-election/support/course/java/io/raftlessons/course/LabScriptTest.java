@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the first one succeeds, and the second one prints its arguments.
  */
 class LabScriptTest {
-  private static final String SCRIPT = "lesson-01-election/src/course/lab/lab.sh";
+  private static final String SCRIPT = "lesson-01-election/support/course/lab/lab.sh";
   private static final String MAVEN =
       """
       #!/bin/sh
