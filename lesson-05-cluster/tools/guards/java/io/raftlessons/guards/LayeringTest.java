@@ -60,6 +60,16 @@ class LayeringTest {
     slices().matching("io.raftlessons.(*)..").should().beFreeOfCycles().check(PRODUCT);
   }
 
+  /** Each subpackage counts separately, and so does the package {@code cluster} itself. */
+  @Test
+  void packagesOfLesson5HaveNoCycles() {
+    slices()
+        .matching("io.raftlessons.(**)")
+        .should()
+        .beFreeOfCycles()
+        .check(PRODUCT.that(JavaClass.Predicates.resideInAPackage("io.raftlessons.cluster..")));
+  }
+
   /**
    * The interfaces {@code Group} and {@code services.Leadership} hide Raft from their users. These
    * know only the messages of the key-value machine, and the class that builds them.

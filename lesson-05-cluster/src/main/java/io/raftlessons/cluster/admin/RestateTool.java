@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.raftlessons.cluster.services.ServiceCallException;
-import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Invocation;
 import java.util.List;
 import java.util.regex.Matcher;

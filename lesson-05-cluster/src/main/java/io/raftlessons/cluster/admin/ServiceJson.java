@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.admin;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftlessons.cluster.services.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.ServiceDirectory;
+import io.raftlessons.cluster.services.calls.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.Frame;

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.backup;
 
-import io.raftlessons.cluster.node.ClusterIdentity;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.wire.SnapshotMeta;

@@ -1,4 +1,4 @@
-/** Writes backups of a cluster and restores clusters from backups. */
+/** Writes and reads the backup files of a cluster. */
 @NullMarked
 package io.raftlessons.cluster.backup;
 

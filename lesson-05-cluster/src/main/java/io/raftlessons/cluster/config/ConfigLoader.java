@@ -1,6 +1,5 @@
 package io.raftlessons.cluster.config;
 
-import io.raftlessons.cluster.security.SecurityFiles;
 import io.raftlessons.cluster.text.Utf8Text;
 import java.io.CharConversionException;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.raftlessons.cluster.forward;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Forward;

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.ingress;
 
-import io.raftlessons.cluster.CallException;
+import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.http.ErrorJson;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.replication.keyvalue.wire.Reply;

@@ -1,15 +1,15 @@
 package io.raftlessons.cluster.ingress;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftlessons.cluster.CallException;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.http.HttpConnector;
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.JettyErrors;
 import io.raftlessons.cluster.ingress.Exchange.AnswerWriter;
 import io.raftlessons.cluster.router.Router;
-import io.raftlessons.cluster.security.HttpSecurity;
 import io.raftlessons.cluster.services.ServiceCallException;
-import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;

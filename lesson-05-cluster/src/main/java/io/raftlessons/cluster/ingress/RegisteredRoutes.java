@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.ingress;
 
 import io.raftlessons.cluster.http.DurationText;
-import io.raftlessons.cluster.services.ServiceCalls;
 import io.raftlessons.cluster.services.ServiceDirectory;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.InvocationIds;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.wire.Handler;

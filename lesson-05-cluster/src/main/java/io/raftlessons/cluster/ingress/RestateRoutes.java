@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.ingress;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.AwakeableId;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminHttp;
-import io.raftlessons.cluster.node.ClusterIdentity;
 import io.raftlessons.cluster.node.FirstMembers;
 import io.raftlessons.cluster.node.NodeMain;
 import io.raftlessons.cluster.node.StoppedNode;

@@ -1,6 +1,5 @@
 package io.raftlessons.cluster.launcher;
 
-import io.raftlessons.cluster.Main;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.node.NodeMain;
@@ -15,6 +14,9 @@ import java.util.Optional;
 
 /** Builds commands that start another process of this program with the same Java and class path. */
 final class NodeCommand {
+  /** The main class of the {@code cluster} command. The scripts and the jar name it, too. */
+  private static final String MAIN_CLASS = "io.raftlessons.cluster.Main";
+
   /** JVM options for processes that mostly wait: they start fast and need little memory. */
   private static final List<String> SMALL_JVM =
       List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
@@ -122,7 +124,7 @@ final class NodeCommand {
       arguments.add(UpCommand.CHAOS);
     }
     ProcessBuilder command =
-        java(SMALL_JVM, System.getProperty("java.class.path"), Main.class.getName(), arguments);
+        java(SMALL_JVM, System.getProperty("java.class.path"), MAIN_CLASS, arguments);
     command.command().addAll(0, List.of("/bin/sh", "-c", DETACHED, "sh"));
     command.environment().putAll(config.environment());
     return command;

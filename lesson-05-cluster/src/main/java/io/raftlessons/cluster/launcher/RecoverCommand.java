@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
-import io.raftlessons.cluster.node.ClusterIdentity;
 import io.raftlessons.cluster.node.StoppedNode;
 import io.raftlessons.cluster.node.StoppedNode.LogEnd;
 import io.raftlessons.cluster.operator.NodeCalls;

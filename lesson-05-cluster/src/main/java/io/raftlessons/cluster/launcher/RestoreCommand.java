@@ -1,9 +1,9 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.backup.BackupFile;
-import io.raftlessons.cluster.backup.Restoration;
 import io.raftlessons.cluster.config.ClusterConfig;
-import io.raftlessons.cluster.node.ClusterIdentity;
+import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;

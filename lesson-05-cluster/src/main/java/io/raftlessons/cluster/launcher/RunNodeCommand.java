@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
-import io.raftlessons.cluster.node.ClusterIdentity;
 import io.raftlessons.cluster.node.StandaloneNode;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.security.ClusterTls;

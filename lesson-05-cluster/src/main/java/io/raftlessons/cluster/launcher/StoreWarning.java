@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ClusterConfig;
-import io.raftlessons.cluster.node.ClusterIdentity;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.raftlessons.cluster.node;
 
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.capacity.ClusterVersion;
 import io.raftlessons.cluster.capacity.KeyCapacity;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
@@ -17,7 +17,7 @@ import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
-import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;

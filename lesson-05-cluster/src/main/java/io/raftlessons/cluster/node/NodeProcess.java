@@ -7,6 +7,7 @@ import io.raftlessons.cluster.admin.OldCommandRoutes;
 import io.raftlessons.cluster.admin.ServiceAdmin;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.admin.NodeView;
 import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;

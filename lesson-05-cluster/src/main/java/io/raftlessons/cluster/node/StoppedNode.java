@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.partition.ChainRecovery;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.SegmentedLogStore;

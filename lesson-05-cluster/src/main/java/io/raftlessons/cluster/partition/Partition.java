@@ -2,14 +2,14 @@ package io.raftlessons.cluster.partition;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.forward.ForwardingGroup;
 import io.raftlessons.cluster.forward.ForwardingGroup.Leader;
 import io.raftlessons.cluster.forward.ForwardingGroup.Member;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.cluster.log.Segment;

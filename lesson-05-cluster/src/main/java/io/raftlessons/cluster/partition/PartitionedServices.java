@@ -2,11 +2,11 @@ package io.raftlessons.cluster.partition;
 
 import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
 
-import io.raftlessons.cluster.Group;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.services.AttemptStart;
-import io.raftlessons.cluster.services.ServiceCalls;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.ServiceEvent;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.cluster.services.invoker.Invoker;
 import io.raftlessons.cluster.services.invoker.ServiceClient;

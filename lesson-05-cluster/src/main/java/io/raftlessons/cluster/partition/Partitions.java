@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.partition;
 
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.cluster.log.driver.LogNode;

@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.partition;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.runtime.EventLoop;
 import java.util.List;

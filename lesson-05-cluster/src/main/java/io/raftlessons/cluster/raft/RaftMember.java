@@ -1,12 +1,12 @@
 package io.raftlessons.cluster.raft;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.forward.ForwardingGroup;
 import io.raftlessons.cluster.forward.ForwardingGroup.Leader;
 import io.raftlessons.cluster.forward.ForwardingGroup.Member;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.s3;
 
-import io.raftlessons.cluster.security.SecurityFiles;
+import io.raftlessons.cluster.config.SecurityFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

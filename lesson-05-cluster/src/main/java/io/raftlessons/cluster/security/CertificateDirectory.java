@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.security;
 
 import io.raftlessons.cluster.config.ConfigException;
+import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.security;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.raftlessons.cluster.config.ConfigException;
+import io.raftlessons.cluster.config.SecurityFiles;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

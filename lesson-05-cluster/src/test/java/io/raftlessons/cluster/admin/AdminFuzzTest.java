@@ -2,10 +2,10 @@ package io.raftlessons.cluster.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.ingress.HttpFuzzRun;
 import io.raftlessons.cluster.ingress.HttpFuzzer;
 import io.raftlessons.cluster.ingress.HttpFuzzer.Good;
-import io.raftlessons.cluster.security.HttpSecurity;
 import io.raftlessons.sim.SimRandom;
 import java.io.IOException;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.raftlessons.cluster.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.archive.ArchiveStatus;
-import io.raftlessons.cluster.security.HttpSecurity;
+import io.raftlessons.cluster.http.HttpSecurity;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

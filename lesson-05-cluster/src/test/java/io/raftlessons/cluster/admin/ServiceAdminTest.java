@@ -2,7 +2,7 @@ package io.raftlessons.cluster.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.security.HttpSecurity;
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.LocalPartitions;

@@ -3,8 +3,8 @@ package io.raftlessons.cluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigException;
-import io.raftlessons.cluster.node.ClusterIdentity;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.snapshots.SnapshotChecksum;

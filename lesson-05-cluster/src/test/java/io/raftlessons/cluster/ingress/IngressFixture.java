@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.router.Router;
-import io.raftlessons.cluster.security.HttpSecurity;
 import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.ingress;
 
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.ingress;
 
-import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.protocol.wire.InputCommand;

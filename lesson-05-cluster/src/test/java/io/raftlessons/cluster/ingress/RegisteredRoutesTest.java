@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.Timer;
-import io.raftlessons.cluster.security.HttpSecurity;
+import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.FailureMetadata;
 import io.raftlessons.cluster.services.protocol.wire.Header;

@@ -2,10 +2,10 @@ package io.raftlessons.cluster.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.launcher.Commands.Result;
-import io.raftlessons.cluster.node.ClusterIdentity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.raftlessons.cluster.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.launcher.Commands.Result;
-import io.raftlessons.cluster.node.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

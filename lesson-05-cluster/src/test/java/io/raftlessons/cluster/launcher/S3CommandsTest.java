@@ -5,11 +5,11 @@ import static io.raftlessons.snapshots.TestSnapshots.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftlessons.cluster.backup.Restoration;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.launcher.Commands.Result;
-import io.raftlessons.cluster.node.ClusterIdentity;
+import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;

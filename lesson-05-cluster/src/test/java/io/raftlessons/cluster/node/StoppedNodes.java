@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import java.io.IOException;
 import java.util.List;
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.operator.wire.AddServerRequest;
 import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;

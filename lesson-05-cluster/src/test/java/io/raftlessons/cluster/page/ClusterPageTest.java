@@ -3,7 +3,7 @@ package io.raftlessons.cluster.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlessons.cluster.security.HttpSecurity;
+import io.raftlessons.cluster.http.HttpSecurity;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

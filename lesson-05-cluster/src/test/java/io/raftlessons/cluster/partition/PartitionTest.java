@@ -9,6 +9,7 @@ import io.raftlessons.cluster.log.ReferenceLogServer;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.Metadata;
+import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.Resources;
+import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;

@@ -2,8 +2,8 @@ package io.raftlessons.cluster.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.router.VirtualLoop;

@@ -2,11 +2,11 @@ package io.raftlessons.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;

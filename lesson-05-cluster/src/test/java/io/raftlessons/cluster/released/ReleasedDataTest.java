@@ -3,11 +3,11 @@ package io.raftlessons.cluster.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.backup.BackupFile;
-import io.raftlessons.cluster.backup.Restoration;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.launcher.Commands;
-import io.raftlessons.cluster.node.ClusterIdentity;
+import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.released.ReleasedData.Exchange;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.cluster.s3.S3SnapshotStore;

@@ -1,9 +1,9 @@
 package io.raftlessons.cluster.router;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import java.time.Duration;

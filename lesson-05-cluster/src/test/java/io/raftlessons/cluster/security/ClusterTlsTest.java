@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.cluster.config.ConfigException;
+import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.config.TlsFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.security;
 
+import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.config.TlsFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
 import io.raftlessons.runtime.PeerTls;
@@ -12,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** Signs certificates for the nodes of a test cluster, and writes them to files. */
-final class TestAuthority {
+public final class TestAuthority {
   private static final Duration DAY = Duration.ofDays(1);
 
   private final Path directory;
@@ -20,7 +21,7 @@ final class TestAuthority {
   private final Instant now = Instant.now();
   private final CertificateAuthority authority;
 
-  TestAuthority(Path parent, String cluster) throws IOException {
+  public TestAuthority(Path parent, String cluster) throws IOException {
     directory = Files.createTempDirectory(parent, "authority");
     this.cluster = cluster;
     authority = CertificateAuthority.create(cluster, now.minus(DAY), now.plus(DAY));
@@ -28,25 +29,25 @@ final class TestAuthority {
   }
 
   /** Returns the file with the authority's certificate. */
-  Path file() {
+  public Path file() {
     return directory.resolve("ca.pem");
   }
 
   /** Issues a certificate that has been valid for a day. */
-  Identity issue(String name, Instant until) {
+  public Identity issue(String name, Instant until) {
     return issue(List.of(name), until);
   }
 
-  Identity issue(List<String> names, Instant until) {
+  public Identity issue(List<String> names, Instant until) {
     return authority.issue("test", names, now.minus(DAY), until);
   }
 
   /** Returns the settings of a node with a new certificate, which contains no host name. */
-  ClusterTls node(String node) throws IOException {
+  public ClusterTls node(String node) throws IOException {
     return read(node, issue(node + "." + cluster, now.plus(DAY)));
   }
 
-  ClusterTls read(String node, Identity identity) throws IOException {
+  public ClusterTls read(String node, Identity identity) throws IOException {
     Path files = Files.createTempDirectory(directory, node);
     Path certificate = files.resolve("certificate.pem");
     Path key = files.resolve("key.pem");

@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.sim;
 
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.replication.history.History;
 import io.raftlessons.replication.history.Operation;

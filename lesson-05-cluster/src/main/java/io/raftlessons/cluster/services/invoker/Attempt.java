@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.services.invoker;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.protocol.Frame;

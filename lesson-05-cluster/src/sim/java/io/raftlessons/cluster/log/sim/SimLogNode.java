@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.log.sim;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;

@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.services.sim;
 
 import io.raftlessons.cluster.services.ServiceCallException;
-import io.raftlessons.cluster.services.ServiceCalls;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.InvocationIds;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.protocol.wire.Signal;

@@ -14,7 +14,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;

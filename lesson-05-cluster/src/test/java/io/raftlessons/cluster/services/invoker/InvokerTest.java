@@ -8,7 +8,7 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.CallException.Outcome;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.wire.ServiceReply;

@@ -4,11 +4,11 @@ import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.wire.Room;
-import io.raftlessons.cluster.services.ServiceCalls;
 import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Divide;

@@ -1,8 +1,7 @@
-package io.raftlessons.cluster.security;
+package io.raftlessons.cluster.config;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.raftlessons.cluster.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +20,7 @@ public final class SecurityFiles {
   private SecurityFiles() {}
 
   /** Reads a file. Throws a {@link ConfigException} if that is not possible. */
-  static byte[] read(Path file) {
+  public static byte[] read(Path file) {
     try {
       if (Files.size(file) > MAX_BYTES) {
         throw new ConfigException(

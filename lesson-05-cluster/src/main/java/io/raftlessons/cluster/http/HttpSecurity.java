@@ -1,8 +1,8 @@
-package io.raftlessons.cluster.security;
+package io.raftlessons.cluster.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlessons.cluster.http.JettyErrors;
+import io.raftlessons.cluster.security.ClusterTls;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.Set;

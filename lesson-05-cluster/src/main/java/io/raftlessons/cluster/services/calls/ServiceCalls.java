@@ -1,4 +1,4 @@
-package io.raftlessons.cluster.services;
+package io.raftlessons.cluster.services.calls;
 
 import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
 
@@ -6,9 +6,13 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftlessons.cluster.CallException;
-import io.raftlessons.cluster.Group;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.idempotency.Refusals;
+import io.raftlessons.cluster.services.ServiceCallException;
+import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.services.ServiceDirectory;
+import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ServiceMachine;

@@ -1,4 +1,4 @@
-package io.raftlessons.cluster;
+package io.raftlessons.cluster.group;
 
 import io.raftlessons.cluster.config.Reads;
 import java.util.concurrent.CompletableFuture;

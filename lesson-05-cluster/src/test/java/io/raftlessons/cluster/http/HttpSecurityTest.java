@@ -1,11 +1,12 @@
-package io.raftlessons.cluster.security;
+package io.raftlessons.cluster.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlessons.cluster.http.HttpConnector;
+import io.raftlessons.cluster.http.HttpSecurity.TokenGuard;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
-import io.raftlessons.cluster.security.HttpSecurity.TokenGuard;
+import io.raftlessons.cluster.security.ClusterTls;
+import io.raftlessons.cluster.security.TestAuthority;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,11 +1,12 @@
-package io.raftlessons.cluster.services;
+package io.raftlessons.cluster.services.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlessons.cluster.Group;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.router.VirtualLoop;
+import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import java.time.Duration;

@@ -1,6 +1,5 @@
-package io.raftlessons.cluster.node;
+package io.raftlessons.cluster.config;
 
-import io.raftlessons.cluster.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

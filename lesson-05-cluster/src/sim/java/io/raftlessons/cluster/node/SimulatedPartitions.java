@@ -1,8 +1,8 @@
-package io.raftlessons.cluster.partition;
+package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
-import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.sim.ReachCounters;

@@ -1,4 +1,4 @@
-package io.raftlessons.cluster;
+package io.raftlessons.cluster.group;
 
 import java.util.Objects;
 import java.util.concurrent.CompletionException;

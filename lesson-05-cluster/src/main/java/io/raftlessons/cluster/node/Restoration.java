@@ -1,9 +1,7 @@
-package io.raftlessons.cluster.backup;
+package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.config.ClusterConfig;
-import io.raftlessons.cluster.node.ClusterIdentity;
-import io.raftlessons.cluster.node.FirstMembers;
-import io.raftlessons.cluster.node.StoppedNode;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.s3.ObjectStoreException;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
