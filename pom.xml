@@ -46,11 +46,11 @@
     <argLine/>
     <!-- The code that the tests run on: "reference", or "mine" for the student's classes. See io.raftlessons.course.StudentImplementation. -->
     <raft.impl>reference</raft.impl>
-    <!-- If this text contains names of lessons, tests run only in these lessons. See io.raftlessons.course.OnlySelected. -->
+    <!-- If this text contains names of lessons, tests run only in these lessons. See io.raftlessons.course.testrun.OnlySelected. -->
     <raft.selected/>
     <!-- A value for raft.selected: the modules that the option -pl names. With the word "of", Maven passes the list as text. -->
     <selected.modules>of ${session.request.selectedProjects}</selected.modules>
-    <!-- Time limit for a single test, in seconds. 0 means no limit. See io.raftlessons.course.TestTimeLimit. -->
+    <!-- Time limit for a single test, in seconds. 0 means no limit. See io.raftlessons.course.testrun.TestTimeLimit. -->
     <test.seconds>0</test.seconds>
     <!-- Log level for the messages that say how many runs a simulation or exploration had. -->
     <sim.log>INFO</sim.log>

@@ -4,7 +4,7 @@
 #
 # The first call compiles the lessons with Maven. Later calls start Java directly, and Maven runs
 # again only if a file outside of src/exercise has changed. The student's files are compiled in
-# memory: see io.raftlessons.course.Lab.
+# memory: see io.raftlessons.course.lab.Lab.
 set -u
 unset CDPATH
 
@@ -178,7 +178,7 @@ start_java() { # option for the archive of classes, other options, arguments
   # shellcheck disable=SC2086 # options are words without spaces
   exec "$java" "$archive" -Xlog:disable -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8 \
     -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dtest.seconds=12 -Dsim.log=WARN $others \
-    -cp "$(cat "$state/classpath")" io.raftlessons.course.Lab "$@"
+    -cp "$(cat "$state/classpath")" io.raftlessons.course.lab.Lab "$@"
 }
 
 run() {

@@ -1,6 +1,17 @@
 package io.raftlessons.course;
 
-import io.raftlessons.course.Bug.Edit;
+import io.raftlessons.course.bugs.Bug;
+import io.raftlessons.course.bugs.Bug.Edit;
+import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.bugs.ZooJvm;
+import io.raftlessons.course.grading.GradeLesson;
+import io.raftlessons.course.hunt.Hunt;
+import io.raftlessons.course.submissions.EqualCode;
+import io.raftlessons.course.submissions.GradeFolder;
+import io.raftlessons.course.submissions.Gradescope;
+import io.raftlessons.course.submissions.Roster;
+import io.raftlessons.course.testrun.OnlySelected;
+import io.raftlessons.course.testrun.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +27,11 @@ import org.junit.jupiter.api.Test;
  * The Maven commands for a lesson that do more than run its tests. Each command is a test method
  * with its own tag, and a profile in the root pom selects this tag.
  */
-abstract class CourseCommands {
+public abstract class CourseCommands {
   private final Lesson lesson = Lesson.current();
 
   /** Returns the bugs of this lesson with a given id, or all bugs if the id is "". */
-  abstract List<Bug> chosen(String id) throws IOException;
+  protected abstract List<Bug> chosen(String id) throws IOException;
 
   /** {@code -Pbug -Dbug=E03}: describes the bug, and runs the tests that detect it. */
   @Tag("bug")

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * of lines below it. The lines of such a block are indented by four spaces, which are not part of
  * the value. The caller takes each value once, and a value that remains has an unknown key.
  */
-final class Fields {
+public final class Fields {
   private static final Pattern LINE = Pattern.compile("([a-z]+(?:-[a-z]+)?(?:-[0-9]+)?):(.*)");
   private static final String INDENT = "    ";
 
@@ -28,7 +28,7 @@ final class Fields {
    * @param first the number of the first line in its file
    * @param broken creates the exception for a problem
    */
-  Fields(List<String> lines, int first, Function<String, RuntimeException> broken) {
+  public Fields(List<String> lines, int first, Function<String, RuntimeException> broken) {
     this.broken = broken;
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
@@ -66,12 +66,12 @@ final class Fields {
     return block;
   }
 
-  boolean has(String key) {
+  public boolean has(String key) {
     return values.containsKey(key);
   }
 
   /** Removes and returns a value that must exist and must not be empty. */
-  String take(String key) {
+  public String take(String key) {
     String value = takeIfThere(key);
     if (value == null || value.isEmpty()) {
       throw broken("'" + key + "' is missing");
@@ -79,18 +79,18 @@ final class Fields {
     return value;
   }
 
-  @Nullable String takeIfThere(String key) {
+  public @Nullable String takeIfThere(String key) {
     return values.remove(key);
   }
 
   /** Checks that the caller has taken all values. */
-  void end() {
+  public void end() {
     if (!values.isEmpty()) {
       throw broken("unknown keys: " + new TreeSet<>(values.keySet()));
     }
   }
 
-  RuntimeException broken(String problem) {
+  public RuntimeException broken(String problem) {
     return broken.apply(problem);
   }
 }

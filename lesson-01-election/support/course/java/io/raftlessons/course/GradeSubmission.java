@@ -1,5 +1,10 @@
 package io.raftlessons.course;
 
+import io.raftlessons.course.grading.Score;
+import io.raftlessons.course.grading.ScoreFiles;
+import io.raftlessons.course.grading.ScoreText;
+import io.raftlessons.course.submissions.Grader;
+import io.raftlessons.course.submissions.Sandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +39,6 @@ public final class GradeSubmission {
               results.put(
                   "output", String.join("\n", text) + "\n" + String.join("\n", bugHunt.lines()));
             });
-    Files.writeString(Path.of(args[1]), Json.of(results) + "\n");
+    Files.writeString(Path.of(args[1]), Json.readable(results) + "\n");
   }
 }

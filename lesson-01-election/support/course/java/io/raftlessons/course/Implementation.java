@@ -2,6 +2,8 @@ package io.raftlessons.course;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftlessons.course.exercise.StudentClasses;
+import io.raftlessons.course.exercise.StudentPart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;

@@ -1,5 +1,8 @@
 package io.raftlessons.course;
 
+import io.raftlessons.course.bugs.BrokenBugException;
+import io.raftlessons.course.bugs.Bug;
+import io.raftlessons.course.bugs.BugFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +54,7 @@ public record Lesson(Path directory) {
     return in(root);
   }
 
-  static List<Lesson> in(Path root) throws IOException {
+  public static List<Lesson> in(Path root) throws IOException {
     return list(root, "lesson-*").stream().map(Lesson::new).toList();
   }
 

@@ -12,7 +12,7 @@ public final class NotStarted extends TestAbortedException {
 
   private final String exercise;
 
-  NotStarted(String exercise) {
+  public NotStarted(String exercise) {
     super("exercise " + exercise + " is not started");
     this.exercise = exercise;
   }

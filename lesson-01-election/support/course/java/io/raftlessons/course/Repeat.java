@@ -1,5 +1,6 @@
 package io.raftlessons.course;
 
+import io.raftlessons.course.exercise.ExerciseId;
 import java.util.Optional;
 
 /** Creates the command that runs a test again. */
@@ -28,7 +29,8 @@ public final class Repeat {
    * @param alone the exercise that is graded alone, while the reference's code replaces the
    *     exercises after it
    */
-  static String command(String module, String test, boolean mine, Optional<ExerciseId> alone) {
+  public static String command(
+      String module, String test, boolean mine, Optional<ExerciseId> alone) {
     return mine
         ? "./lab " + alone.map(exercise -> exercise + " ").orElse("") + test
         : "./mvnw -q -pl " + module + " -am test -Dtest='" + test + "'";

@@ -30,12 +30,12 @@ public enum Section {
   }
 
   /** Returns whether each test of this section takes only milliseconds. */
-  boolean isShort() {
+  public boolean isShort() {
     return this == RULES || this == SCENARIOS;
   }
 
   /** Returns the name of the section in a report. */
-  String inWords() {
+  public String inWords() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

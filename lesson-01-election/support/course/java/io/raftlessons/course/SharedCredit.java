@@ -6,10 +6,10 @@ import org.junit.jupiter.api.TestReporter;
  * Reports the partial result of a graded test. The test must call these methods before it fails.
  */
 public final class SharedCredit {
-  static final String CLEAN = "graded.clean";
-  static final String TOTAL = "graded.total";
-  static final String SEED = "graded.seed";
-  static final String STEP = "graded.step";
+  public static final String CLEAN = "graded.clean";
+  public static final String TOTAL = "graded.total";
+  public static final String SEED = "graded.seed";
+  public static final String STEP = "graded.step";
 
   private final TestReporter reporter;
 

@@ -1,5 +1,7 @@
 package io.raftlessons.course;
 
+import io.raftlessons.course.exercise.ExerciseId;
+import io.raftlessons.course.exercise.StudentCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +25,15 @@ import java.util.stream.Stream;
  */
 public final class StudentImplementation {
   /** System property for the exercises that are not written, if the files are compiled already. */
-  static final String OPEN = "raft.open";
+  public static final String OPEN = "raft.open";
 
   /** System property for the exercise whose code is replaced to find out whether it is at fault. */
-  static final String TRIED = "raft.tried";
+  public static final String TRIED = "raft.tried";
 
   private StudentImplementation() {}
 
   /** Returns the lessons whose code comes from the student. */
-  static List<Lesson> lessons() throws IOException {
+  public static List<Lesson> lessons() throws IOException {
     if (!isChosen()) {
       return List.of();
     }
@@ -51,7 +53,7 @@ public final class StudentImplementation {
   }
 
   /** Returns the exercises that the student has not written. */
-  static Set<String> open() throws IOException {
+  public static Set<String> open() throws IOException {
     String known = System.getProperty(OPEN);
     if (known != null) {
       return Set.of(known.split(","));
@@ -64,15 +66,15 @@ public final class StudentImplementation {
   }
 
   /** Returns the exercise that is graded alone; empty if all are graded. */
-  static Optional<ExerciseId> alone() {
+  public static Optional<ExerciseId> alone() {
     return Optional.ofNullable(System.getProperty("ex")).map(ExerciseId::of);
   }
 
   /**
    * Returns a predicate for the exercises in which the reference's code runs, whatever the student
-   * wrote: all except the one that is graded alone, and the one that {@link ExerciseAtFault} tries.
+   * wrote: all except the one that is graded alone, and the one that {@code ExerciseAtFault} tries.
    */
-  static Predicate<ExerciseId> replaced() {
+  public static Predicate<ExerciseId> replaced() {
     Optional<ExerciseId> alone = alone();
     Optional<ExerciseId> tried = Optional.ofNullable(System.getProperty(TRIED)).map(ExerciseId::of);
     return exercise ->
@@ -81,13 +83,13 @@ public final class StudentImplementation {
   }
 
   /** Returns the source root that contains the student's files. */
-  static Path root(Lesson lesson) {
+  public static Path root(Lesson lesson) {
     String root = System.getProperty("raft.exercises");
     return root == null ? lesson.directory().resolve("src/exercise/java") : Path.of(root);
   }
 
   /** Returns the student's files, without the tests. */
-  static List<Path> files(Lesson lesson) throws IOException {
+  public static List<Path> files(Lesson lesson) throws IOException {
     try (Stream<Path> all = Files.walk(root(lesson))) {
       return all.filter(file -> file.getFileName().toString().matches("My\\w*(?<!Test)\\.java"))
           .sorted()
@@ -96,7 +98,7 @@ public final class StudentImplementation {
   }
 
   /** Runs tests in this JVM on the student's files in another source root. */
-  static <T> T whileTesting(Path exercises, Supplier<T> tests) {
+  public static <T> T whileTesting(Path exercises, Supplier<T> tests) {
     return with(Map.of("raft.impl", "mine", "raft.exercises", exercises.toString()), tests);
   }
 
@@ -105,7 +107,7 @@ public final class StudentImplementation {
    *
    * @param settings the other properties; the value "" removes a property
    */
-  static <T> T with(Map<String, String> settings, Supplier<T> tests) {
+  public static <T> T with(Map<String, String> settings, Supplier<T> tests) {
     Properties before = new Properties();
     before.putAll(System.getProperties());
     try {

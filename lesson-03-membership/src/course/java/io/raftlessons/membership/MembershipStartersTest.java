@@ -1,6 +1,6 @@
 package io.raftlessons.membership;
 
-import io.raftlessons.course.StarterSuite;
+import io.raftlessons.course.exercise.StarterSuite;
 import java.util.List;
 
 class MembershipStartersTest extends StarterSuite {

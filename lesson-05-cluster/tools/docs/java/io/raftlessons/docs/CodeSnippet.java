@@ -1,7 +1,7 @@
 package io.raftlessons.docs;
 
-import io.raftlessons.course.Assignment;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.Assignment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.raftlessons.docs;
 
 import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.Settings;
-import io.raftlessons.course.Assignment;
-import io.raftlessons.course.GradedTest;
-import io.raftlessons.course.GradedTests;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RuleBook;
 import io.raftlessons.course.Section;
+import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.grading.GradedTest;
+import io.raftlessons.course.grading.GradedTests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftlessons.course.play;
 
-import io.raftlessons.course.trace.Json;
+import io.raftlessons.course.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

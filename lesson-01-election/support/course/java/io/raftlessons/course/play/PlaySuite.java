@@ -2,11 +2,11 @@ package io.raftlessons.course.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.MutantCompiler;
-import io.raftlessons.course.MutantLoader;
+import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.bugs.MutantLoader;
 import io.raftlessons.course.play.Playback.Stop;
-import io.raftlessons.course.trace.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.raftlessons.course.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Json;
 import io.raftlessons.course.play.Playback.Stop;
-import io.raftlessons.course.trace.Json;
 import io.raftlessons.script.ElectionPlay;
 import io.raftlessons.script.Script;
 import io.raftlessons.script.Situation;
@@ -123,7 +123,8 @@ class PlaybackTest {
   @Test
   void everyRuleOfElectionsHasASentence() throws Exception {
     String checks =
-        Files.readString(Path.of("support/simulator/main/java/io/raftlessons/sim/ElectionChecks.java"));
+        Files.readString(
+            Path.of("support/simulator/main/java/io/raftlessons/sim/ElectionChecks.java"));
     assertThat(checks.split("new Violation\\(\\s*\"")).hasSizeGreaterThan(4);
     for (String part : checks.split("new Violation\\(\\s*\"")) {
       String name = part.substring(0, Math.max(0, part.indexOf('"')));

@@ -1,6 +1,6 @@
 package io.raftlessons.course.play;
 
-import io.raftlessons.course.trace.Json;
+import io.raftlessons.course.Json;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;

@@ -3,6 +3,7 @@ package io.raftlessons.course.trace;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Json;
 import io.raftlessons.course.RuleBook;
 import io.raftlessons.course.trace.Recording.Event;
 import io.raftlessons.course.trace.Recording.Message;

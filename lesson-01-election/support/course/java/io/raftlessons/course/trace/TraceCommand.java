@@ -2,8 +2,8 @@ package io.raftlessons.course.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.course.OnlySelected;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.testrun.OnlySelected;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.raftlessons.course.trace;
 
+import io.raftlessons.course.Json;
 import io.raftlessons.course.trace.Recording.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,0 +1,112 @@
+package io.raftlessons.course.exercise;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.objectweb.asm.Type;
+
+/**
+ * A method that a student writes. The reference's class has the solution, and its superclass
+ * declares the method and describes what it must do.
+ *
+ * @param part the class that the method belongs to
+ * @param name the name of the method, such as {@code onRequestVote}
+ */
+public record ExerciseMethod(StudentPart part, String name) {
+  /**
+   * Parses a name such as {@code election.ReferenceElection#onRequestVote}. The class may belong to
+   * a later lesson, which is not on the class path.
+   */
+  static ExerciseMethod of(Lesson lesson, String text) {
+    String[] names = text.split("#");
+    return new ExerciseMethod(new StudentPart(lesson, names[0]), names[1]);
+  }
+
+  /** Returns the descriptors of the methods of this name in the class file of the reference. */
+  List<String> descriptors() {
+    try {
+      List<String> found =
+          Arrays.stream(
+                  Class.forName(part.solution(), false, ExerciseMethod.class.getClassLoader())
+                      .getDeclaredMethods())
+              .filter(method -> method.getName().equals(name) && !method.isBridge())
+              .map(Type::getMethodDescriptor)
+              .toList();
+      if (found.isEmpty()) {
+        throw new IllegalArgumentException(part.solution() + " has no method " + name);
+      }
+      return found;
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException(e);
+    }
+  }
+
+  /** Returns the description of the method and its signature, as the student's class needs them. */
+  List<String> contract() throws IOException {
+    List<String> lines = new ArrayList<>(lines(part.base()));
+    String declaration =
+        lines.stream().dropWhile(line -> !isDeclaration(line)).collect(Collectors.joining("\n"));
+    lines = new ArrayList<>(lines.stream().takeWhile(line -> !isDeclaration(line)).toList());
+    if (!lines.contains("  @Override")) {
+      lines.add("  @Override");
+    }
+    String visible = declaration.matches("(?s)  (public|protected) .*") ? "" : "public ";
+    lines.addAll(
+        ("  " + visible + declaration.strip())
+            .replace("abstract ", "")
+            .replaceFirst("(?s);.*", "")
+            .lines()
+            .toList());
+    return lines;
+  }
+
+  /** Returns the reference's method. */
+  public List<String> solution() throws IOException {
+    return lines(part.reference());
+  }
+
+  /** Returns whether these lines of a source file contain the reference's method. */
+  boolean isIn(Path file, List<String> lines) {
+    return file.equals(part.reference()) && lines.stream().anyMatch(this::isDeclaration);
+  }
+
+  /** Returns the lines of the method in a file, with its Javadoc and its annotations. */
+  private List<String> lines(Path file) throws IOException {
+    List<String> all = Files.readAllLines(file);
+    int at = 0;
+    while (at < all.size() && !isDeclaration(all.get(at))) {
+      at++;
+    }
+    if (at == all.size()) {
+      throw new IllegalArgumentException(file + " has no method " + name);
+    }
+    int first = at;
+    while (all.get(first - 1).startsWith("  ")) {
+      first--;
+    }
+    int last = at;
+    while (!all.get(last).matches(".*[;{]")) {
+      last++;
+    }
+    if (all.get(last).endsWith("{")) {
+      last += all.subList(last, all.size()).indexOf("  }");
+    }
+    return all.subList(first, last + 1);
+  }
+
+  /** The sources have a uniform format: only members of the class have two blanks before them. */
+  private boolean isDeclaration(String line) {
+    return Pattern.matches("  \\w[^=;(]*\\b" + name + "\\(.*", line);
+  }
+
+  @Override
+  public String toString() {
+    return part.name() + "." + name;
+  }
+}

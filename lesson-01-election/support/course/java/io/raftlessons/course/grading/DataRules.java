@@ -1,0 +1,59 @@
+package io.raftlessons.course.grading;
+
+import io.raftlessons.course.RuleBook;
+import io.raftlessons.course.Section;
+import io.raftlessons.course.grading.Grade.State;
+import io.raftlessons.course.grading.Score.Line;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds out whether a failed test shows that a rule which protects data is broken. */
+final class DataRules {
+  /** Matches the failure of a simulation: the seed, the step, and the check that failed. */
+  private static final Pattern CHECK = Pattern.compile("(?s)seed \\d+ step \\d+: ([A-Z]\\w*): .*");
+
+  /** The checks of a simulation whose failure does not mean that data is lost or wrong. */
+  private static final Set<String> HARMLESS =
+      Set.of(
+          "Liveness",
+          "Stability",
+          "Progress",
+          "NoLonger",
+          "NoServerStops",
+          "StopsAtAnError",
+          "LogIsBounded",
+          "EverybodyIsTold",
+          "DiskRefused",
+          "OnlyRaftExceptions",
+          "OnlyKnownExceptions");
+
+  private final RuleBook book = RuleBook.read();
+
+  /**
+   * Returns the id of the first broken rule that protects data, such as {@code RV-2}; empty if
+   * there is none.
+   */
+  Optional<String> firstBroken(List<Line> lines) {
+    return lines.stream()
+        .filter(line -> line.grade().state() == State.FAILED && concernsData(line))
+        .flatMap(line -> line.test().rules().stream())
+        .filter(id -> book.find(id).filter(RuleBook.Entry::protectsData).isPresent())
+        .findFirst();
+  }
+
+  /**
+   * Returns whether a failure concerns data. A simulation checks many things at once, so its
+   * failure concerns data only if the check that failed does. A scenario compares each step with
+   * the reference, and a run that takes another way may be right.
+   */
+  private static boolean concernsData(Line line) {
+    Matcher check = CHECK.matcher(line.grade().why());
+    Section section = line.test().section();
+    return check.matches()
+        ? !HARMLESS.contains(check.group(1))
+        : section != Section.SIMULATION && section != Section.SCENARIOS;
+  }
+}

@@ -1,0 +1,99 @@
+package io.raftlessons.course.grading;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.Points;
+import io.raftlessons.course.UsageException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/** Finds the tests that are worth points. */
+public final class GradedTests {
+  /**
+   * The names of test classes. Those of the package {@code browser} cannot be loaded without the
+   * libraries of the Maven profile of this name.
+   */
+  private static final Pattern TESTS =
+      Pattern.compile("io\\.raftlessons\\.(?!browser\\.).*Test(\\$.*)?");
+
+  private GradedTests() {}
+
+  /**
+   * Returns the graded tests of a lesson, sorted by id. The tests of the lesson must be compiled.
+   * Tests that the lesson inherits from an earlier lesson are not graded again.
+   */
+  public static List<GradedTest> of(Lesson lesson) {
+    List<GradedTest> tests = new ArrayList<>();
+    for (Class<?> type :
+        ReflectionSupport.findAllClassesInClasspathRoot(
+            lesson.directory().resolve("target/test-classes").toUri(),
+            type -> !Modifier.isAbstract(type.getModifiers()),
+            TESTS.asMatchPredicate())) {
+      for (GradedTest test : in(type)) {
+        if (test.lesson().equals(lesson.number())) {
+          tests.add(test);
+        }
+      }
+    }
+    tests.sort(Comparator.comparing(GradedTest::id));
+    return tests;
+  }
+
+  /**
+   * Returns the tests that a command line names.
+   *
+   * @param names names separated by commas, each of the form {@code Class}, {@code method} or
+   *     {@code Class#method}. {@code *} stands for any letters, and the name of a class also
+   *     selects the tests in its nested classes
+   * @throws UsageException if a name matches no test
+   */
+  static List<GradedTest> named(List<GradedTest> tests, String names) {
+    Set<GradedTest> named = new LinkedHashSet<>();
+    for (String name : names.split(",")) {
+      Pattern pattern = Pattern.compile("\\Q" + name.strip().replace("*", "\\E.*\\Q") + "\\E");
+      List<GradedTest> found =
+          tests.stream()
+              .filter(test -> names(test).stream().anyMatch(pattern.asMatchPredicate()))
+              .toList();
+      if (found.isEmpty()) {
+        Set<String> known = new TreeSet<>();
+        tests.forEach(test -> known.addAll(names(test).subList(0, 3)));
+        throw UsageException.unknown("graded test", name.strip(), known);
+      }
+      named.addAll(found);
+    }
+    return List.copyOf(named);
+  }
+
+  private static List<String> names(GradedTest test) {
+    String method = test.id().substring(test.id().indexOf('#') + 1);
+    String type = test.id().replaceFirst("#.*", "").replaceFirst(".*\\.", "");
+    String nested = test.selector().replaceFirst("#.*", "");
+    return List.of(type + "#" + method, method, type, test.selector(), nested, test.id());
+  }
+
+  /**
+   * Returns the graded tests of a class, including inherited ones, but without those in nested
+   * classes.
+   */
+  static List<GradedTest> in(Class<?> type) {
+    List<GradedTest> tests = new ArrayList<>();
+    for (Method method :
+        ReflectionSupport.findMethods(
+            type,
+            candidate -> AnnotationSupport.isAnnotated(candidate, Points.class),
+            HierarchyTraversalMode.TOP_DOWN)) {
+      GradedTest.of(type, method).ifPresent(tests::add);
+    }
+    return tests;
+  }
+}

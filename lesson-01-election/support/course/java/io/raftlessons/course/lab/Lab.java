@@ -1,0 +1,175 @@
+package io.raftlessons.course.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.exercise.ExerciseId;
+import io.raftlessons.course.exercise.ExerciseMethod;
+import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.exercise.Starter;
+import io.raftlessons.course.grading.GradeLesson;
+import io.raftlessons.course.grading.GradeRun;
+import io.raftlessons.script.ScriptException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs the commands of the script {@code lab} that need the classes of a lesson. The script starts
+ * this class in the directory of the lesson, and has already checked the number of arguments.
+ *
+ * <p>The exit code is 0 if nothing failed, 1 if a test failed or the student's files do not
+ * compile, 2 if an argument is wrong, and 3 if {@code watch} needs a new JVM.
+ */
+public final class Lab {
+  private static final int FAILED = 1;
+  private static final int WRONG_ARGUMENT = 2;
+  private static final int START_AGAIN = 3;
+
+  private Lab() {}
+
+  public static void main(String[] args) throws IOException, InterruptedException {
+    int status;
+    try {
+      if (args.length > 0 && args[0].equals("watch")) {
+        watch(List.of(args).subList(1, args.length));
+        status = START_AGAIN;
+      } else {
+        status = run(List.of(args)) ? 0 : FAILED;
+      }
+    } catch (CompilerErrors e) {
+      System.out.println(e.getMessage());
+      status = FAILED;
+    } catch (UsageException | ScriptException e) {
+      System.out.println("lab: " + e.getMessage());
+      status = WRONG_ARGUMENT;
+    }
+    System.exit(status); // ends the JVM even if an endless test is still running
+  }
+
+  private static boolean run(List<String> args) throws IOException, InterruptedException {
+    switch (args.isEmpty() ? "" : args.get(0)) {
+      case "start":
+        start(args.get(1)).forEach(System.out::println);
+        return true;
+      case "solution":
+        return solution(args.get(1), args.contains("--now"));
+      case "hint":
+        Path seen = Lesson.current().directory().resolve("target/hints");
+        System.out.print(Hints.in(seen).next(exercise(args.get(1))));
+        return true;
+      case "bug":
+        System.setProperty("bug", args.get(1));
+        return LabTests.tagged("BugsTest", "bug");
+      case "hunt":
+        return LabTests.tagged("BugsTest", "hunt");
+      case "trace":
+        System.setProperty(args.get(1).matches("\\d+") ? "sim.seed" : "scenario", args.get(1));
+        return LabTests.named(List.of("\\w+TraceCommand"));
+      case "play":
+        LabPlay.run(args.subList(1, args.size()));
+        return true;
+      case "reference":
+        return LabTests.named(args.subList(1, args.size()));
+      case "rehearse":
+        return rehearse();
+      default:
+        return gradeOnce(args, System.out);
+    }
+  }
+
+  /**
+   * Runs all graded tests on a complete solution, without a score. The script lets Java archive the
+   * classes that this run loads. The student's files would load too few, because the tests of an
+   * exercise only run when it is written.
+   */
+  private static boolean rehearse() throws IOException {
+    Path solution = Path.of("target/lab/rehearsal");
+    Starter.write(Lesson.current(), solution, exercise -> true);
+    System.setProperty("raft.exercises", solution.toString());
+    System.setProperty("grade.seeds", "4");
+    return gradeOnce(List.of("*"), System.out);
+  }
+
+  /** Adds the methods of an exercise, or of all exercises, to the student's files. */
+  private static List<String> start(String which) throws IOException {
+    List<Assignment> all = Assignment.of(Lesson.current());
+    List<String> lines = new ArrayList<>();
+    if (!which.equals("--all")) {
+      Assignment exercise = exercise(which);
+      lines.addAll(exercise.task());
+      all = List.of(exercise);
+    }
+    List<String> changed = Starter.add(all);
+    lines.addAll(
+        changed.isEmpty() ? List.of("Your files already contain these methods.") : changed);
+    return lines;
+  }
+
+  private static Assignment exercise(String id) throws IOException {
+    return Assignment.find(Assignment.of(Lesson.current()), ExerciseId.known(id).toString());
+  }
+
+  /** Prints the solution of an exercise if the student's code passes its rules and scenarios. */
+  private static boolean solution(String id, boolean now) throws IOException {
+    Assignment exercise = exercise(id);
+    System.setProperty(GradeLesson.ONLY_SHORT, "true");
+    PrintStream out = System.out; // after an endless test, System.out stays captured
+    ByteArrayOutputStream report = new ByteArrayOutputStream();
+    if (!now && !gradeOnce(List.of(id), new PrintStream(report, true, UTF_8))) {
+      out.print(report.toString(UTF_8));
+      out.printf("./lab solution %s --now prints the solution anyway.%n", id);
+      return false;
+    }
+    for (ExerciseMethod method : exercise.methods()) {
+      System.out.println();
+      method.solution().forEach(System.out::println);
+    }
+    return true;
+  }
+
+  /**
+   * Grades again whenever the student saves a file. The JVM keeps running, which saves several
+   * seconds each time. Returns if other files have changed, because Maven must compile them, and if
+   * a test did not end, because its thread cannot be stopped.
+   */
+  private static void watch(List<String> args) throws IOException, InterruptedException {
+    SavedFiles files = new SavedFiles(Lesson.current());
+    PrintStream out = System.out; // after an endless test, System.out stays captured
+    do {
+      try {
+        grade(new ArrayList<>(args), out);
+      } catch (CompilerErrors e) {
+        System.out.println(e.getMessage());
+      }
+      out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
+    } while (files.await() && !GradeRun.hasStoppedATest());
+  }
+
+  /** Grades the student's files in a JVM that does nothing else. */
+  private static boolean gradeOnce(List<String> args, PrintStream out) throws IOException {
+    GradeRun.useLoadedClassesOnce();
+    return grade(new ArrayList<>(args), out);
+  }
+
+  /**
+   * Grades the student's files.
+   *
+   * @param args the id of an exercise that is graded alone, and the names of graded tests; both are
+   *     optional
+   */
+  private static boolean grade(List<String> args, PrintStream out) throws IOException {
+    System.setProperty("raft.impl", "mine");
+    if (!args.isEmpty() && Character.isDigit(args.get(0).charAt(0))) {
+      System.setProperty("ex", args.remove(0));
+    }
+    System.setProperty("test", String.join(",", args));
+    return GradeLesson.run(out);
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftlessons.course.lab;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits until the student saves a file. */
+final class SavedFiles {
+  private static final long POLL_MILLIS = 100;
+  private static final Logger LOG = LoggerFactory.getLogger(SavedFiles.class);
+
+  private final Lesson lesson;
+  private final Map<Path, Long> others;
+  private Map<Path, Long> exercises;
+
+  /** Remembers the present state of all files. */
+  SavedFiles(Lesson lesson) throws IOException {
+    this.lesson = lesson;
+    exercises = times(lesson.exerciseFiles());
+    others = times(lesson.javaFiles());
+  }
+
+  /**
+   * Waits until a Java file of the lesson is different from the last call.
+   *
+   * @return whether only files of the exercises have changed
+   */
+  boolean await() throws IOException, InterruptedException {
+    while (true) {
+      try {
+        if (!times(lesson.javaFiles()).equals(others)) {
+          return false;
+        }
+        Map<Path, Long> now = times(lesson.exerciseFiles());
+        if (!now.equals(exercises)) {
+          exercises = now;
+          return true;
+        }
+      } catch (UncheckedIOException e) {
+        LOG.debug("an editor has removed a temporary file while the files were listed", e);
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static Map<Path, Long> times(List<Path> files) {
+    Map<Path, Long> times = new TreeMap<>();
+    files.forEach(file -> times.put(file, file.toFile().lastModified())); // 0 if it was removed
+    return times;
+  }
+}

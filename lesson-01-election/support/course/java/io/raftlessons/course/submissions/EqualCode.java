@@ -1,0 +1,96 @@
+package io.raftlessons.course.submissions;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.submissions.MethodTokens.Method;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Finds submissions that have the same methods as another submission or as the reference. Small
+ * methods do not count.
+ *
+ * <p>Students who follow the hints write some methods in the same way, but not all of them.
+ */
+public final class EqualCode {
+  /** Smaller methods are not compared, in nodes of the syntax tree. */
+  private static final int MIN_SIZE = 25;
+
+  /**
+   * Submissions with fewer methods than this are not compared, because a few equal methods can be a
+   * coincidence.
+   */
+  private static final int MIN_METHODS = 5;
+
+  /** Number of methods in which a copy may differ from its original. */
+  private static final int MAX_DIFFERENT = 1;
+
+  private static final String REFERENCE = "the reference";
+
+  /** The methods of the reference, as sequences of tokens. */
+  private final Set<String> reference;
+
+  /** The methods of each student, as sequences of tokens. */
+  private final Map<String, Set<String>> students = new TreeMap<>();
+
+  public EqualCode(Lesson lesson) throws IOException {
+    List<String> solutions = new ArrayList<>();
+    for (StudentPart part : StudentPart.of(lesson)) {
+      solutions.add(Files.readString(part.reference()));
+    }
+    reference = written(solutions);
+  }
+
+  /**
+   * Adds a submission.
+   *
+   * @param files the texts of the student's files
+   */
+  void add(String student, Collection<String> files) throws IOException {
+    students.put(student, written(files));
+  }
+
+  /**
+   * Returns the names of the students whose submissions also contain the methods of this student,
+   * or "" if there are none. If the reference contains these methods, returns only "the reference",
+   * because all copies of the reference are equal to each other.
+   */
+  String of(String student) {
+    Set<String> own = students.getOrDefault(student, Set.of());
+    if (own.size() < MIN_METHODS) {
+      return "";
+    }
+    if (isIn(reference, own)) {
+      return REFERENCE;
+    }
+    return String.join(
+        "; ",
+        students.entrySet().stream()
+            .filter(other -> !other.getKey().equals(student) && isIn(other.getValue(), own))
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  private static boolean isIn(Set<String> others, Set<String> own) {
+    return own.stream().filter(method -> !others.contains(method)).count() <= MAX_DIFFERENT;
+  }
+
+  private Set<String> written(Collection<String> files) throws IOException {
+    Set<String> written = new TreeSet<>();
+    for (String file : files) {
+      for (Method method : MethodTokens.of(file)) {
+        if (method.size() >= MIN_SIZE) {
+          written.add(method.sequence());
+        }
+      }
+    }
+    return written;
+  }
+}

@@ -1,0 +1,186 @@
+package io.raftlessons.course.submissions;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.Section;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.grading.Grade;
+import io.raftlessons.course.grading.Score;
+import io.raftlessons.course.grading.ScoreFiles;
+import io.raftlessons.course.grading.ScoreText;
+import io.raftlessons.course.hunt.Hunt;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Grades a folder of submissions. The grader writes {@code grades.csv}, the tables for Moodle and
+ * Canvas, and for each student {@code report.txt}, {@code score.html}, {@code score.json}, {@code
+ * results.json} and the files that were graded.
+ */
+public final class GradeFolder {
+  private static final String HEAD =
+      "student,points,rules,scenarios,simulation,exploration,hunt,note,equal_code";
+
+  /**
+   * A row of {@code grades.csv}.
+   *
+   * @param cells all cells except the last one, which names equal submissions and may change with
+   *     every further submission
+   */
+  private record Row(SubmissionFolder.Entry submission, List<Object> cells, int points) {}
+
+  private final Lesson lesson;
+  private final Path grades;
+  private final PrintStream out;
+  private final Roster roster;
+  private final Sandbox sandbox;
+  private final EqualCode equalCode;
+  private final List<Row> rows = new ArrayList<>();
+
+  /**
+   * Creates a grader for one folder.
+   *
+   * @param grades the directory for the results, which is emptied first
+   */
+  public GradeFolder(
+      Lesson lesson, Path grades, Roster roster, EqualCode equalCode, PrintStream out)
+      throws InterruptedException {
+    this.lesson = lesson;
+    this.grades = grades;
+    this.roster = roster;
+    this.out = out;
+    this.equalCode = equalCode;
+    sandbox = Sandbox.best();
+  }
+
+  public void grade(Path submissions) throws IOException, InterruptedException {
+    out.println(sandbox.inWords());
+    List<SubmissionFolder.Entry> all = SubmissionFolder.list(submissions);
+    Files.createDirectories(grades);
+    if (submissions.toRealPath().startsWith(grades.toRealPath())) {
+      throw new UsageException(
+          submissions
+              + " is in "
+              + grades
+              + ". This directory is emptied first, so move the submissions elsewhere");
+    }
+    deleteAllIn(grades);
+    if (all.isEmpty()) {
+      out.println(submissions + " is empty: there is nothing to grade");
+    }
+    writeTables();
+    for (SubmissionFolder.Entry submission : all) {
+      rows.add(gradeOne(submission));
+      writeTables();
+    }
+    writeImports();
+    out.println(grades.resolve("grades.csv").toAbsolutePath());
+  }
+
+  private Row gradeOne(SubmissionFolder.Entry submission) throws IOException, InterruptedException {
+    String name = submission.name();
+    Path work = Files.createTempDirectory("submission");
+    try {
+      Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
+      Score score = grader.grade(name, submission.files(), work);
+      Optional<Hunt.Result> hunt = grader.hunt(work);
+      equalCode.add(name, keepFiles(work, Files.createDirectories(grades.resolve(name))));
+      List<String> text = new ArrayList<>(new ScoreText(score, true).lines());
+      hunt.ifPresent(result -> text.addAll(result.lines()));
+      ScoreFiles.write(grades.resolve(name), score, text);
+      List<String> report = new ArrayList<>(List.of(sandbox.inWords()));
+      report.addAll(text);
+      Files.write(grades.resolve(name).resolve("report.txt"), report);
+      out.println(text.get(0));
+      return row(submission, score, hunt.map(Hunt.Result::points).orElse(0));
+    } catch (IOException | RuntimeException e) {
+      // A problem with one submission must not prevent the grading of the others.
+      out.println(name + ": " + e.getMessage());
+      return new Row(submission, List.of(name, 0, 0, 0, 0, 0, 0, "not graded: " + e), 0);
+    } finally {
+      deleteAllIn(work);
+      Files.delete(work);
+    }
+  }
+
+  private static Row row(SubmissionFolder.Entry submission, Score score, int bonus) {
+    List<Object> cells = new ArrayList<>(List.of(submission.name(), score.points()));
+    for (Section section : Section.values()) {
+      cells.add(score.points(section));
+    }
+    cells.add(bonus);
+    cells.add(note(score));
+    return new Row(submission, cells, score.points() + bonus);
+  }
+
+  /** Returns why the score is limited, why tests were not run, and what is wrong with the files. */
+  private static String note(Score score) {
+    Stream<String> notRun =
+        score.grades().values().stream()
+            .filter(grade -> grade.state() == Grade.State.NOT_RUN)
+            .map(Grade::why);
+    return Stream.of(score.limit().stream(), notRun, score.warnings().stream())
+        .flatMap(notes -> notes)
+        .distinct()
+        .collect(Collectors.joining("; "));
+  }
+
+  /**
+   * Copies the graded files into the directory of the report, where JPlag finds them, and returns
+   * the texts of these files.
+   */
+  private static List<String> keepFiles(Path work, Path report) throws IOException {
+    List<String> texts = new ArrayList<>();
+    try (Stream<Path> all = Files.walk(work)) {
+      for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
+        Files.copy(file, report.resolve(file.getFileName()));
+        texts.add(Files.readString(file));
+      }
+    }
+    return texts;
+  }
+
+  private void writeTables() throws IOException {
+    List<String> csv = new ArrayList<>(List.of(HEAD));
+    for (Row row : rows) {
+      List<Object> cells = new ArrayList<>(row.cells());
+      cells.add(equalCode.of(row.submission().name()));
+      csv.add(Csv.line(cells));
+    }
+    Files.write(grades.resolve("grades.csv"), csv);
+  }
+
+  private void writeImports() throws IOException {
+    GradeImports imports = new GradeImports(lesson, Instant.now());
+    List<String> unknown = new ArrayList<>();
+    for (Row row : rows) {
+      if (!imports.add(roster.student(row.submission()), row.points())) {
+        unknown.add(row.submission().name());
+      }
+    }
+    imports.write(grades);
+    if (!unknown.isEmpty() && unknown.size() < rows.size()) {
+      out.println(
+          "These submissions are not in the tables for Moodle and Canvas, because their students are unknown: "
+              + String.join(", ", unknown));
+    }
+  }
+
+  private static void deleteAllIn(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+        if (!path.equals(directory)) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+}

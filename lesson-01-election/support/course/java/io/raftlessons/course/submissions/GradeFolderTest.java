@@ -1,0 +1,157 @@
+package io.raftlessons.course.submissions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.Lesson;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Grades folders whose submissions contain no code that can run, so that no test starts another
+ * JVM.
+ */
+class GradeFolderTest {
+  private static final String ZERO = ",0,0,0,0,0,0,";
+
+  private static EqualCode equalCode;
+
+  private final ByteArrayOutputStream console = new ByteArrayOutputStream();
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void readTheReference() throws IOException {
+    equalCode = new EqualCode(Lesson.current());
+  }
+
+  private Path submission(String path, String text) throws IOException {
+    Path file = directory.resolve("submissions").resolve(path);
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, text);
+  }
+
+  private List<String> grade(String table, Roster roster) throws Exception {
+    Path grades = directory.resolve("grades");
+    PrintStream out = new PrintStream(console, true, StandardCharsets.UTF_8);
+    new GradeFolder(Lesson.current(), grades, roster, equalCode, out)
+        .grade(Files.createDirectories(directory.resolve("submissions")));
+    return Files.readAllLines(grades.resolve(table));
+  }
+
+  @Test
+  void submissionWithoutUsableFilesHasARowWithTheReason() throws Exception {
+    Files.createDirectories(directory.resolve("submissions/empty"));
+    submission("wrong name/Election.java", "");
+    submission("versions/a/MyElection.java", "a");
+    submission("versions/b/MyElection.java", "b");
+    submission("broken.zip", "no zip");
+    submission("=1+2 \"Bob\".rar", "");
+    submission(".DS_Store", "");
+    assertThat(grade("grades.csv", Roster.none()))
+        .containsExactly(
+            "student,points,rules,scenarios,simulation,exploration,hunt,note,equal_code",
+            "\"'=1+2 \"\"Bob\"\".rar\""
+                + ZERO
+                + "\"missing: MyElection.java; found: =1+2 \"\"Bob\"\".rar\",\"\"",
+            "\"broken.zip\""
+                + ZERO
+                + "\"broken.zip cannot be unzipped: zip END header not found\",\"\"",
+            "\"empty\"" + ZERO + "\"missing: MyElection.java\",\"\"",
+            "\"versions\""
+                + ZERO
+                + "\"two versions of MyElection.java were handed in: a/MyElection.java and"
+                + " b/MyElection.java\",\"\"",
+            "\"wrong name\"" + ZERO + "\"missing: MyElection.java; found: Election.java\",\"\"");
+    assertThat(directory.resolve("grades/versions/report.txt"))
+        .content()
+        .contains("two versions of MyElection.java");
+  }
+
+  @Test
+  void resultsOfAnEarlierRunAreDeleted() throws Exception {
+    Path old = Files.createDirectories(directory.resolve("grades/alice"));
+    Files.writeString(old.resolve("report.txt"), "100/100");
+    assertThat(grade("grades.csv", Roster.none())).hasSize(1);
+    assertThat(old).doesNotExist();
+    assertThat(console.toString(StandardCharsets.UTF_8)).contains("there is nothing to grade");
+  }
+
+  @Test
+  void submissionsInTheDirectoryOfTheGradesAreNotDeleted() throws Exception {
+    Path submissions = Files.createDirectories(directory.resolve("grades/submissions"));
+    GradeFolder folder =
+        new GradeFolder(
+            Lesson.current(),
+            directory.resolve("grades"),
+            Roster.none(),
+            equalCode,
+            new PrintStream(console, true, StandardCharsets.UTF_8));
+    assertThatThrownBy(() -> folder.grade(submissions))
+        .hasMessageContaining("move the submissions elsewhere");
+    assertThat(submissions).exists();
+  }
+
+  @Test
+  void submissionSavedByMoodleIsInTheTableForMoodle() throws Exception {
+    submission("Jane Doe_12_assignsubmission_file_/notes.txt", "");
+    submission("Jane Doe_12_assignsubmission_onlinetext_/onlinetext.html", "");
+    assertThat(grade("moodle.csv", Roster.none()))
+        .hasSize(2)
+        .first()
+        .isEqualTo(
+            "\"Full name\",\"Identifier\",\"Username\",\"ID number\",\"Email address\","
+                + "\"Grade\",\"Last modified (grade)\"");
+    assertThat(Files.readString(directory.resolve("grades/moodle.csv")))
+        .containsPattern("\n\"Jane Doe\",\"Participant 12\",\"\",\"\",\"\",0,\"20\\d\\d-.*Z\"\n");
+    assertThat(directory.resolve("grades/canvas.csv")).doesNotExist();
+  }
+
+  @Test
+  void submissionSavedByCanvasIsInTheTableForCanvas() throws Exception {
+    submission("doejane_LATE_1234_88_notes.txt", "");
+    submission("doejane_LATE_1234_89_more.txt", "");
+    assertThat(grade("canvas.csv", Roster.none()))
+        .containsExactly(
+            "\"Student\",\"ID\",\"SIS User ID\",\"SIS Login ID\",\"Section\",\"Lesson 1\"",
+            "\"    Points Possible\",\"\",\"\",\"\",\"\",100",
+            "\"doejane\",\"1234\",\"\",\"\",\"\",0");
+  }
+
+  @Test
+  void rosterIdentifiesTheStudentOfASubmission() throws Exception {
+    submission("team-7.zip", "");
+    submission("unknown/notes.txt", "");
+    Path roster = directory.resolve("roster.csv");
+    Files.writeString(roster, "submission;SIS Login ID;Student\nteam-7;jdoe;\"Doe; \"\"J\"\"\"\n");
+    assertThat(grade("canvas.csv", Roster.read(roster)))
+        .endsWith("\"Doe; \"\"J\"\"\",\"\",\"\",\"jdoe\",\"\",0");
+    assertThat(console.toString(StandardCharsets.UTF_8))
+        .contains("because their students are unknown: unknown");
+  }
+
+  @Test
+  void rosterWithoutColumnForSubmissionsIsRejected() throws IOException {
+    Path roster = Files.writeString(directory.resolve("roster.csv"), "name,ID\nJane,12\n");
+    assertThatThrownBy(() -> Roster.read(roster)).hasMessageContaining("no column 'submission'");
+  }
+
+  @Test
+  void gradeAboveTheMaximumIsReducedOnlyForMoodle() throws IOException {
+    GradeImports imports = new GradeImports(Lesson.current(), Instant.EPOCH);
+    imports.add(Map.of("ID", "1", "ID number", "2"), 112);
+    imports.write(directory);
+    assertThat(directory.resolve("moodle.csv")).content().contains("\"2\",\"\",100,");
+    assertThat(directory.resolve("canvas.csv")).content().contains("\"1\",\"\",\"\",\"\",112");
+  }
+}

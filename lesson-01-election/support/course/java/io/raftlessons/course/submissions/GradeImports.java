@@ -1,0 +1,90 @@
+package io.raftlessons.course.submissions;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Writes the grades as tables that Moodle and Canvas can import. {@code moodle.csv} has the columns
+ * of Moodle's offline grading worksheet, and {@code canvas.csv} has the columns of a gradebook that
+ * was exported from Canvas.
+ */
+final class GradeImports {
+  /**
+   * The columns that identify a student in Moodle. The full name alone does not identify a student.
+   */
+  private static final List<String> MOODLE =
+      List.of("Full name", "Identifier", "Username", "ID number", "Email address");
+
+  /** The columns that identify a student in Canvas. The name alone does not identify a student. */
+  private static final List<String> CANVAS =
+      List.of("Student", "ID", "SIS User ID", "SIS Login ID", "Section");
+
+  /** The maximum grade of the assignment. Moodle ignores grades above this maximum. */
+  private static final int MOODLE_MAX = 100;
+
+  private final List<String> moodle = new ArrayList<>();
+  private final List<String> canvas = new ArrayList<>();
+  private final Instant time;
+
+  /**
+   * Creates empty tables.
+   *
+   * @param time the time of the grading. Moodle does not replace a grade that was entered after
+   *     this time
+   */
+  GradeImports(Lesson lesson, Instant time) {
+    this.time = time.truncatedTo(ChronoUnit.SECONDS);
+    moodle.add(line(MOODLE, "Grade", "Last modified (grade)"));
+    canvas.add(line(CANVAS, "Lesson " + lesson.number()));
+    canvas.add(line(List.of("    Points Possible", "", "", "", ""), 100));
+  }
+
+  /**
+   * Adds a grade to each table in which the student can be identified.
+   *
+   * @param student the names and ids of the student, by column
+   * @return whether a table contains the grade
+   */
+  boolean add(Map<String, String> student, int points) {
+    boolean inMoodle = isKnown(student, MOODLE);
+    boolean inCanvas = isKnown(student, CANVAS);
+    if (inMoodle) {
+      moodle.add(line(values(student, MOODLE), Math.min(points, MOODLE_MAX), time));
+    }
+    if (inCanvas) {
+      canvas.add(line(values(student, CANVAS), points));
+    }
+    return inMoodle || inCanvas;
+  }
+
+  /** Writes the tables that contain at least one grade. */
+  void write(Path directory) throws IOException {
+    if (moodle.size() > 1) {
+      Files.write(directory.resolve("moodle.csv"), moodle);
+    }
+    if (canvas.size() > 2) {
+      Files.write(directory.resolve("canvas.csv"), canvas);
+    }
+  }
+
+  private static boolean isKnown(Map<String, String> student, List<String> columns) {
+    return columns.stream().skip(1).anyMatch(c -> !student.getOrDefault(c, "").isEmpty());
+  }
+
+  private static List<String> values(Map<String, String> student, List<String> columns) {
+    return columns.stream().map(column -> student.getOrDefault(column, "")).toList();
+  }
+
+  private static String line(List<String> cells, Object... more) {
+    List<Object> all = new ArrayList<>(cells);
+    all.addAll(List.of(more));
+    return Csv.line(all);
+  }
+}

@@ -1,0 +1,186 @@
+package io.raftlessons.course.submissions;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.bugs.ZooJvm;
+import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.grading.Grade;
+import io.raftlessons.course.grading.GradedTest;
+import io.raftlessons.course.grading.GradedTests;
+import io.raftlessons.course.grading.Score;
+import io.raftlessons.course.hunt.Hunt;
+import io.raftlessons.course.testrun.Outcome;
+import io.raftlessons.course.testrun.Outcome.Colour;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Grades submissions of the current lesson, each in a JVM of its own. Nothing that a submission
+ * prints or writes can change its points. The points come from the grader's own code in that JVM,
+ * which sends the results over a pipe, together with a random number that the submission does not
+ * know.
+ */
+public final class Grader {
+  /**
+   * The limits for one submission.
+   *
+   * @param test the time limit for one test
+   * @param total the time limit for all tests together
+   * @param heap the maximum size of the heap, such as {@code 512m}
+   */
+  public record Limits(Duration test, Duration total, String heap) {
+    /** Returns the limits that the system properties set, or the defaults. */
+    public static Limits usual() {
+      return new Limits(
+          Duration.ofSeconds(Integer.getInteger("grade.test.seconds", 60)),
+          Duration.ofSeconds(Integer.getInteger("grade.seconds", 300)),
+          System.getProperty("grade.heap", "512m"));
+    }
+  }
+
+  private static final Duration TO_COMPILE = Duration.ofSeconds(60);
+
+  /** System properties that an instructor can set, and that the JVM of a submission also needs. */
+  private static final List<String> SETTINGS = List.of("sim.from", "grade.seeds");
+
+  private final Lesson lesson;
+  private final Sandbox sandbox;
+  private final Limits limits;
+
+  /**
+   * Whether submissions that use forbidden classes are refused. Only a test of the grader turns
+   * this check off.
+   */
+  private final boolean strict;
+
+  private final List<GradedTest> tests;
+
+  public Grader(Lesson lesson, Sandbox sandbox, Limits limits) {
+    this(lesson, sandbox, limits, GradedTests.of(lesson), true);
+  }
+
+  Grader(Lesson lesson, Sandbox sandbox, Limits limits, List<GradedTest> tests, boolean strict) {
+    this.lesson = lesson;
+    this.sandbox = sandbox;
+    this.limits = limits;
+    this.tests = tests;
+    this.strict = strict;
+  }
+
+  /**
+   * Runs the tests in a submission against the lesson's bugs. Returns an empty value if the
+   * submission has no tests.
+   *
+   * @param work the directory into which {@link #grade} has copied the submission
+   */
+  public Optional<Hunt.Result> hunt(Path work) throws IOException, InterruptedException {
+    List<Path> tests = Hunt.tests(work);
+    if (tests.isEmpty()) {
+      return Optional.empty();
+    }
+    try (ZooJvm jvm = jvm(sandbox, limits, List.of())) {
+      return Optional.of(new Hunt(lesson, jvm).run(work, tests, limits.total()));
+    }
+  }
+
+  private ZooJvm jvm(Sandbox sandbox, Limits limits, List<String> settings) {
+    List<String> options =
+        new ArrayList<>(
+            List.of(
+                "-Xmx" + limits.heap(),
+                "-XX:MaxDirectMemorySize=64m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-ea"));
+    options.addAll(settings);
+    return new ZooJvm(
+        lesson.directory(), limits.test(), sandbox.wrapper(), options, Redirect.DISCARD);
+  }
+
+  /**
+   * Grades a submission.
+   *
+   * @param source a directory or a zip file
+   * @param work an empty directory, into which the submission is copied
+   */
+  public Score grade(Path source, Path work) throws IOException, InterruptedException {
+    return grade(String.valueOf(source.getFileName()), List.of(source), work);
+  }
+
+  /**
+   * Grades a submission that consists of several files.
+   *
+   * @param sources directories, zip files and single files of one student
+   * @param work an empty directory, into which the submission is copied
+   */
+  Score grade(String name, List<Path> sources, Path work) throws IOException, InterruptedException {
+    Submission submission;
+    try {
+      submission = Submission.stage(lesson, sources, work);
+    } catch (IOException e) {
+      return score(name, none(String.valueOf(e.getMessage())));
+    }
+    if (submission.missing().size() == StudentPart.of(lesson).size()) {
+      return score(name, none(submission.whatIsMissing()));
+    }
+    List<String> warnings = new ArrayList<>(submission.warnings());
+    return score(name, run(submission, warnings)).with(warnings);
+  }
+
+  private Score score(String name, List<Grade> grades) throws IOException {
+    return Score.of(lesson, name, tests, grades);
+  }
+
+  private List<Grade> none(String why) {
+    return tests.stream().map(test -> Grade.notRun(test.id(), why)).toList();
+  }
+
+  /**
+   * @param warnings receives what the student should know about the files
+   */
+  private List<Grade> run(Submission submission, List<String> warnings)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + limits.total().toNanos();
+    try (ZooJvm jvm = jvm(sandbox, limits, settings(submission))) {
+      if (strict) {
+        List<Outcome> checked =
+            jvm.run(Map.of(), List.of(SubmittedParts.CHECK), TO_COMPILE, deadline);
+        if (checked.isEmpty() || checked.get(0).colour() != Colour.GREEN) {
+          return none(
+              checked.isEmpty() ? "the submission exceeded its time limit" : checked.get(0).why());
+        }
+        warnings.addAll(checked.get(0).why().lines().toList());
+      }
+      List<String> ids = tests.stream().map(GradedTest::id).toList();
+      List<Grade> grades = new ArrayList<>();
+      for (Outcome outcome : jvm.run(Map.of(), ids, limits.test(), deadline)) {
+        grades.add(outcome.grade());
+      }
+      for (String id : ids.subList(grades.size(), ids.size())) {
+        grades.add(Grade.notRun(id, "the submission exceeded its time limit"));
+      }
+      return grades;
+    }
+  }
+
+  private List<String> settings(Submission submission) {
+    List<String> settings =
+        new ArrayList<>(
+            List.of(
+                "-Draft.impl=mine",
+                "-Draft.mine=" + lesson.number(),
+                "-Draft.exercises=" + submission.exercises().toAbsolutePath()));
+    for (String key : SETTINGS) {
+      if (System.getProperty(key) != null) {
+        settings.add("-D" + key + "=" + System.getProperty(key));
+      }
+    }
+    return settings;
+  }
+}

@@ -1,0 +1,104 @@
+package io.raftlessons.course.submissions;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.Starter;
+import io.raftlessons.course.exercise.StudentPart;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The files that a student submitted for a lesson. These files are recognized by their names, in
+ * any directory or zip file, and all other files are ignored.
+ *
+ * @param exercises the source root that contains the student's classes, and the starters of the
+ *     classes that were not submitted
+ * @param missing the names of the files that were not submitted
+ * @param tests the names of the student's own tests, such as {@code MyElectionTest}, which are
+ *     beside the classes
+ * @param others the names of all other submitted files
+ */
+public record Submission(
+    Path exercises, List<String> missing, List<String> tests, List<String> others) {
+  private static final int MAX_NAMES = 5;
+  private static final Pattern PACKAGE = Pattern.compile("(?m)^package (io\\.raftlessons[\\w.]*);");
+
+  public Submission {
+    missing = List.copyOf(missing);
+    tests = List.copyOf(tests);
+    others = List.copyOf(others);
+  }
+
+  /**
+   * Copies the submitted files into a source root.
+   *
+   * @param sources directories, zip files and single files
+   * @param exercises the source root
+   * @throws IOException if a file cannot be read, if it is too large, or if there are two versions
+   *     of it
+   */
+  public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
+      throws IOException {
+    SubmittedFiles submitted = SubmittedFiles.read(sources);
+    List<String> missing = new ArrayList<>();
+    for (StudentPart part : StudentPart.of(lesson)) {
+      if (!submitted.texts().containsKey(part.name() + ".java")) {
+        missing.add(part.name() + ".java");
+        write(exercises.resolve(part.file()), Starter.of(part)); // other files may use this class
+      }
+    }
+    List<String> tests = new ArrayList<>();
+    List<String> others = new ArrayList<>(submitted.others());
+    Set<String> ofOtherLessons = filesOfOtherLessons(lesson);
+    for (Map.Entry<String, String> file : submitted.texts().entrySet()) {
+      if (ofOtherLessons.contains(file.getKey())) {
+        others.add(file.getKey());
+        continue;
+      }
+      if (file.getKey().endsWith("Test.java")) {
+        tests.add(file.getKey().replace(".java", ""));
+      }
+      Matcher declared = PACKAGE.matcher(file.getValue());
+      String directory = declared.find() ? declared.group(1).replace('.', '/') : "";
+      write(exercises.resolve(directory).resolve(file.getKey()), file.getValue());
+    }
+    return new Submission(exercises, missing, tests, others);
+  }
+
+  /** Students may hand in their whole repository. */
+  private static Set<String> filesOfOtherLessons(Lesson lesson) throws IOException {
+    Set<String> files = new TreeSet<>();
+    for (Lesson other : Lesson.all()) {
+      if (!other.number().equals(lesson.number())) {
+        StudentPart.of(other).forEach(part -> files.add(part.name() + ".java"));
+      }
+    }
+    return files;
+  }
+
+  /** Returns a warning about missing files. */
+  List<String> warnings() {
+    return missing.isEmpty() ? List.of() : List.of(whatIsMissing());
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, text);
+  }
+
+  /** Returns which files are missing and, if there are other files, which were found instead. */
+  String whatIsMissing() {
+    String found = String.join(", ", others.subList(0, Math.min(MAX_NAMES, others.size())));
+    return "missing: "
+        + String.join(", ", missing)
+        + (others.isEmpty() ? "" : "; found: " + found)
+        + (others.size() > MAX_NAMES ? ", ..." : "");
+  }
+}

@@ -1,0 +1,90 @@
+package io.raftlessons.course.submissions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SubmittedFilesTest {
+  private static final String TEXT = "class MyElection {} // Zürich";
+
+  @TempDir Path directory;
+
+  private static byte[] zip(String name, byte[] content) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(bytes, Charset.forName("ISO-8859-1"))) {
+      zip.putNextEntry(new ZipEntry(name));
+      zip.write(content);
+    }
+    return bytes.toByteArray();
+  }
+
+  private SubmittedFiles read(String name, byte[] content) throws IOException {
+    Files.createDirectories(directory.resolve(name).getParent());
+    Files.write(directory.resolve(name), content);
+    return SubmittedFiles.read(List.of(directory));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "src/MyElection.java",
+        "MyElection (1).java",
+        "MyElection-2.java",
+        "doejane_1234_5678_MyElection-1.java",
+        "Jane Doe_12_assignsubmission_file_MyElection.java"
+      })
+  void fileIsRecognizedWithoutTheAdditionsOfMoodleAndCanvas(String name) throws IOException {
+    assertThat(read(name, TEXT.getBytes(StandardCharsets.UTF_8)).texts())
+        .isEqualTo(Map.of("MyElection.java", TEXT));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16", "ISO-8859-1"})
+  void umlautsAreReadInEveryCharacterSet(String charset) throws IOException {
+    assertThat(read("MyElection.java", TEXT.getBytes(Charset.forName(charset))).texts())
+        .containsValue(TEXT);
+  }
+
+  @Test
+  void byteOrderMarkIsRemovedFromTheText() throws IOException {
+    assertThat(read("MyElection.java", ("\uFEFF" + TEXT).getBytes(StandardCharsets.UTF_8)).texts())
+        .containsValue(TEXT);
+  }
+
+  @Test
+  void zipInsideAZipInsideADirectoryIsOpened() throws IOException {
+    byte[] source = TEXT.getBytes(StandardCharsets.UTF_8);
+    byte[] inner = zip("Übung 1/MyElection.java", source);
+    assertThat(read("hand in/all.ZIP", zip("lesson1.zip", inner)).texts()).containsValue(TEXT);
+  }
+
+  @Test
+  void twoVersionsOfAFileAreRejectedButTwoCopiesAreNot() throws IOException {
+    read("a/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    read("b/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    assertThatThrownBy(() -> read("c/MyElection.java", new byte[0]))
+        .hasMessage(
+            "two versions of MyElection.java were handed in: b/MyElection.java and c/MyElection.java");
+  }
+
+  @Test
+  void otherFilesAreListedButNotRead() throws IOException {
+    SubmittedFiles files = read("Election.java", new byte[0]);
+    assertThat(files.texts()).isEmpty();
+    assertThat(files.others()).containsExactly("Election.java");
+  }
+}

@@ -1,0 +1,68 @@
+package io.raftlessons.course.testrun;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the expression that a failed assertion checked, such as {@code server.core.currentTerm()}.
+ * A report shows it if the assertion has no description, because "expected: 5 but was: 4" alone
+ * does not tell a student what is wrong.
+ */
+final class CheckedExpression {
+  private static final String ASSERTION = "assertThat(";
+
+  /** The maximum number of lines between the start of an assertion and the call that failed. */
+  private static final int MAX_LINES = 6;
+
+  private CheckedExpression() {}
+
+  /** Returns the expression in the test's source file; empty if the file does not show it. */
+  static Optional<String> of(AssertionError failure) {
+    StackTraceElement[] stack = failure.getStackTrace();
+    if (stack.length == 0 || stack[0].getFileName() == null) {
+      return Optional.empty();
+    }
+    String type = stack[0].getClassName();
+    String file =
+        type.substring(0, type.lastIndexOf('.') + 1).replace('.', '/') + stack[0].getFileName();
+    try {
+      for (Path root : Lesson.current().sourceRoots()) {
+        if (Files.isRegularFile(root.resolve(file))) {
+          return at(stack[0].getLineNumber(), Files.readAllLines(root.resolve(file)));
+        }
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Optional<String> at(int number, List<String> lines) {
+    for (int i = number - 1; i >= Math.max(0, number - MAX_LINES); i--) {
+      int start = lines.get(i).indexOf(ASSERTION);
+      if (start >= 0) {
+        String rest = String.join(" ", lines.subList(i, Math.min(i + MAX_LINES, lines.size())));
+        return argument(rest.substring(start + ASSERTION.length()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the text before the closing parenthesis that has no opening one. */
+  private static Optional<String> argument(String text) {
+    int open = 0;
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) == '(') {
+        open++;
+      } else if (text.charAt(i) == ')' && open-- == 0) {
+        return Optional.of(text.substring(0, i).replaceAll("\\s+", " ").strip());
+      }
+    }
+    return Optional.empty();
+  }
+}
