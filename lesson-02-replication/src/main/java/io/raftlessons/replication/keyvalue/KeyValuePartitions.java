@@ -115,8 +115,11 @@ public final class KeyValuePartitions implements StateMachine {
   /** For each partition, whether the group's machine has handed its keys over. */
   private final boolean[] hasKeys;
 
-  /** See {@link #written}. */
-  private volatile long[] written = {};
+  /** The number of snapshots that this machine has begun. */
+  private long snapshots;
+
+  /** The snapshot that was written last. Other threads may read it. */
+  private volatile Written written = Written.NONE;
 
   /**
    * @param group the machine for the keys of the Raft group
@@ -263,7 +266,7 @@ public final class KeyValuePartitions implements StateMachine {
     partitions.forEach(partition -> states.add(partition.state()));
     TextMap applied = TextMap.EMPTY.with(division.stateKey(), positions(states));
     states.add(new State(0, applied, List.of(), List.of()));
-    long[] covered = next();
+    Written covered = new Written(++snapshots, next());
     return out -> {
       SnapshotFormat.write(states, out);
       written = covered;
@@ -275,6 +278,22 @@ public final class KeyValuePartitions implements StateMachine {
    * empty if none was written. Each snapshot gets its own array. May be called on any thread.
    */
   public long[] written() {
+    return written.lsns();
+  }
+
+  /**
+   * A snapshot that this machine has written.
+   *
+   * @param number counts the snapshots of this machine from 1
+   * @param lsns for each partition the first LSN that is not in the snapshot
+   */
+  public record Written(long number, long[] lsns) {
+    /** The value before the first snapshot. It has no LSNs. */
+    public static final Written NONE = new Written(0, new long[0]);
+  }
+
+  /** Returns the snapshot that was written last. May be called on any thread. */
+  public Written lastWritten() {
     return written;
   }
 

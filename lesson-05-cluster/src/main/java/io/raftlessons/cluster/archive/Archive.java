@@ -2,7 +2,9 @@ package io.raftlessons.cluster.archive;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftlessons.core.Role;
 import io.raftlessons.runtime.EventLoop;
+import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.File;
@@ -13,6 +15,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +53,9 @@ public final class Archive {
   /** How long the newest snapshots may be missing in the archive before this node reports it. */
   private static final Duration LATE = Duration.ofMinutes(10);
 
+  /** How long the Raft server may take to list or open its snapshots. */
+  private static final long ANSWER_SECONDS = 60;
+
   /** The place to which snapshots are copied. Its methods block. Logs show its {@code toString}. */
   public interface Place {
     /**
@@ -65,15 +76,15 @@ public final class Archive {
     List<SnapshotMeta> list() throws IOException;
   }
 
-  /** The node whose snapshots are copied. Its methods may block. */
-  public interface Node {
-    boolean isLeader();
-
-    /** Returns the snapshots that the node keeps, newest first. */
-    List<SnapshotMeta> snapshots() throws IOException;
-
-    SnapshotSource openSnapshot(String id) throws IOException;
-  }
+  /**
+   * The methods of the Raft server that the archive uses.
+   *
+   * @param snapshots returns the snapshots that the server keeps, newest first
+   */
+  record Node(
+      BooleanSupplier isLeader,
+      Supplier<CompletableFuture<List<SnapshotMeta>>> snapshots,
+      Function<String, CompletableFuture<SnapshotSource>> openSnapshot) {}
 
   /**
    * @param pause time between two checks of the node
@@ -168,7 +179,11 @@ public final class Archive {
   }
 
   /** Starts to check the node regularly. May be called once, by any thread. */
-  public void begin(Node server) {
+  public void begin(Raft raft) {
+    begin(new Node(() -> raft.state() == Role.LEADER, raft::snapshots, raft::openSnapshot));
+  }
+
+  void begin(Node server) {
     loop.execute(
         () -> {
           node = server;
@@ -211,7 +226,7 @@ public final class Archive {
     if (looksToWait > 0) {
       looksToWait--;
     } else {
-      attempt(requireNonNull(node).isLeader());
+      attempt(requireNonNull(node).isLeader().getAsBoolean());
     }
     loop.schedule(options.pause().toNanos(), this::look);
   }
@@ -238,7 +253,7 @@ public final class Archive {
 
   private void copyNewest() throws IOException {
     Node from = requireNonNull(node, "the archive has not begun");
-    List<SnapshotMeta> kept = from.snapshots();
+    List<SnapshotMeta> kept = await(from.snapshots().get());
     if (kept.isEmpty() || kept.get(0).getIndex() <= newestIndex || tooEarly(kept.get(0))) {
       return;
     }
@@ -266,7 +281,7 @@ public final class Archive {
   }
 
   private void copy(Node from, SnapshotMeta newest) throws IOException {
-    try (SnapshotSource source = from.openSnapshot(newest.getId())) {
+    try (SnapshotSource source = await(from.openSnapshot().apply(newest.getId()))) {
       place.upload(source);
     }
   }
@@ -290,7 +305,8 @@ public final class Archive {
    * snapshot. But the archive should not stay behind the second newest one.
    */
   private void requireRecent() throws IOException {
-    List<SnapshotMeta> kept = requireNonNull(node, "the archive has not begun").snapshots();
+    List<SnapshotMeta> kept =
+        await(requireNonNull(node, "the archive has not begun").snapshots().get());
     if (kept.size() < 2 || kept.get(1).getIndex() <= newestIndex) {
       lateSince = null;
     } else if (lateSince == null) {
@@ -299,6 +315,21 @@ public final class Archive {
       throw new IOException(
           "no new snapshot has arrived there for more than 10 minutes. Either the leader's upload is"
               + " slow, or the leader's /health says why it fails");
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> answer) throws IOException {
+    try {
+      return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new IOException(String.valueOf(cause.getMessage()), cause);
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "could not read this node's snapshots within " + ANSWER_SECONDS + " s", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
   }
 

@@ -10,7 +10,6 @@ import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -109,15 +108,6 @@ public final class Capacity {
     heaps = new MemberValues(HEAPS, node, heap);
     this.state = state;
     this.keys = keys;
-  }
-
-  /** Creates the capacity of a state that has neither running calls nor idempotency keys. */
-  public Capacity(String node, long heap, LongSupplier state) {
-    this(
-        node,
-        heap,
-        new State(state, () -> 0, 1),
-        new KeyCapacity(node, Duration.ofDays(1), () -> 0));
   }
 
   public void heapsChanged(String value) {

@@ -13,23 +13,20 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.ingress.Ingress;
-import io.raftlessons.cluster.operator.NodeCalls;
-import io.raftlessons.cluster.operator.OperatorService;
-import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.cluster.page.ClusterPage;
 import io.raftlessons.cluster.page.Drills;
-import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ServiceMachines;
 import io.raftlessons.runtime.DataDirectory;
-import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
+import io.raftlessons.snapshots.Raft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,19 +45,23 @@ final class NodeProcess implements AutoCloseable {
 
   private static final long FAULT_POLL_MILLIS = 1_000;
 
-  /** Free bytes below which the disk counts as full: a new segment of the log needs 16 MiB. */
+  /** Free bytes below which the disk counts as full: a new log file needs 16 MiB. */
   private static final long FULL_BYTES = 16 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
 
   private final ClusterConfig config;
+  private final boolean together;
   private final String name;
+  private final Path directory;
+  private final ClusterIdentity cluster;
+  private final Optional<ClusterTls> tls;
   private final Resources open = new Resources();
-  private final SharedTransport transport;
+  private final NodeNetwork network;
+  private final RealHost host;
+  private final Optional<Archive> archive;
+  private final JettyServiceClient serviceClient;
   private final Node node;
-
-  /** The address from which this node has moved; empty if it has not moved. */
-  private Optional<String> movedFrom = Optional.empty();
 
   /** Why the node must stop although its Raft server works; null if it need not. */
   private volatile @Nullable Throwable failure;
@@ -83,160 +84,184 @@ final class NodeProcess implements AutoCloseable {
   NodeProcess(ClusterConfig config, List<Integer> first, boolean together, List<Integer> students)
       throws IOException {
     this.config = config;
-    int number = config.thisNode();
-    name = ClusterConfig.nodeName(number);
-    Path directory = config.dataDirectory().resolve(name);
-    ClusterIdentity cluster = ClusterIdentity.read(config.dataDirectory());
-    if (cluster.partitions() == 0) {
-      throw new ConfigException(
-          "%s was written by an older version: 'cluster up' upgrades it"
-              .formatted(config.dataDirectory()));
-    }
+    this.together = together;
+    name = ClusterConfig.nodeName(config.thisNode());
+    directory = config.dataDirectory().resolve(name);
+    cluster = readIdentity(config.dataDirectory());
     ReachablePorts.warning(config).ifPresent(log::warn);
-    Optional<ClusterTls> tls = ClusterTls.of(config, cluster.name());
+    tls = ClusterTls.of(config, cluster.name());
     NodeOptions options = new NodeOptions(config, cluster.fingerprint(), tls);
-    OperatorService operators =
-        new OperatorService(
-            Identity.newBuilder()
-                .setClusterName(cluster.name())
-                .setCluster(cluster.fingerprint())
-                .setPartitions(cluster.partitions())
-                .build());
     try {
-      // The disk and the network
       RealDisk disk = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
-      NodeCalls calls = open.add(new NodeCalls(tls.map(ClusterTls::peers)));
       DataDirectory data = open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
-      GrpcTransport grpc = open.add(new GrpcTransport(options.transport(operators)));
-      MemberAddresses addresses = new MemberAddresses(config, together, grpc);
-      transport = new SharedTransport(grpc, addresses);
-      transport.isolate(true); // nothing can be sent before the transport has started
-      RealHost host = open.add(new RealHost(name, grpc, disk));
-      if (RealHost.hasFewProcessors()) {
-        List.of("log", "group", "router").forEach(loop -> host.runOnThreadOf(grpc, loop));
-        host.runOnThreadOf("apply", "services");
-      }
+      network = new NodeNetwork(config, cluster, tls, together, open);
+      host = startThreads(disk);
+      archive = openArchive();
+      serviceClient = open.add(new JettyServiceClient());
 
-      // The node
-      Optional<S3SnapshotStore> bucket =
-          S3SnapshotStore.of(config, new SnapshotOwner(cluster.name(), cluster.fingerprint()));
-      bucket.ifPresent(open::add);
-      Optional<Archive> archive =
-          bucket.map(
-              place ->
-                  new Archive(
-                      host.loop("archive"),
-                      place,
-                      Archive.Options.every(config.get(Settings.SNAPSHOT_COPY_INTERVAL)),
-                      directory.resolve(Node.LOG),
-                      config.get(Settings.SNAPSHOT_MAX_LOG_SIZE)));
-      JettyServiceClient serviceClient = open.add(new JettyServiceClient());
-      MemberVersions versions = new MemberVersions(name, grpc);
-      node =
-          Node.start(
-              options.node(new RaftParts(students), first, cluster.partitions()),
-              host,
-              transport,
-              (raft, machine) -> {
-                raft.observe(
-                    now ->
-                        log.info(
-                            "role {}, term {}, leader {}", now.role(), now.term(), now.leader()));
-                movedFrom =
-                    new OwnAddress(config, cluster.fingerprint(), calls)
-                        .movedFrom(raft.getConfiguration().latest(), together);
-                if (together) {
-                  new MemberMoves(config, raft, host.loop("router")).update();
-                }
-                host.loop("apply")
-                    .execute(
-                        () ->
-                            machine.observe(
-                                () -> {
-                                  if (!machine.services().at(ServiceMachines.GROUP).isEmpty()) {
-                                    versions.refuseEarlierVersions();
-                                    serviceClient.startSoon();
-                                  }
-                                }));
-                operators.serve(raft, archive);
-                archive.ifPresent(
-                    copies -> {
-                      open.add(copies::close);
-                      copies.begin(new ArchivedRaft(raft));
-                    });
-                grpc.start();
-                transport.isolate(false);
-              },
-              archive,
-              new OtherSnapshots(cluster.fingerprint(), addresses::of, calls, directory)::newest,
-              serviceClient,
-              open,
-              cause -> failure = cause);
-      node.version().whenRaised(() -> refuseEarlierVersions(versions, data));
-      node.version().raiseUnless(() -> versions.otherVersion(node.members()));
-      operators.prepareSnapshots(node.partitions()::beforeSnapshot);
-      operators.handOverWith(node.partitions()::handOver);
+      Node.Setup setup = options.node(new RaftParts(students), first, cluster.partitions());
+      NodeBuilder builder = new NodeBuilder(setup, host, network.transport, archive, open);
+      logRoles(builder.raft());
+      Optional<String> movedFrom = checkAddresses(builder.raft());
+      watchRegistrations(builder.machine());
+      connect(builder.raft());
 
-      // The ports for operators and clients
-      RaftView view =
-          new RaftView(
-              config,
-              cluster,
-              ProgramVersion.read(),
-              tls,
-              node,
-              archive,
-              movedFrom,
-              grpc,
-              versions,
-              DiskSpace.of(host.loop("space"), config.dataDirectory()));
-      node.monitor().start();
-      NodeMetrics metrics = open.add(new NodeMetrics(view));
-      ServiceAdmin admin =
-          new ServiceAdmin(
-              node.services(),
-              new Discovery(serviceClient),
-              () -> versions.obstacle(node.members()));
-      ClusterPage page =
-          new ClusterPage(
-              view,
-              () -> new AdminHttp(config),
-              tls.isPresent(),
-              admin::overview,
-              together ? Optional.of(Drills.in(config.dataDirectory())) : Optional.empty());
-      open.add(
-          AdminServer.start(
-              config.bindAddress(),
-              config.port(number, Listener.ADMIN),
-              options.admin(),
-              view,
-              metrics,
-              admin,
-              new MemberAdmin(cluster, view, calls),
-              new OldCommandRoutes(calls, addresses::contains),
-              page));
-      open.add(page); // closed before the server, which waits for its requests
-      open.add(
-          new Ingress(
-              options.ingress(),
-              node.client(),
-              host.loop("router"),
-              metrics.registry(),
-              Optional.of(node.services())));
+      node = startPartitions(builder);
+      watchVersions(data);
+      openHttpPorts(options, movedFrom);
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  private void refuseEarlierVersions(MemberVersions versions, DataDirectory data) {
-    versions.refuseAllEarlierVersions();
+  private static ClusterIdentity readIdentity(Path data) throws IOException {
+    ClusterIdentity identity = ClusterIdentity.read(data);
+    if (identity.partitions() == 0) {
+      throw new ConfigException(
+          "%s was written by an older version: 'cluster up' upgrades it".formatted(data));
+    }
+    return identity;
+  }
+
+  private RealHost startThreads(RealDisk disk) {
+    RealHost threads = open.add(new RealHost(name, network.grpc, disk));
+    if (RealHost.hasFewProcessors()) {
+      List.of("log", "group", "router").forEach(loop -> threads.runOnThreadOf(network.grpc, loop));
+      threads.runOnThreadOf("apply", "services");
+    }
+    return threads;
+  }
+
+  /** Returns the archive in S3; empty if the settings name none. */
+  private Optional<Archive> openArchive() throws IOException {
+    Optional<S3SnapshotStore> bucket =
+        S3SnapshotStore.of(config, new SnapshotOwner(cluster.name(), cluster.fingerprint()));
+    bucket.ifPresent(open::add);
+    return bucket.map(
+        destination ->
+            new Archive(
+                host.loop("archive"),
+                destination,
+                Archive.Options.every(config.get(Settings.SNAPSHOT_COPY_INTERVAL)),
+                directory.resolve(Node.LOG),
+                config.get(Settings.SNAPSHOT_MAX_LOG_SIZE)));
+  }
+
+  private static void logRoles(Raft raft) {
+    raft.observe(
+        now -> log.info("role {}, term {}, leader {}", now.role(), now.term(), now.leader()));
+  }
+
+  /**
+   * Compares the addresses in the configuration with those in the settings.
+   *
+   * @return the address from which this node has moved; empty if it has not moved
+   */
+  private Optional<String> checkAddresses(Raft raft) throws IOException {
+    Optional<String> movedFrom =
+        new OwnAddress(config, cluster.fingerprint(), network.calls)
+            .movedFrom(raft.getConfiguration().latest(), together);
+    if (together) {
+      new MemberMoves(config, raft, host.loop("router")).update();
+    }
+    return movedFrom;
+  }
+
+  /** Prepares this node for calls of services as soon as a service is registered. */
+  private void watchRegistrations(ClusterMachine machine) {
+    Runnable check =
+        () -> {
+          if (!machine.services().at(ServiceMachines.GROUP).isEmpty()) {
+            network.versions.refuseEarlierVersions();
+            serviceClient.startSoon();
+          }
+        };
+    host.loop("apply").execute(() -> machine.observe(check));
+  }
+
+  /** Connects the Raft server with operators, the archive and the other nodes. */
+  private void connect(Raft raft) throws IOException {
+    network.operators.serve(raft, archive);
+    if (archive.isPresent()) {
+      open.add(archive.get()::close);
+      archive.get().begin(raft);
+    }
+    network.start();
+  }
+
+  private Node startPartitions(NodeBuilder builder) throws IOException {
+    OtherSnapshots others =
+        new OtherSnapshots(cluster.fingerprint(), network.addresses::of, network.calls, directory);
+    Node started = builder.build(others::newest, serviceClient, cause -> failure = cause);
+    network.operators.prepareSnapshots(started.partitions()::beforeSnapshot);
+    network.operators.handOverWith(started.partitions()::handOver);
+    return started;
+  }
+
+  /** Raises the version of the cluster as soon as all members run this version. */
+  private void watchVersions(DataDirectory data) {
+    node.version().whenRaised(() -> refuseEarlierVersions(data));
+    node.version().raiseUnless(() -> network.versions.otherVersion(node.members()));
+  }
+
+  private void refuseEarlierVersions(DataDirectory data) {
+    network.versions.refuseAllEarlierVersions();
     try {
       data.refuseEarlierVersions();
       log.info("all members have version 0.5 or later, so earlier versions are refused");
     } catch (IOException e) {
       failure = e;
     }
+  }
+
+  /** Opens the admin port for operators, and then the ingress for clients. */
+  private void openHttpPorts(NodeOptions options, Optional<String> movedFrom) throws IOException {
+    RaftView view =
+        new RaftView(
+            config,
+            cluster,
+            ProgramVersion.read(),
+            tls,
+            node,
+            archive,
+            movedFrom,
+            network.grpc,
+            network.versions,
+            DiskSpace.of(host.loop("space"), config.dataDirectory()));
+    node.monitor().start();
+    NodeMetrics metrics = open.add(new NodeMetrics(view));
+    ServiceAdmin admin =
+        new ServiceAdmin(
+            node.services(),
+            new Discovery(serviceClient),
+            () -> network.versions.obstacle(node.members()));
+    ClusterPage page =
+        new ClusterPage(
+            view,
+            () -> new AdminHttp(config),
+            tls.isPresent(),
+            admin::overview,
+            together ? Optional.of(Drills.in(config.dataDirectory())) : Optional.empty());
+    open.add(
+        AdminServer.start(
+            config.bindAddress(),
+            config.port(config.thisNode(), Listener.ADMIN),
+            options.admin(),
+            view,
+            metrics,
+            admin,
+            new MemberAdmin(cluster, view, network.calls),
+            new OldCommandRoutes(network.calls, network.addresses::contains),
+            page));
+    open.add(page); // closed before the server, which waits for its requests
+    open.add(
+        new Ingress(
+            options.ingress(),
+            node.client(),
+            host.loop("router"),
+            metrics.registry(),
+            Optional.of(node.services())));
   }
 
   /**
@@ -268,7 +293,7 @@ final class NodeProcess implements AutoCloseable {
   private String fault(Throwable cause) {
     String what = "this node stops because of a fault: " + cause.getMessage();
     try {
-      long free = Files.getFileStore(config.dataDirectory().resolve(name)).getUsableSpace();
+      long free = Files.getFileStore(directory).getUsableSpace();
       return free >= FULL_BYTES
           ? what
           : "%s. Its disk has only %d KiB left: free some space, then start the node again; no data is lost"
@@ -307,7 +332,7 @@ final class NodeProcess implements AutoCloseable {
 
   /** Drops all messages between this node and the others, or ends that. */
   void isolate(boolean isolated) {
-    transport.isolate(isolated);
+    network.transport.isolate(isolated);
   }
 
   /** Closes everything in reverse order. Idempotent; called by one thread at a time. */

@@ -56,17 +56,12 @@ public final class ChainRecovery {
    * @param settle applies the records below these LSNs, and takes a snapshot that contains them
    */
   ChainRecovery(
-      Host host,
-      LogNode logs,
-      Metadata metadata,
-      LogNode.Identity self,
-      long[] durable,
-      Function<long[], CompletableFuture<?>> settle) {
+      Host host, LogNode logs, long[] durable, Function<long[], CompletableFuture<?>> settle) {
     this.settle = settle;
     this.host = host;
     this.logs = logs;
-    this.metadata = metadata;
-    this.self = self;
+    metadata = logs.metadata();
+    self = logs.identity();
     this.durable = durable;
   }
 

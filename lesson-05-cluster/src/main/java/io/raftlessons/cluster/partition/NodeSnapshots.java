@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.partition;
 
 import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
 import io.raftlessons.snapshots.DamagedSnapshot;
 import io.raftlessons.snapshots.SnapshotSink;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -21,27 +22,26 @@ public final class NodeSnapshots implements SnapshotStore {
   /** How many snapshots are remembered until the archive has them. */
   private static final int MAX_REMEMBERED = 64;
 
-  /** For each partition the first LSN that is not in a snapshot; empty if there is no snapshot. */
-  private record Covered(long[] newest, long[] secondNewest) {}
+  /** The last two snapshots that this node has written and published since its start. */
+  private record Covered(Written newest, Written secondNewest) {}
 
   private final SnapshotStore store;
-  private final Supplier<long[]> written;
+  private final Supplier<Written> written;
   private final Optional<Archive> archive;
 
-  /** What {@link #written} returned when the last snapshot began or was published. */
-  private long[] seen = {};
+  /** The number that {@link #written} had when the last snapshot began or was published. */
+  private long seen;
 
-  private volatile Covered covered = new Covered(new long[0], new long[0]);
+  private volatile Covered covered = new Covered(Written.NONE, Written.NONE);
 
   /** Up to where the latest snapshots cover the partitions, by the index of the snapshot. */
   private final ConcurrentSkipListMap<Long, long[]> byIndex = new ConcurrentSkipListMap<>();
 
   /**
-   * @param written returns up to where the snapshot that the state machine has written last covers
-   *     the partitions. Each snapshot has its own array
+   * @param written returns the snapshot that the state machine has written last
    * @param archive gets copies of the snapshots, if there is one
    */
-  public NodeSnapshots(SnapshotStore store, Supplier<long[]> written, Optional<Archive> archive) {
+  public NodeSnapshots(SnapshotStore store, Supplier<Written> written, Optional<Archive> archive) {
     this.store = store;
     this.written = written;
     this.archive = archive;
@@ -52,15 +52,15 @@ public final class NodeSnapshots implements SnapshotStore {
    * empty if there is no such snapshot. May be called on any thread.
    */
   long[] newest() {
-    return covered.newest();
+    return covered.newest().lsns();
   }
 
   /**
-   * Returns for each partition the first LSN that must stay in its log; empty if all records must.
-   * The records after the second newest snapshot are kept, because the newest one may turn out to
+   * Returns the snapshot after which all records must stay in the logs; {@link Written#NONE} if no
+   * record may be deleted. It is the second newest snapshot, because the newest one may turn out to
    * be damaged. May be called on any thread.
    */
-  long[] neededFrom() {
+  Written neededFrom() {
     return covered.secondNewest();
   }
 
@@ -72,9 +72,9 @@ public final class NodeSnapshots implements SnapshotStore {
     return archive.map(copies -> byIndex.get(copies.status().newestIndex()));
   }
 
-  private void published(long index, long[] lsns) {
-    covered = new Covered(lsns, covered.newest());
-    byIndex.put(index, lsns);
+  private void published(long index, Written snapshot) {
+    covered = new Covered(snapshot, covered.newest());
+    byIndex.put(index, snapshot.lsns());
     while (byIndex.size() > MAX_REMEMBERED) {
       byIndex.pollFirstEntry();
     }
@@ -88,7 +88,7 @@ public final class NodeSnapshots implements SnapshotStore {
 
   @Override
   public SnapshotSink create(SnapshotMeta meta) throws IOException {
-    seen = written.get();
+    seen = written.get().number();
     return new Sink(store.create(meta));
   }
 
@@ -136,12 +136,13 @@ public final class NodeSnapshots implements SnapshotStore {
 
     @Override
     public SnapshotMeta publish() throws IOException {
-      long[] lsns = written.get();
-      boolean isReceived = lsns == seen; // The state machine of this node has not written it.
-      seen = lsns;
+      Written last = written.get();
+      // If the state machine has written nothing meanwhile, the snapshot came from the leader.
+      boolean isReceived = last.number() == seen;
+      seen = last.number();
       SnapshotMeta meta = sink.publish();
       if (!isReceived) {
-        published(meta.getIndex(), lsns);
+        published(meta.getIndex(), last);
       }
       return meta;
     }

@@ -158,32 +158,21 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       new PriorityQueue<>(Comparator.comparingLong(WaitingRead::lsn));
 
   /**
-   * @param capacity says whether the leader may append commands that add data
    * @param apply the loop of the state machine
    * @param firstRequest see {@link ForwardingGroup}
    */
   Partition(
-      int number,
-      PartitionOptions options,
-      Host host,
-      SharedTransport transport,
-      LogNode.Identity self,
-      LogNode logs,
-      ClusterMachine machine,
-      Capacity capacity,
-      EventLoop apply,
-      long firstRequest,
-      Siblings siblings) {
+      int number, PartitionContext context, EventLoop apply, long firstRequest, Siblings siblings) {
     this.number = number;
-    this.host = host;
-    this.logs = logs;
-    this.machine = machine;
-    machines = machine.keys();
-    this.capacity = capacity;
-    stamps = new RecordStamps(number, machine, capacity);
     this.apply = apply;
     this.siblings = siblings;
-    this.options = options;
+    options = context.options();
+    host = context.host();
+    logs = context.logs();
+    machine = context.machine();
+    machines = machine.keys();
+    capacity = context.capacity();
+    stamps = new RecordStamps(number, machine, capacity);
     status =
         new PartitionStatus(
             number,
@@ -200,6 +189,8 @@ final class Partition implements Group, Member, PartitionLog.Listener {
             0,
             0,
             0);
+    LogNode.Identity self = logs.identity();
+    SharedTransport transport = context.transport();
     EventLoop loop = host.loop("log");
     startedAt = loop.now();
     tenure =

@@ -1,21 +1,20 @@
 package io.raftlessons.cluster.partition;
 
-import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.cluster.log.driver.LogNode;
-import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.MemberNames;
-import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
 import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
+import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
+import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,8 +61,8 @@ public final class Partitions implements Partition.Siblings {
   private final EventLoop apply;
   private final List<Partition> partitions;
 
-  /** The value of {@link NodeSnapshots#neededFrom} at the last trim; for the loop {@code log}. */
-  private long[] trimmed = {};
+  /** The number of the snapshot up to which the logs were trimmed; for the loop {@code log}. */
+  private long trimmed;
 
   /** The timer of the next publication; for the loop {@code log}. */
   private EventLoop.Timer publication = () -> {};
@@ -92,107 +91,102 @@ public final class Partitions implements Partition.Siblings {
   /**
    * Starts the partitions.
    *
-   * @param random differs after each restart
-   * @param logs is started by this object
-   * @param chains stores the chains in the Raft group
-   * @param capacity says whether the leader of a partition may append commands that add data
    * @param others reads the newest snapshot of another node; the future may complete on any thread
+   * @param random differs after each restart
    * @param failed is called when the node must stop
    */
   public Partitions(
-      PartitionOptions options,
-      Host host,
-      RandomGenerator random,
+      PartitionContext context,
       Raft raft,
-      SharedTransport transport,
-      LogNode.Identity self,
-      LogNode logs,
-      Metadata chains,
-      ClusterMachine machine,
       NodeSnapshots snapshots,
-      Capacity capacity,
       Function<String, CompletableFuture<Content>> others,
+      RandomGenerator random,
       Consumer<Throwable> failed)
       throws IOException {
-    this.host = host;
+    PartitionOptions options = context.options();
+    host = context.host();
+    logs = context.logs();
+    machine = context.machine();
     this.raft = raft;
-    this.logs = logs;
-    this.machine = machine;
     this.snapshots = snapshots;
     this.others = others;
     apply = new FailStopLoop(host.loop("apply"), failed);
     long firstRequest = random.nextLong() >>> 1;
     partitions =
         IntStream.range(0, options.count())
-            .mapToObj(
-                number ->
-                    new Partition(
-                        number,
-                        options,
-                        host,
-                        transport,
-                        self,
-                        logs,
-                        machine,
-                        capacity,
-                        apply,
-                        firstRequest,
-                        this))
+            .mapToObj(number -> new Partition(number, context, apply, firstRequest, this))
             .toList();
     recovering = ChainRecovery.isRequested(host.disk());
-    transport.handleSegments(
-        message -> {
-          if (!recovering) {
-            logs.receive(message);
-          }
-        });
+    context.transport().handleSegments(this::receive);
     MemberNames members = new MemberNames(raft);
     OpeningDelay delay = new OpeningDelay(options.log(), random);
     apply.execute(
         () -> {
           long[] next = machine.keys().next();
-          CompletableFuture<Void> started =
-              logs.start(
-                  options.count(),
-                  (number, copies, now) ->
-                      new PartitionLog(
-                          options.log(),
-                          options.parts(),
-                          number,
-                          self.node(),
-                          self.disk(),
-                          random,
-                          delay,
-                          copies,
-                          () -> recovering ? List.of() : members.voters(),
-                          partitions.get(number),
-                          Math.max(1, next[number]),
-                          now));
+          CompletableFuture<Void> started = startLogs(options, next, members, delay, random);
           if (recovering) {
-            started
-                .thenCompose(
-                    done ->
-                        new ChainRecovery(host, logs, chains, self, next, this::settle)
-                            .recoverAll())
-                .thenRun(() -> recovering = false)
-                .exceptionally(
-                    failure -> {
-                      failed.accept(failure);
-                      return null;
-                    });
+            recoverAfter(started, next, failed);
           }
-          machine.observe(this::changed);
-          for (int number = 0; number < options.count(); number++) {
-            int partition = number;
-            machine.watch(
-                KeyValuePartitions.chainKey(self.cluster(), number),
-                chain -> logs.chainChanged(partition, chain));
-          }
+          watchMachine();
         });
     host.loop("log").execute(this::publish);
     new SnapshotSchedule(
             host.loop("log"), raft, this::applied, this::lastSegments, options.snapshotInterval())
         .start();
+  }
+
+  private void receive(Envelope message) {
+    if (!recovering) {
+      logs.receive(message);
+    }
+  }
+
+  /** Starts the log of each partition at the first LSN that the state machine lacks. */
+  private CompletableFuture<Void> startLogs(
+      PartitionOptions options,
+      long[] next,
+      MemberNames members,
+      OpeningDelay delay,
+      RandomGenerator random) {
+    return logs.start(
+        options.count(),
+        (number, copies, now) ->
+            new PartitionLog(
+                options.log(),
+                options.parts(),
+                number,
+                logs.identity().node(),
+                logs.identity().disk(),
+                random,
+                delay,
+                copies,
+                () -> recovering ? List.of() : members.voters(),
+                partitions.get(number),
+                Math.max(1, next[number]),
+                now));
+  }
+
+  private void recoverAfter(
+      CompletableFuture<Void> started, long[] next, Consumer<Throwable> failed) {
+    started
+        .thenCompose(done -> new ChainRecovery(host, logs, next, this::settle).recoverAll())
+        .thenRun(() -> recovering = false)
+        .exceptionally(
+            failure -> {
+              failed.accept(failure);
+              return null;
+            });
+  }
+
+  /** Passes each change of the Raft group's state on to the partitions and their logs. */
+  private void watchMachine() {
+    machine.observe(this::changed);
+    for (int number = 0; number < partitions.size(); number++) {
+      int partition = number;
+      machine.watch(
+          KeyValuePartitions.chainKey(logs.identity().cluster(), number),
+          chain -> logs.chainChanged(partition, chain));
+    }
   }
 
   /**
@@ -323,10 +317,10 @@ public final class Partitions implements Partition.Siblings {
               persisted.length == 0 ? 0 : last(persisted, number),
               archived.map(lsns -> last(lsns, partition)));
     }
-    long[] needed = snapshots.neededFrom();
-    if (needed.length > 0 && needed != trimmed) {
-      trimmed = needed;
-      logs.trim(needed);
+    Written needed = snapshots.neededFrom();
+    if (needed.number() != trimmed) {
+      trimmed = needed.number();
+      logs.trim(needed.lsns());
     }
     publishAfter(IDLE_NANOS);
   }

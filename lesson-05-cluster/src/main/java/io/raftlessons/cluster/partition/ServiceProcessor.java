@@ -44,7 +44,7 @@ final class ServiceProcessor implements Leadership {
   /** Acts on changes of the leadership and of the outboxes. */
   void changed() {
     Chain led = partition.led();
-    if (running != null && running != led) {
+    if (running != null && (led == null || led.version() != running.version())) {
       running = null;
       ended.run();
     }

@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.node;
 
+import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.capacity.KeyCapacity;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.partition.PartitionOptions;
@@ -10,9 +12,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The settings and snapshots of partitions in simulations and tests. */
+/** The settings, capacities and snapshots of partitions in simulations and tests. */
 public final class SimulatedPartitions {
   private SimulatedPartitions() {}
 
@@ -32,6 +35,15 @@ public final class SimulatedPartitions {
         0,
         Duration.ofSeconds(1),
         records);
+  }
+
+  /** Returns the capacity for a state that has neither running calls nor idempotency keys. */
+  public static Capacity capacity(String node, long heap, LongSupplier stateBytes) {
+    return new Capacity(
+        node,
+        heap,
+        new Capacity.State(stateBytes, () -> 0, 1),
+        new KeyCapacity(node, Duration.ofDays(1), () -> 0));
   }
 
   /** Reads the newest snapshot of a node, which is null if it is down. */

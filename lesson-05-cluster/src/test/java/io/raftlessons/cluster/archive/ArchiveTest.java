@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
 import io.raftlessons.snapshots.InmemSnapshotStore;
 import io.raftlessons.snapshots.SnapshotSink;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -71,28 +72,30 @@ class ArchiveTest {
     }
   }
 
-  private static final class LocalNode implements Archive.Node {
+  private static final class LocalNode {
     final InmemSnapshotStore store = new InmemSnapshotStore(() -> 1, 2);
     boolean leads = true;
 
     /** The size that snapshots seem to have, in bytes; 0 for their real one. */
     long size;
 
-    @Override
-    public boolean isLeader() {
-      return leads;
+    Archive.Node asNode() {
+      return new Archive.Node(
+          () -> leads, () -> CompletableFuture.completedFuture(snapshots()), this::openSnapshot);
     }
 
-    @Override
-    public List<SnapshotMeta> snapshots() {
+    private List<SnapshotMeta> snapshots() {
       return size == 0
           ? store.list()
           : store.list().stream().map(meta -> meta.toBuilder().setSize(size).build()).toList();
     }
 
-    @Override
-    public SnapshotSource openSnapshot(String id) throws IOException {
-      return store.open(id);
+    private CompletableFuture<SnapshotSource> openSnapshot(String id) {
+      try {
+        return CompletableFuture.completedFuture(store.open(id));
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
     }
   }
 
@@ -108,7 +111,7 @@ class ArchiveTest {
   @BeforeEach
   void create() {
     archive = archive(Duration.ZERO);
-    own = new NodeSnapshots(node.store, () -> new long[0], Optional.of(archive));
+    own = new NodeSnapshots(node.store, () -> Written.NONE, Optional.of(archive));
   }
 
   private Archive archive(Duration interval) {
@@ -132,7 +135,7 @@ class ArchiveTest {
 
   /** Starts an archive. It first checks the node a second later. */
   private void begin(Archive started) {
-    started.begin(node);
+    started.begin(node.asNode());
     run(Archive.LOOKS_BEFORE_START);
     assertThat(remote.asked).isZero();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.metadata.Metadata;
+import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.time.Duration;
@@ -24,7 +25,7 @@ class CapacityTest {
 
   /** A node with 100 MiB of data. */
   private Capacity node(int number, long heap) {
-    Capacity capacity = new Capacity("node-" + number, heap, () -> 100 * MIB);
+    Capacity capacity = SimulatedPartitions.capacity("node-" + number, heap, () -> 100 * MIB);
     capacity.publish(group, () -> members, loop);
     loop.advance(Duration.ofSeconds(5).toNanos());
     return capacity;

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -22,10 +23,11 @@ class FullClusterTest {
   private long percent;
 
   /** The state that fills one percent of the heap. */
-  private final double one = 0.01 / new Capacity("node-1", 1L << 30, () -> 1).ratio();
+  private final double one =
+      0.01 / SimulatedPartitions.capacity("node-1", 1L << 30, () -> 1).ratio();
 
   private final Capacity capacity =
-      new Capacity("node-1", 1L << 30, () -> 1 + (long) (percent * one));
+      SimulatedPartitions.capacity("node-1", 1L << 30, () -> 1 + (long) (percent * one));
 
   private byte[] append(KeyValueCommand.Builder command) {
     return capacity.refusal(command.build().toByteArray()).orElse(APPENDED);

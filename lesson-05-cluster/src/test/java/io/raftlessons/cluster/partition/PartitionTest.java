@@ -3,7 +3,6 @@ package io.raftlessons.cluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.ReferenceLogServer;
 import io.raftlessons.cluster.log.TestedLog;
@@ -123,13 +122,13 @@ class PartitionTest {
       Partition partition =
           new Partition(
               0,
-              SimulatedPartitions.options(1, TestedLog.PARTS),
-              host,
-              new SharedTransport(host.transport()),
-              self,
-              logs,
-              machines,
-              new Capacity("n1", Long.MAX_VALUE, () -> 0),
+              new PartitionContext(
+                  SimulatedPartitions.options(1, TestedLog.PARTS),
+                  host,
+                  new SharedTransport(host.transport()),
+                  logs,
+                  machines,
+                  SimulatedPartitions.capacity("n1", Long.MAX_VALUE, () -> 0)),
               apply,
               1,
               new NoSiblings());

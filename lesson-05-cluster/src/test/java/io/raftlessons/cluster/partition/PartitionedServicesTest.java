@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.Resources;
 import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
@@ -142,16 +143,16 @@ class PartitionedServicesTest {
             PartitionedServicesTest::segments);
     nodes.put(
         host.id(),
-        Node.start(
-            setup,
-            host,
-            new SharedTransport(lossy(host.transport())),
-            (raft, machine) -> {},
-            Optional.empty(),
-            other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
-            PartitionedServicesTest::handle,
-            new Resources(),
-            failed));
+        new NodeBuilder(
+                setup,
+                host,
+                new SharedTransport(lossy(host.transport())),
+                Optional.empty(),
+                new Resources())
+            .build(
+                other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
+                PartitionedServicesTest::handle,
+                failed));
   }
 
   private static SegmentedLogStore.Options segments(String directory) {

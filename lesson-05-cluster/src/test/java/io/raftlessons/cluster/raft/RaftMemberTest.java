@@ -2,11 +2,11 @@ package io.raftlessons.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
@@ -66,7 +66,7 @@ class RaftMemberTest {
             new InmemSnapshotStore(() -> 1, 2),
             transport.on(host));
     group =
-        new RaftMember(node, machine, new Capacity("", Long.MAX_VALUE, () -> 0))
+        new RaftMember(node, machine, SimulatedPartitions.capacity("", Long.MAX_VALUE, () -> 0))
             .group(host.loop("group"), transport, 0, 100);
   }
 

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.Resources;
 import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
@@ -157,8 +158,8 @@ final class ReopenedCluster implements AutoCloseable {
         }
       }
     }
-    Node node =
-        Node.start(
+    NodeBuilder builder =
+        new NodeBuilder(
             new Node.Setup(
                 Raft.Setup.reference(
                     RaftConfig.builder(name).cluster(fingerprint).build(),
@@ -172,11 +173,13 @@ final class ReopenedCluster implements AutoCloseable {
                 SegmentedLogStore.Options::defaults),
             host,
             new SharedTransport(transport),
-            (raft, machine) -> host.loop("apply").execute(() -> machine.inspect(this::applied)),
             Optional.empty(),
+            open);
+    host.loop("apply").execute(() -> builder.machine().inspect(this::applied));
+    Node node =
+        builder.build(
             other -> CompletableFuture.failedFuture(new IOException("no snapshot is needed")),
             service,
-            open,
             failure -> {
               throw new AssertionError(failure);
             });

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.RaftParts;
 import io.raftlessons.cluster.node.Resources;
 import io.raftlessons.cluster.node.SimulatedPartitions;
@@ -187,27 +188,28 @@ final class ClusterScenario implements Scenario {
 
     private void start(SimHost host, StepObserver observer) throws IOException {
       Node node =
-          Node.start(
-              new Node.Setup(
-                  RaftParts.REFERENCE.raft(
-                      RaftConfig.defaults(host.id()), snapshotConfig, observer),
-                  Configurations.ofVoters(ids),
-                  partitionOptions,
-                  ReferenceSuspensionRules::new,
-                  Router.MAX_CALLS,
-                  AttemptOptions.DEFAULTS,
-                  Long.MAX_VALUE,
-                  directory -> new SegmentedLogStore.Options(directory, 65_536, 65_536, 65_536)),
-              host,
-              new SharedTransport(host.transport()),
-              (raft, machine) -> {},
-              Optional.empty(),
-              other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
-              (uri, path, id, listener) -> {
-                throw new IllegalStateException("no service is registered");
-              },
-              new Resources(),
-              observer::failed);
+          new NodeBuilder(
+                  new Node.Setup(
+                      RaftParts.REFERENCE.raft(
+                          RaftConfig.defaults(host.id()), snapshotConfig, observer),
+                      Configurations.ofVoters(ids),
+                      partitionOptions,
+                      ReferenceSuspensionRules::new,
+                      Router.MAX_CALLS,
+                      AttemptOptions.DEFAULTS,
+                      Long.MAX_VALUE,
+                      directory ->
+                          new SegmentedLogStore.Options(directory, 65_536, 65_536, 65_536)),
+                  host,
+                  new SharedTransport(host.transport()),
+                  Optional.empty(),
+                  new Resources())
+              .build(
+                  other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
+                  (uri, path, id, listener) -> {
+                    throw new IllegalStateException("no service is registered");
+                  },
+                  observer::failed);
       Raft raft = node.raft();
       logs.restarted(
           host.id(), node.log(), raft.latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L));

@@ -117,6 +117,15 @@ public final class LogNode {
     this.failed = failed;
   }
 
+  public Identity identity() {
+    return identity;
+  }
+
+  /** Returns the store of the chains. */
+  public Metadata metadata() {
+    return metadata;
+  }
+
   /**
    * Returns the id of the disk with the copies. An empty disk gets a new id.
    *

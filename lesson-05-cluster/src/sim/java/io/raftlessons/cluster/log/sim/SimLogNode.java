@@ -1,7 +1,6 @@
 package io.raftlessons.cluster.log.sim;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.LogConfig;
@@ -14,6 +13,7 @@ import io.raftlessons.cluster.log.sim.AimedFaults.Moment;
 import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.node.RaftParts;
+import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
@@ -159,7 +159,8 @@ final class SimLogNode {
             snapshots,
             transport.on(host));
     Group group =
-        new RaftMember(node, machine.group(), new Capacity("", Long.MAX_VALUE, () -> 0))
+        new RaftMember(
+                node, machine.group(), SimulatedPartitions.capacity("", Long.MAX_VALUE, () -> 0))
             .group(host.loop("group"), transport, 0, random.nextLong() >>> 1);
     return new GroupMetadata(new Router(host.loop("router"), group), METADATA_TIMEOUT);
   }

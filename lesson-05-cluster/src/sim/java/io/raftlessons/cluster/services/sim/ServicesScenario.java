@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.sim;
 
 import io.raftlessons.cluster.node.Node;
+import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.RaftParts;
 import io.raftlessons.cluster.node.Resources;
 import io.raftlessons.cluster.node.SimulatedPartitions;
@@ -137,8 +138,8 @@ public final class ServicesScenario implements Scenario {
     }
 
     private void start(SimHost host, StepObserver observer) throws IOException {
-      Node node =
-          Node.start(
+      NodeBuilder builder =
+          new NodeBuilder(
               new Node.Setup(
                   RaftParts.REFERENCE.raft(
                       RaftConfig.defaults(host.id()), snapshotConfig, observer),
@@ -152,11 +153,13 @@ public final class ServicesScenario implements Scenario {
                   directory -> new SegmentedLogStore.Options(directory, 1 << 18, 1 << 18, 1 << 18)),
               host,
               new SharedTransport(host.transport()),
-              (raft, machine) -> check(host.id(), machine),
               Optional.empty(),
+              new Resources());
+      check(host.id(), builder.machine());
+      Node node =
+          builder.build(
               other -> SimulatedPartitions.snapshotOf(servers.get(other), world.reach()),
               services.clientOf(host.id()),
-              new Resources(),
               observer::failed);
       logs.restarted(
           host.id(),

@@ -1,0 +1,244 @@
+package io.raftlessons.cluster.node;
+
+import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.capacity.ClusterVersion;
+import io.raftlessons.cluster.capacity.KeyCapacity;
+import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.log.driver.LogNode;
+import io.raftlessons.cluster.metadata.GroupMetadata;
+import io.raftlessons.cluster.metadata.Metadata;
+import io.raftlessons.cluster.partition.KeyExpiry;
+import io.raftlessons.cluster.partition.NodeSnapshots;
+import io.raftlessons.cluster.partition.PartitionContext;
+import io.raftlessons.cluster.partition.PartitionOptions;
+import io.raftlessons.cluster.partition.PartitionedServices;
+import io.raftlessons.cluster.partition.Partitions;
+import io.raftlessons.cluster.raft.MemberNames;
+import io.raftlessons.cluster.raft.RaftMember;
+import io.raftlessons.cluster.raft.SharedTransport;
+import io.raftlessons.cluster.router.Router;
+import io.raftlessons.cluster.services.invoker.ServiceClient;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
+import io.raftlessons.replication.SegmentedLogStore;
+import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
+import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.Host;
+import io.raftlessons.snapshots.FileSnapshotStore;
+import io.raftlessons.snapshots.Raft;
+import io.raftlessons.snapshots.SnapshotSource;
+import io.raftlessons.snapshots.SnapshotStore;
+import io.raftlessons.wire.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Starts a {@link Node} in two steps. The constructor opens the stores and starts the Raft server,
+ * and {@link #build} starts the partitions and the services.
+ *
+ * <p>Between the two steps, the caller connects the node to the others. A node that runs on cloned
+ * data is refused there, before it can run a service. And a partition that started without a
+ * network would hear no leader, and would open a new segment.
+ */
+public final class NodeBuilder {
+  /** Name of the directory with the logs of the partitions, below the node's directory. */
+  private static final String PARTITIONS = "partitions";
+
+  private static final long SHUTDOWN_SECONDS = 3;
+  private static final long METADATA_TIMEOUT_NANOS = 1_000_000_000;
+
+  /** About what a value needs in memory in addition to its bytes in a snapshot. */
+  private static final long VALUE_BYTES = 50;
+
+  /** About half of the memory that each value needs in addition while a snapshot is read. */
+  private static final long VALUE_BYTES_IN_SNAPSHOT = 20;
+
+  private final Node.Setup setup;
+  private final Host host;
+  private final SharedTransport transport;
+  private final Resources open;
+  private final String name;
+  private final long cluster;
+  private final SplittableRandom random;
+  private final SegmentedLogStore log;
+  private final FileStableStore copiesDisk;
+  private final SegmentedLogStore copies;
+  private final Division division;
+  private final ClusterMachine machine;
+  private final Capacity capacity;
+  private final NodeSnapshots snapshots;
+  private final Raft raft;
+
+  /**
+   * Opens the stores of a node and starts its Raft server.
+   *
+   * @param archive receives the snapshots, if there is one
+   * @param open receives what must be closed, also if the start fails
+   * @throws IOException if the data cannot be read, or does not fit into the heap
+   */
+  public NodeBuilder(
+      Node.Setup setup,
+      Host host,
+      SharedTransport transport,
+      Optional<Archive> archive,
+      Resources open)
+      throws IOException {
+    this.setup = setup;
+    this.host = host;
+    this.transport = transport;
+    this.open = open;
+    name = setup.raft().config().localId();
+    cluster = setup.raft().config().cluster();
+    // Draw this number before the raft loop starts, because that loop uses the same generator.
+    random = new SplittableRandom(host.random().nextLong());
+
+    FileStableStore stable = open.add(new FileStableStore(host.disk(), ""));
+    log = openLog(Node.LOG, "prealloc");
+    FileSnapshotStore files =
+        FileSnapshotStore.open(
+            host.disk(), host::wallClockMillis, FileSnapshotStore.Options.defaults(""));
+    // Each of the first nodes writes the same configuration, so they may start in any order.
+    if (setup.first().getServersCount() > 0 && !Raft.hasExistingState(stable, log, files)) {
+      Raft.bootstrapCluster(stable, log, files, setup.first());
+    }
+    copiesDisk = open.add(new FileStableStore(host.disk(), PARTITIONS));
+    copies = openLog(PARTITIONS + "/" + Node.LOG, "prealloc-partitions");
+
+    division = new Division(setup.partitions().count(), cluster);
+    machine = new ClusterMachine(division, setup.partitions().limits(), setup.suspensions());
+    capacity = watchCapacity();
+    requireRoom(capacity, files);
+
+    snapshots = new NodeSnapshots(files, machine.keys()::lastWritten, archive);
+    raft = Raft.create(setup.raft(), machine, log, stable, snapshots, transport.on(host));
+    open.add(() -> raft.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+  }
+
+  private SegmentedLogStore openLog(String directory, String loop) throws IOException {
+    return open.add(
+        SegmentedLogStore.open(host.disk(), host.loop(loop), setup.logFiles().apply(directory)));
+  }
+
+  /** Returns a capacity that follows the state machine. */
+  private Capacity watchCapacity() {
+    KeyCapacity keys =
+        new KeyCapacity(name, setup.partitions().keyRetention(), machine::idempotencyKeys);
+    Capacity.State state =
+        new Capacity.State(
+            () -> machine.heapBytes() + VALUE_BYTES_IN_SNAPSHOT * machine.keys().size(),
+            machine.services()::runningBytes,
+            division.count());
+    Capacity all = new Capacity(name, setup.heap(), state, keys);
+    machine.watch(Capacity.HEAPS, all::heapsChanged);
+    machine.watch(KeyCapacity.RETENTIONS, keys::retentionsChanged);
+    return all;
+  }
+
+  /** Fails if the newest readable snapshot does not fit into the heap. */
+  private static void requireRoom(Capacity capacity, SnapshotStore snapshots) throws IOException {
+    for (SnapshotMeta snapshot : snapshots.list()) {
+      long values;
+      try (SnapshotSource source = snapshots.open(snapshot.getId());
+          InputStream in = source.stream()) {
+        values = ClusterMachine.countValues(in);
+      } catch (IOException e) {
+        continue; // Raft reports the damage, and starts from an older snapshot or the log.
+      }
+      capacity.requireRoom(snapshot.getSize() + VALUE_BYTES * values);
+      return;
+    }
+  }
+
+  public Raft raft() {
+    return raft;
+  }
+
+  public ClusterMachine machine() {
+    return machine;
+  }
+
+  /**
+   * Starts the partitions and the services. May be called once.
+   *
+   * @param others reads the newest snapshot of another node; the future may complete on any thread
+   * @param client opens the streams to registered services
+   * @param failed is called when the node must stop, unless its Raft server has failed
+   */
+  public Node build(
+      Function<String, CompletableFuture<Content>> others,
+      ServiceClient client,
+      Consumer<Throwable> failed)
+      throws IOException {
+    // The Raft group
+    Group group =
+        new RaftMember(raft, machine.group(), capacity)
+            .group(host.loop("group"), transport, cluster, random.nextLong() >>> 1);
+    Router router = new Router(host.loop("router"), group);
+    open.add(router::close);
+    Metadata metadata = new GroupMetadata(router, METADATA_TIMEOUT_NANOS);
+    capacity.publish(metadata, new MemberNames(raft)::all, host.loop("router"));
+    ClusterVersion version = watchVersion(metadata);
+
+    // The partitions
+    LogNode logs = createLogs(metadata, failed);
+    PartitionContext context =
+        new PartitionContext(setup.partitions(), host, transport, logs, machine, capacity);
+    Partitions partitions = new Partitions(context, raft, snapshots, others, random, failed);
+    new KeyExpiry(host.loop("apply"), partitions, machine, capacity).start();
+
+    // The registered services
+    PartitionedServices registered =
+        new PartitionedServices(
+            host, raft, group, partitions, machine.services(), client, setup.attempts());
+    open.add(registered::close);
+
+    // The calls of clients
+    Router calls =
+        new Router(host.loop("router"), partitions.groups(), division::of, setup.maxCalls());
+    return new Node(
+        log,
+        machine,
+        raft,
+        group,
+        capacity,
+        version,
+        partitions,
+        registered.calls(),
+        registered.monitor(),
+        calls);
+  }
+
+  private ClusterVersion watchVersion(Metadata metadata) {
+    ClusterVersion version = new ClusterVersion(metadata, host.loop("router"));
+    Consumer<String> stored =
+        value -> {
+          version.stored();
+          capacity.describeRoom();
+        };
+    host.loop("apply").execute(() -> machine.watch(ClusterVersion.KEY, stored));
+    return version;
+  }
+
+  private LogNode createLogs(Metadata metadata, Consumer<Throwable> failed) throws IOException {
+    PartitionOptions options = setup.partitions();
+    LogNode logs =
+        new LogNode(
+            options.log(),
+            new LogNode.Identity(name, cluster, LogNode.diskId(copiesDisk, random)),
+            host,
+            transport::send,
+            metadata,
+            copies,
+            options.parts().server().create(options.log()),
+            failed);
+    open.add(() -> logs.stop().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+    return logs;
+  }
+}
