@@ -39,6 +39,13 @@ final class Chapter {
       Pattern.compile(
           "\\b(simply|just|obviously|trivially|of course)\\b", Pattern.CASE_INSENSITIVE);
 
+  private static final String READING_HEADING = "## Read the code";
+  private static final int READING_LINKS = 3;
+
+  /** An item of a numbered list that begins with a link to a Java file. */
+  private static final Pattern READING_ITEM =
+      Pattern.compile("\\d\\. \\[[^\\]]+\\]\\([^)]+\\.java\\).*");
+
   private final Page page;
   private final Kind kind;
 
@@ -52,6 +59,12 @@ final class Chapter {
     List<String> problems = new ArrayList<>();
     if (kind != Kind.OVERVIEW) {
       sections(problems);
+    }
+    if (kind != Kind.CHAPTER && !endsWithReadingList()) {
+      problems.add(
+          String.format(
+              "%s: the last section must be \"%s\", and begin with a numbered list of %d links to Java files",
+              page.path(), READING_HEADING, READING_LINKS));
     }
     int words = words();
     if (words > kind.maxWords) {
@@ -87,6 +100,23 @@ final class Chapter {
         problems.add(page.path() + ": no section \"" + section + "\" at its place");
       }
     }
+  }
+
+  private boolean endsWithReadingList() {
+    List<String> lines = page.prose().stream().map(Page.Line::text).toList();
+    int heading = lines.indexOf(READING_HEADING);
+    List<String> section = lines.subList(heading + 1, lines.size());
+    if (heading < 0 || section.stream().anyMatch(line -> line.startsWith("## "))) {
+      return false;
+    }
+    List<String> items =
+        section.stream()
+            .dropWhile(String::isBlank)
+            .takeWhile(line -> !line.isBlank())
+            .filter(line -> !line.startsWith(" ")) // An indented line continues an item.
+            .toList();
+    return items.size() == READING_LINKS
+        && items.stream().allMatch(READING_ITEM.asMatchPredicate());
   }
 
   /** Returns the number of words. Those of tables and code count, those of directives do not. */

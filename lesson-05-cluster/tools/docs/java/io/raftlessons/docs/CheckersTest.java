@@ -273,6 +273,32 @@ class CheckersTest {
   }
 
   @Test
+  void readmeThatDoesNotEndWithThreeLinksToCodeIsReported() {
+    String two = "## Read the code\n\n1. [A](A.java) is\n   first.\n2. [B](B.java)\n";
+    String three = two + "3. [C](C.java)\n";
+    assertThat(readmeProblems(three + "\nMore text.")).isEmpty();
+    for (String wrong :
+        List.of(
+            "## Next",
+            two,
+            two + "3. [C](c.md)",
+            three + "4. [D](D.java)",
+            three + "\n## Next",
+            three.replace("\n1.", "\nText.\n\n1."))) {
+      assertThat(readmeProblems(wrong))
+          .as(wrong)
+          .singleElement()
+          .asString()
+          .startsWith("README.md: the last section must be");
+    }
+  }
+
+  private static List<String> readmeProblems(String text) {
+    Page page = new Page(Path.of("README.md"), text.lines().toList());
+    return new Chapter(page, Chapter.Kind.OVERVIEW).problems();
+  }
+
+  @Test
   void wrongGlossaryRowsAndUndefinedTermsAreReported() {
     List<String> rows =
         List.of(

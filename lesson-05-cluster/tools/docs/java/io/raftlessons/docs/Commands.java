@@ -23,7 +23,8 @@ final class Commands {
   private static final Pattern TESTS = Pattern.compile("\\s-Dtest='?([^'\\s]+)");
   private static final Pattern OPTION = Pattern.compile("\\s-(?:pl|P|D)");
   private static final Pattern GOAL =
-      Pattern.compile("\\s(?:test|package|verify|install|compile|exec:\\S+|\\S+:apply)(?=\\s|$)");
+      Pattern.compile(
+          "\\s(?:test|test-compile|package|verify|install|compile|exec:\\S+|\\S+:apply)(?=\\s|$)");
   private static final Pattern NAME = Pattern.compile("`io\\.raftlessons\\.([\\w.]+)`");
   private static final Pattern PROFILE =
       Pattern.compile("<profile>\\s*(?:<!--.*?-->\\s*)*<id>([\\w-]+)</id>", Pattern.DOTALL);
