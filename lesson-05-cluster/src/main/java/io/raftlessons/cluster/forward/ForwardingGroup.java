@@ -6,6 +6,7 @@ import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Forward;
@@ -29,9 +30,8 @@ public final class ForwardingGroup implements Group {
    * What identifies the messages of this node and this group.
    *
    * @param cluster the fingerprint of the cluster
-   * @param group 0 for the Raft group, or the number of a partition plus 1
    */
-  public record Address(String node, long cluster, int group) {}
+  public record Address(String node, long cluster, Place place) {}
 
   /**
    * What a node knows about the leader of a group.
@@ -203,7 +203,8 @@ public final class ForwardingGroup implements Group {
   }
 
   private void forward(Leader leader, long request, Operation operation) {
-    Forward.Builder forward = Forward.newBuilder().setRequestId(request).setGroup(self.group());
+    Forward.Builder forward =
+        Forward.newBuilder().setRequestId(request).setGroup(self.place().number());
     ByteString bytes = UnsafeByteOperations.unsafeWrap(operation.bytes());
     if (operation.isQuery()) {
       forward.setQuery(bytes).setLease(operation.lease());
@@ -303,7 +304,7 @@ public final class ForwardingGroup implements Group {
             .setRequestId(request)
             .setOutcome(outcome)
             .setResult(UnsafeByteOperations.unsafeWrap(result))
-            .setGroup(self.group())
+            .setGroup(self.place().number())
             .build();
     send(to, Envelope.newBuilder().setForwardReply(reply));
   }

@@ -323,7 +323,7 @@ public abstract class AbstractSequencer implements Sequencer {
   @Override
   public void read(LogStep step, long leaseNanos, LongConsumer ready) {
     if (!leads()) {
-      ready.accept(-1);
+      ready.accept(NOT_LEADER);
     } else if (step.now() - confirmedAt() < leaseNanos) {
       ready.accept(commit);
     } else {
@@ -334,7 +334,7 @@ public abstract class AbstractSequencer implements Sequencer {
   @Override
   public void refuseReads() {
     while (!reads.isEmpty()) {
-      reads.remove().ready().accept(-1);
+      reads.remove().ready().accept(NOT_LEADER);
     }
   }
 

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -421,14 +420,22 @@ public final class PartitionLog {
    * Finds out up to where the log must be applied before a read is answered.
    *
    * @param leaseNanos see {@link Sequencer#read}
-   * @param ready gets the first LSN that need not be applied; -1 if this node does not lead
    */
-  public void readIndex(LogStep step, long leaseNanos, LongConsumer ready) {
+  public void readIndex(LogStep step, long leaseNanos, ReadOutcome read) {
     if (sequencer == null) {
-      ready.accept(-1);
-    } else {
-      sequencer.read(step, leaseNanos, ready);
+      read.notLeader();
+      return;
     }
+    sequencer.read(
+        step,
+        leaseNanos,
+        lsn -> {
+          if (lsn == Sequencer.NOT_LEADER) {
+            read.notLeader();
+          } else {
+            read.readyAt(lsn);
+          }
+        });
   }
 
   /** Tells the other nodes soon which records are committed, if this node leads. */

@@ -17,6 +17,9 @@ import java.util.function.Supplier;
  * copies the records that it was created with.
  */
 public interface Sequencer {
+  /** The answer to a {@link #read} if this node does not lead. No record has this LSN. */
+  long NOT_LEADER = -1;
+
   /**
    * Appends a record of at most {@link LogConfig#maxMessageBytes}.
    *
@@ -67,7 +70,8 @@ public interface Sequencer {
    * @param leaseNanos how long this node may rely on the last answers of the copies. An open copy
    *     refuses to be sealed for an election timeout, so no other node leads until then. 0 if the
    *     clocks cannot be trusted
-   * @param ready gets the first LSN that need not be applied; -1 if this node does not lead
+   * @param ready gets the first LSN that need not be applied; {@link #NOT_LEADER} if this node does
+   *     not lead
    */
   void read(LogStep step, long leaseNanos, LongConsumer ready);
 

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.page.ClusterPage;
@@ -22,7 +23,6 @@ import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.cluster.services.machine.ServiceMachines;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
@@ -172,7 +172,7 @@ final class NodeProcess implements AutoCloseable {
   private void watchRegistrations(ClusterMachine machine) {
     Runnable check =
         () -> {
-          if (!machine.services().at(ServiceMachines.GROUP).isEmpty()) {
+          if (!machine.services().at(Place.GROUP).isEmpty()) {
             network.versions.refuseEarlierVersions();
             serviceClient.startSoon();
           }

@@ -10,8 +10,10 @@ import io.raftlessons.cluster.forward.ForwardingGroup.Member;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.PartitionLog;
+import io.raftlessons.cluster.log.ReadOutcome;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.log.wire.PartitionRecord;
@@ -203,11 +205,11 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     calls =
         new ForwardingGroup(
             loop,
-            new ForwardingGroup.Address(self.node(), self.cluster(), number + 1),
+            new ForwardingGroup.Address(self.node(), self.cluster(), Place.of(number)),
             transport::send,
             this,
             firstRequest);
-    transport.handleForwards(number + 1, calls::receive);
+    transport.handleForwards(Place.of(number), calls::receive);
   }
 
   @Override
@@ -432,22 +434,24 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   @Override
   public CompletableFuture<byte[]> read(byte[] query, boolean lease) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    logs.call(
-        number,
-        call ->
-            call.log()
-                .readIndex(
-                    call.step(),
-                    lease ? options.leaseNanos() : 0,
-                    lsn -> {
-                      if (lsn < 0) {
-                        fail(answer, Outcome.NOT_DONE, "this node does not lead the partition");
-                      } else if (query.length == 0) {
-                        answer.complete(ByteBuffer.allocate(Long.BYTES).putLong(lsn).array());
-                      } else {
-                        whenApplied(lsn, () -> answer.complete(machines.query(number, query)));
-                      }
-                    }));
+    ReadOutcome outcome =
+        new ReadOutcome() {
+          @Override
+          public void readyAt(long lsn) {
+            if (query.length == 0) {
+              answer.complete(ByteBuffer.allocate(Long.BYTES).putLong(lsn).array());
+            } else {
+              whenApplied(lsn, () -> answer.complete(machines.query(number, query)));
+            }
+          }
+
+          @Override
+          public void notLeader() {
+            fail(answer, Outcome.NOT_DONE, "this node does not lead the partition");
+          }
+        };
+    long leaseNanos = lease ? options.leaseNanos() : 0;
+    logs.call(number, call -> call.log().readIndex(call.step(), leaseNanos, outcome));
     return answer;
   }
 

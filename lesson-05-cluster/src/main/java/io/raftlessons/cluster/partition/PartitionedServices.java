@@ -1,8 +1,9 @@
 package io.raftlessons.cluster.partition;
 
-import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+import static io.raftlessons.cluster.group.Place.GROUP;
 
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.ServiceEvent;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,14 +79,14 @@ public final class PartitionedServices {
     monitor =
         new CallMonitor(
             apply,
-            IntStream.rangeClosed(1, partitions.size()).mapToObj(machines::at).toList(),
+            Place.partitions(partitions.size()).stream().map(machines::at).toList(),
             number -> partitions.get(number).led() != null,
             all::logTime);
     EventLoop loop = host.loop("services");
     List<Group> groups = new ArrayList<>(List.of(group));
     groups.addAll(partitions);
     for (Partition partition : partitions) {
-      int place = processors.size() + 1;
+      Place place = Place.of(processors.size());
       ServiceProcessor processor = new ServiceProcessor(partition, place, machines, apply);
       Invoker invoker =
           new Invoker(
@@ -98,7 +98,7 @@ public final class PartitionedServices {
                         Optional<AttemptStart> start = machines.at(place).start(id);
                         if (start.isPresent()) {
                           partition.countAttempt();
-                          monitor.attemptStarts(place - 1, id);
+                          monitor.attemptStarts(place.partition(), id);
                         }
                         loop.execute(() -> then.accept(start));
                       }),
@@ -128,11 +128,11 @@ public final class PartitionedServices {
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> read(
-      int place, Function<ServiceMachine, T> query) {
+      Place place, Function<ServiceMachine, T> query) {
     Supplier<T> answer = () -> query.apply(machines.at(place));
-    return place == GROUP
+    return place.isGroup()
         ? raft.read(ReadLevel.LINEARIZABLE, answer)
-        : read(partitions.get(place - 1), answer, apply.now() + READ_NANOS);
+        : read(partitions.get(place.partition()), answer, apply.now() + READ_NANOS);
   }
 
   /**
@@ -166,7 +166,7 @@ public final class PartitionedServices {
       divide();
     }
     for (int number = 0; number < partitions.size(); number++) {
-      List<ServiceEvent> events = machines.at(number + 1).takeEvents();
+      List<ServiceEvent> events = machines.at(Place.of(number)).takeEvents();
       if (!events.isEmpty()) {
         invokers.get(number).accept(events, calls.accept(events));
         monitor.accept(number, events);

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.partition;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.PartitionRecord;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
@@ -19,7 +20,7 @@ record RecordStamps(int partition, ClusterMachine machine, Capacity capacity) {
     Optional<ServiceCommand> service = ServiceCommands.decode(command);
     if (service.isPresent()) {
       ServiceCommand.Builder described =
-          service.get().toBuilder().setOthers(machine.services().usageBeside(partition + 1));
+          service.get().toBuilder().setOthers(machine.services().usageBeside(Place.of(partition)));
       capacity.describeTo(described);
       stored = ServiceCommands.encode(described.build());
     }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.partition;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.services.Leadership;
 import io.raftlessons.cluster.services.ServiceCommands;
@@ -21,7 +22,7 @@ final class ServiceProcessor implements Leadership {
   private static final long AGAIN_NANOS = 20_000_000;
 
   private final Partition partition;
-  private final int place;
+  private final Place place;
   private final ServiceMachines machines;
   private final EventLoop apply;
 
@@ -34,7 +35,7 @@ final class ServiceProcessor implements Leadership {
   /** Whether a Receive of this node is not applied yet. */
   private boolean receiving;
 
-  ServiceProcessor(Partition partition, int place, ServiceMachines machines, EventLoop apply) {
+  ServiceProcessor(Partition partition, Place place, ServiceMachines machines, EventLoop apply) {
     this.partition = partition;
     this.place = place;
     this.machines = machines;

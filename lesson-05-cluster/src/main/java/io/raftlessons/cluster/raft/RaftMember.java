@@ -7,6 +7,7 @@ import io.raftlessons.cluster.forward.ForwardingGroup.Member;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
@@ -33,11 +34,11 @@ public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) 
     ForwardingGroup calls =
         new ForwardingGroup(
             loop,
-            new ForwardingGroup.Address(raft.id(), cluster, 0),
+            new ForwardingGroup.Address(raft.id(), cluster, Place.GROUP),
             transport::send,
             this,
             firstRequest);
-    transport.handleForwards(0, calls::receive);
+    transport.handleForwards(Place.GROUP, calls::receive);
     raft.observe(status -> calls.leaderIs(new Leader(status.leader(), 0)));
     return calls;
   }

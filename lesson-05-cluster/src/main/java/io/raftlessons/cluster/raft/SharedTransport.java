@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.raft;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
@@ -115,13 +116,9 @@ public final class SharedTransport implements Transport {
     transport.handle(this::receive);
   }
 
-  /**
-   * Sets the handler for forwarded calls and their answers.
-   *
-   * @param group 0 for the Raft group, or the number of a partition plus 1
-   */
-  public void handleForwards(int group, Consumer<Envelope> handler) {
-    forwards.put(group, handler);
+  /** Sets the handler for the forwarded calls of a place, and for their answers. */
+  public void handleForwards(Place place, Consumer<Envelope> handler) {
+    forwards.put(place.number(), handler);
   }
 
   /** Sets the handler for messages about the logs of the partitions. */

@@ -270,15 +270,29 @@ class PartitionLogTest {
     assertThat(delivered).isEqualTo(records("x", "y"));
   }
 
+  private static ReadOutcome into(List<Long> answers) {
+    return new ReadOutcome() {
+      @Override
+      public void readyAt(long lsn) {
+        answers.add(lsn);
+      }
+
+      @Override
+      public void notLeader() {
+        answers.add(Sequencer.NOT_LEADER);
+      }
+    };
+  }
+
   @Test
   void leaderWithALeaseAnswersReadsWithoutAsking() {
     lead();
     List<Long> answers = new ArrayList<>();
     step.now = 290;
-    log.readIndex(step, 297, answers::add);
+    log.readIndex(step, 297, into(answers));
     assertThat(answers).containsExactly(1L);
     step.now = 298;
-    log.readIndex(step, 297, answers::add);
+    log.readIndex(step, 297, into(answers));
     assertThat(answers).as("another node may lead soon").hasSize(1);
   }
 
@@ -292,14 +306,16 @@ class PartitionLogTest {
     String segment = log.chain().last().orElseThrow().id();
     List<Long> answers = new ArrayList<>();
     step.now = 10;
-    log.readIndex(step, 0, answers::add);
+    log.readIndex(step, 0, into(answers));
     Stored open = LogMessages.stored(Stored.State.OPEN, 1, 10);
     answer("n2", segment, SegmentMessage.newBuilder().setStored(open));
     assertThat(answers).as("answers to reads, when only the leader's own copy is open").isEmpty();
     Stored sealed = LogMessages.stored(Stored.State.SEALED, 1, 10);
     answer("n1", segment, SegmentMessage.newBuilder().setStored(sealed));
     answer("n3", segment, SegmentMessage.newBuilder().setStored(sealed));
-    assertThat(answers).as("answers to reads, when another node may lead").containsExactly(-1L);
+    assertThat(answers)
+        .as("answers to reads, when another node may lead")
+        .containsExactly(Sequencer.NOT_LEADER);
   }
 
   /** n1 is the first of three nodes, so it is the home of partition 0. */

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
@@ -256,8 +257,8 @@ class PartitionedServicesTest {
 
   /** Returns the targets of the invocations on a node, in the order of the partitions. */
   private List<String> running(String node) {
-    return IntStream.rangeClosed(1, PARTITIONS)
-        .mapToObj(nodes.get(node).machine().services()::at)
+    return Place.partitions(PARTITIONS).stream()
+        .map(nodes.get(node).machine().services()::at)
         .flatMap(machine -> machine.invocations(Integer.MAX_VALUE).stream())
         .map(Invocation::target)
         .toList();

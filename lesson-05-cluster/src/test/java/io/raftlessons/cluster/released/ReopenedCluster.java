@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.log.TestedLog;
@@ -19,7 +20,6 @@ import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
-import io.raftlessons.cluster.services.machine.ServiceMachines;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.core.RaftConfig;
@@ -196,8 +196,8 @@ final class ReopenedCluster implements AutoCloseable {
                 Optional.of(node.services()))));
   }
 
-  private void applied(int place, long index, ServiceCommand command, ServiceReply reply) {
-    if ((place != ServiceMachines.GROUP || command.hasDivide()) && isLast.test(command)) {
+  private void applied(Place place, long index, ServiceCommand command, ServiceReply reply) {
+    if ((!place.isGroup() || command.hasDivide()) && isLast.test(command)) {
       interrupted.complete(null);
     }
   }

@@ -45,9 +45,9 @@ class EmbeddedS3SnapshotStoreTest {
     server.close();
   }
 
-  private static S3SnapshotStore open(int place) {
+  private static S3SnapshotStore open(int destination) {
     return new S3SnapshotStore(
-        objects, () -> 5, OWNER, S3Snapshots.options("place-" + place, true));
+        objects, () -> 5, OWNER, S3Snapshots.options("destination-" + destination, true));
   }
 
   /** The results of one writer. */
@@ -77,9 +77,9 @@ class EmbeddedS3SnapshotStoreTest {
     ExecutorService threads = Executors.newFixedThreadPool(2);
     try {
       for (int seed = 0; seed < SEEDS; seed++) {
-        int place = seed;
-        Future<Written> one = threads.submit(() -> write("a", place));
-        Future<Written> two = threads.submit(() -> write("b", place));
+        int destination = seed;
+        Future<Written> one = threads.submit(() -> write("a", destination));
+        Future<Written> two = threads.submit(() -> write("b", destination));
         long newest = 0;
         for (Written written : List.of(one.get(), two.get())) {
           superseded += written.superseded();
@@ -88,7 +88,7 @@ class EmbeddedS3SnapshotStoreTest {
             newest = Math.max(newest, meta.getIndex());
           }
         }
-        assertWhole(place, newest);
+        assertWhole(destination, newest);
       }
     } finally {
       threads.shutdownNow();
@@ -97,14 +97,14 @@ class EmbeddedS3SnapshotStoreTest {
     assertThat(superseded).isPositive();
   }
 
-  private static void assertWhole(int place, long newest) throws IOException {
-    S3SnapshotStore store = open(place);
+  private static void assertWhole(int destination, long newest) throws IOException {
+    S3SnapshotStore store = open(destination);
     List<SnapshotMeta> named = store.list();
     assertThat(named.get(0).getIndex()).isEqualTo(newest);
     for (SnapshotMeta meta : named) {
       assertThat(read(store, meta.getId())).isEqualTo(content(3000, meta.getIndex()));
     }
-    Path group = files.resolve("s3/objects/bucket/place-" + place + "/main");
+    Path group = files.resolve("s3/objects/bucket/destination-" + destination + "/main");
     List<String> versions;
     try (var names = Files.list(group)) {
       versions =

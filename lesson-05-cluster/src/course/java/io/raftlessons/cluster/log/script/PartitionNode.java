@@ -7,6 +7,7 @@ import io.raftlessons.cluster.log.LogServer;
 import io.raftlessons.cluster.log.LogStep;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
+import io.raftlessons.cluster.log.ReadOutcome;
 import io.raftlessons.cluster.log.SegmentOpener.Replaced;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.log.sim.StoredRecords;
@@ -174,15 +175,20 @@ final class PartitionNode implements PartitionLog.Listener {
 
   /** Reads the applied records for a client. */
   void read(String reader) {
-    call(
-        step ->
-            log.readIndex(
-                step,
-                0,
-                index -> {
-                  String answer = index < 0 ? "NotLeader" : "[" + String.join(" ", applied) + "]";
-                  done.add("tells the reader " + reader + ": " + answer);
-                }));
+    String tells = "tells the reader " + reader + ": ";
+    ReadOutcome outcome =
+        new ReadOutcome() {
+          @Override
+          public void readyAt(long lsn) {
+            done.add(tells + "[" + String.join(" ", applied) + "]");
+          }
+
+          @Override
+          public void notLeader() {
+            done.add(tells + "NotLeader");
+          }
+        };
+    call(step -> log.readIndex(step, 0, outcome));
   }
 
   /** Hands the leadership over if this node has it. */

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.services.calls;
 
-import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+import static io.raftlessons.cluster.group.Place.GROUP;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceCommands;
@@ -33,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +45,11 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceCalls {
   public interface Reader {
     /**
-     * Runs a query on the machine of the Raft group (place 0) or of a partition (its number plus
-     * 1). The read is linearizable: it sees every command that was acknowledged to any client
-     * before this call.
+     * Runs a query on the machine of the Raft group or of a partition. The read is linearizable: it
+     * sees every command that was acknowledged to any client before this call.
      */
     <T extends @Nullable Object> CompletableFuture<T> read(
-        int place, Function<ServiceMachine, T> query);
+        Place place, Function<ServiceMachine, T> query);
   }
 
   /**
@@ -85,6 +84,7 @@ public final class ServiceCalls {
   /** The Raft group, followed by the partitions. */
   private final List<Group> groups;
 
+  private final List<Place> partitions;
   private final Reader reader;
   private final LongSupplier logTime;
 
@@ -131,6 +131,7 @@ public final class ServiceCalls {
     this.logTime = logTime;
     this.loop = loop;
     this.groups = List.copyOf(groups);
+    partitions = Place.partitions(groups.size() - 1);
     this.reader = reader;
   }
 
@@ -176,7 +177,7 @@ public final class ServiceCalls {
   /** Runs a query in the partition of an invocation. */
   public <T extends @Nullable Object> CompletableFuture<T> read(
       String id, Function<ServiceMachine, T> query) {
-    return placement().thenCompose(known -> read(known.of(id) + 1, query));
+    return placement().thenCompose(known -> read(Place.of(known.of(id)), query));
   }
 
   /**
@@ -191,7 +192,7 @@ public final class ServiceCalls {
         .thenCompose(
             known ->
                 read(
-                    known.of(service, key, handler, idempotencyKey) + 1,
+                    Place.of(known.of(service, key, handler, idempotencyKey)),
                     machine -> machine.find(service, key, handler, idempotencyKey)));
   }
 
@@ -201,7 +202,7 @@ public final class ServiceCalls {
         .thenCompose(
             known -> {
               List<CompletableFuture<Optional<List<T>>>> reads = new ArrayList<>();
-              for (int place = 1; place < groups.size(); place++) {
+              for (Place place : partitions) {
                 CompletableFuture<Optional<List<T>>> read =
                     reader
                         .read(place, query)
@@ -232,7 +233,7 @@ public final class ServiceCalls {
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> read(
-      int place, Function<ServiceMachine, T> query) {
+      Place place, Function<ServiceMachine, T> query) {
     return reader
         .read(place, query)
         .exceptionallyCompose(
@@ -314,8 +315,8 @@ public final class ServiceCalls {
               .thenCompose(
                   known ->
                       allOf(
-                          IntStream.range(1, groups.size())
-                              .mapToObj(place -> append(place, command, timeoutNanos))
+                          partitions.stream()
+                              .map(place -> append(place, command, timeoutNanos))
                               .toList()))
               .thenApply(done -> ServiceReply.getDefaultInstance());
       case INVOKE ->
@@ -359,12 +360,12 @@ public final class ServiceCalls {
 
   private CompletableFuture<ServiceReply> appendFor(
       String id, ServiceCommand command, long timeoutNanos) {
-    return divided().thenCompose(known -> append(known.of(id) + 1, command, timeoutNanos));
+    return divided().thenCompose(known -> append(Place.of(known.of(id)), command, timeoutNanos));
   }
 
   private CompletableFuture<ServiceReply> invoke(Placement known, Invoke call, long timeoutNanos) {
     Invoke invoke = call.toBuilder().setTimeout(timeoutNanos / 1_000_000).build();
-    int place = known.of(invoke.getId()) + 1;
+    Place place = Place.of(known.of(invoke.getId()));
     int missing = invoke.getInput().size() - Limits.PART_BYTES;
     if (missing <= 0) {
       return append(place, ServiceCommand.newBuilder().setInvoke(invoke).build(), timeoutNanos);
@@ -401,10 +402,11 @@ public final class ServiceCalls {
   }
 
   private CompletableFuture<ServiceReply> append(
-      int place, ServiceCommand command, long timeoutNanos) {
+      Place place, ServiceCommand command, long timeoutNanos) {
     byte[] bytes = ServiceCommands.encode(command);
     CompletableFuture<ServiceReply> answer = new CompletableFuture<>();
-    loop.execute(() -> attempt(groups.get(place), bytes, loop.now() + timeoutNanos, answer));
+    loop.execute(
+        () -> attempt(groups.get(place.number()), bytes, loop.now() + timeoutNanos, answer));
     return answer;
   }
 

@@ -1,7 +1,8 @@
 package io.raftlessons.cluster.services.machine;
 
-import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+import static io.raftlessons.cluster.group.Place.GROUP;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.BuiltInGate;
 import io.raftlessons.cluster.idempotency.BuiltInState;
 import io.raftlessons.cluster.log.wire.Room;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -64,10 +66,9 @@ public final class ClusterMachine implements StateMachine {
   /** Lets a simulation check each command of registered services after it is applied. */
   public interface Inspector {
     /**
-     * @param place see {@link ServiceMachines#GROUP}
      * @param index the position of the command in the log of its place
      */
-    void applied(int place, long index, ServiceCommand command, ServiceReply reply);
+    void applied(Place place, long index, ServiceCommand command, ServiceReply reply);
   }
 
   private final long cluster;
@@ -155,7 +156,7 @@ public final class ClusterMachine implements StateMachine {
 
   /** Returns whether even a record without a command would free memory in a partition. */
   public boolean isOutdated(int partition, long logTimeMillis, Room room) {
-    int place = partition + 1;
+    Place place = Place.of(partition);
     return gates.get(partition).isOutdated(logTimeMillis, room)
         || services.at(place).isOutdated(logTimeMillis, room, services.usageBeside(place));
   }
@@ -183,7 +184,7 @@ public final class ClusterMachine implements StateMachine {
    */
   public Optional<byte[]> apply(int partition, Command record, Room room) {
     ServiceCommand command = ServiceCommands.decode(record.data()).orElse(null);
-    if (command != null && services.mustWait(partition + 1, command)) {
+    if (command != null && services.mustWait(Place.of(partition), command)) {
       return Optional.empty();
     }
     BuiltInGate gate = gates.get(partition);
@@ -196,10 +197,10 @@ public final class ClusterMachine implements StateMachine {
     }
     // The key-value machines count the records of the partition.
     keys.apply(partition, List.of(new Command(record.index(), 0, NO_COMMAND)));
-    return Optional.of(apply(partition + 1, record, room, command));
+    return Optional.of(apply(Place.of(partition), record, room, command));
   }
 
-  private byte[] apply(int place, Command record, Room room, ServiceCommand command) {
+  private byte[] apply(Place place, Command record, Room room, ServiceCommand command) {
     ServiceReply reply = services.apply(place, command, record.timeMillis(), room);
     inspector.applied(place, record.index(), command, reply);
     return reply.toByteArray();
@@ -247,7 +248,7 @@ public final class ClusterMachine implements StateMachine {
   /** Takes over the partitions that are newer in the snapshot of another node. */
   public void catchUp(Content snapshot) throws IOException {
     long[] before = keys.next();
-    services.requireCauses(snapshot.head.services(), place -> before[place - 1] > 0);
+    services.requireCauses(snapshot.head.services(), place -> before[place.partition()] > 0);
     keys.catchUp(snapshot.keys);
     restoreGates(snapshot.head, partition -> isNewer(partition, before));
     services.catchUp(snapshot.head.services(), newerThan(before));
@@ -265,8 +266,8 @@ public final class ClusterMachine implements StateMachine {
   }
 
   /** Returns which places have applied more records than these LSNs say. */
-  private IntPredicate newerThan(long[] before) {
-    return place -> place != GROUP && isNewer(place - 1, before);
+  private Predicate<Place> newerThan(long[] before) {
+    return place -> !place.isGroup() && isNewer(place.partition(), before);
   }
 
   /** Reads the snapshot of another node. May be called on any thread. */

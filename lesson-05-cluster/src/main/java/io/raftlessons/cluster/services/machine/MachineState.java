@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.machine.Outboxes.Channel;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 
 /**
  * The whole state of one machine. Immutable. Everything else that the machine stores follows from
@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
  * @param ended the invocations that have ended, by id
  * @param histories the last states of those whose journals are still stored, by id
  * @param keys the idempotency keys and workflows; see {@link CallKeys}
- * @param place 0 for the Raft group, or the number of the partition plus 1
+ * @param place the Raft group or the partition to which this state belongs
  * @param channels what this machine has exchanged with each place; empty before the division
  */
 record MachineState(
@@ -43,7 +43,7 @@ record MachineState(
     PersistentMap<String, Invocation> histories,
     KeyTable keys,
     Placement placement,
-    int place,
+    Place place,
     List<Channel> channels) {
   static final MachineState EMPTY =
       new MachineState(
@@ -59,7 +59,7 @@ record MachineState(
           PersistentMap.empty(),
           KeyTable.UNUSED,
           Placement.NONE,
-          0,
+          Place.GROUP,
           List.of());
 
   /** Returns this state with a table of its keys, if it has none yet. */
@@ -97,9 +97,9 @@ record MachineState(
     List<PersistentMap<String, Invocation>> historiesOf = split(histories, partitions, divided::of);
     List<Channel> unused = Collections.nCopies(partitions + 1, Channel.UNUSED);
     Outboxes first = new Outboxes(unused);
-    IntStream.rangeClosed(1, partitions).forEach(to -> first.add(to, Message.getDefaultInstance()));
-    return IntStream.rangeClosed(0, partitions)
-        .mapToObj(
+    Place.partitions(partitions).forEach(to -> first.add(to, Message.getDefaultInstance()));
+    return Place.all(partitions).stream()
+        .map(
             at ->
                 new MachineState(
                     time,
@@ -108,14 +108,14 @@ record MachineState(
                     heap,
                     order + 1,
                     directory,
-                    objectsOf.get(at),
-                    runningOf.get(at),
-                    endedOf.get(at),
-                    historiesOf.get(at),
-                    at == 0 ? KeyTable.UNUSED : keys.of(at - 1, partitions),
+                    objectsOf.get(at.number()),
+                    runningOf.get(at.number()),
+                    endedOf.get(at.number()),
+                    historiesOf.get(at.number()),
+                    at.isGroup() ? KeyTable.UNUSED : keys.of(at.partition(), partitions),
                     divided,
                     at,
-                    at == 0 ? first.view() : unused))
+                    at.isGroup() ? first.view() : unused))
         .toList();
   }
 
@@ -128,13 +128,13 @@ record MachineState(
     return all;
   }
 
-  /** Returns one map for each place. That of the Raft group is empty. */
+  /** Divides a map among the places. The first result belongs to the Raft group, and is empty. */
   private static <K extends Comparable<K>, V> List<PersistentMap<K, V>> split(
       PersistentMap<K, V> all, int partitions, ToIntFunction<K> partitionOf) {
     List<PersistentMap<K, V>> parts =
         new ArrayList<>(Collections.nCopies(partitions + 1, PersistentMap.empty()));
     for (PersistentMap.Entry<K, V> entry : all) {
-      int at = partitionOf.applyAsInt(entry.key()) + 1;
+      int at = Place.of(partitionOf.applyAsInt(entry.key())).number();
       parts.set(at, parts.get(at).with(entry.key(), entry.value()));
     }
     return parts;
@@ -166,7 +166,7 @@ record MachineState(
         join(all, MachineState::histories),
         keys,
         keys.isInUse() ? all.get(0).placement.joined() : Placement.NONE,
-        0,
+        Place.GROUP,
         List.of());
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
@@ -24,7 +25,7 @@ final class Messages {
   private final InvocationTable table;
   private final Consumer<ServiceEvent> events;
   private final Placement placement;
-  private final int place;
+  private final Place place;
   private final Outboxes outboxes;
 
   Messages(Invocations invocations, Consumer<ServiceEvent> events, MachineState state) {
@@ -46,7 +47,7 @@ final class Messages {
   }
 
   private boolean isHere(int partition) {
-    return !placement.isDivided() || partition + 1 == place;
+    return !placement.isDivided() || Place.of(partition).equals(place);
   }
 
   /** Returns the call with the id that its invocation gets. */
@@ -61,7 +62,7 @@ final class Messages {
     if (isHere(partition)) {
       deliver(message);
     } else {
-      outboxes.add(partition + 1, message);
+      outboxes.add(Place.of(partition), message);
       events.accept(new ServiceEvent.Sent());
     }
   }

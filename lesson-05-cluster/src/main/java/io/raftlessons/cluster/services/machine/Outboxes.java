@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.ArrayList;
@@ -8,9 +9,6 @@ import java.util.List;
 /**
  * The messages that one machine has sent to the machines of other partitions. The messages for each
  * receiver have consecutive numbers from 1, and stay here until the receiver takes them.
- *
- * <p>Machines are numbered by their place: 0 is the Raft group, and a partition has its number plus
- * 1.
  */
 final class Outboxes {
   /** About what a message needs in memory in addition to its bytes. */
@@ -27,7 +25,10 @@ final class Outboxes {
     static final Channel UNUSED = new Channel(0, 0, PersistentMap.empty());
   }
 
-  /** By the place of the other machine. Empty while the Raft group has all invocations. */
+  /**
+   * The channels by the number of the other machine's place; empty while the Raft group has all
+   * invocations.
+   */
   private final List<Channel> channels;
 
   /**
@@ -41,17 +42,18 @@ final class Outboxes {
     channels.forEach(channel -> channel.outbox().forEach(entry -> weight += weight(entry.value())));
   }
 
-  void add(int receiver, Message message) {
-    Channel old = channels.get(receiver);
+  void add(Place receiver, Message message) {
+    Channel old = channels.get(receiver.number());
     long number = old.sent() + 1;
-    channels.set(receiver, new Channel(number, old.received(), old.outbox().with(number, message)));
+    channels.set(
+        receiver.number(), new Channel(number, old.received(), old.outbox().with(number, message)));
     weight += weight(message);
   }
 
   /** Removes and returns the messages for a receiver up to this number. */
-  List<Message> take(int receiver, long number) {
+  List<Message> take(Place receiver, long number) {
     List<Message> taken = new ArrayList<>();
-    Channel old = channels.get(receiver);
+    Channel old = channels.get(receiver.number());
     PersistentMap<Long, Message> rest = old.outbox();
     for (PersistentMap.Entry<Long, Message> entry : old.outbox()) {
       if (entry.key() > number) {
@@ -61,18 +63,19 @@ final class Outboxes {
       rest = rest.without(entry.key());
       weight -= weight(entry.value());
     }
-    channels.set(receiver, new Channel(old.sent(), old.received(), rest));
+    channels.set(receiver.number(), new Channel(old.sent(), old.received(), rest));
     return taken;
   }
 
   /** Records that this machine has taken the messages of a sender up to this number. */
-  void received(int sender, long number) {
-    Channel old = channels.get(sender);
-    channels.set(sender, new Channel(old.sent(), Math.max(number, old.received()), old.outbox()));
+  void received(Place sender, long number) {
+    Channel old = channels.get(sender.number());
+    channels.set(
+        sender.number(), new Channel(old.sent(), Math.max(number, old.received()), old.outbox()));
   }
 
-  Channel with(int other) {
-    return channels.isEmpty() ? Channel.UNUSED : channels.get(other);
+  Channel with(Place other) {
+    return channels.isEmpty() ? Channel.UNUSED : channels.get(other.number());
   }
 
   List<Channel> view() {

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.AttemptStart;
@@ -57,7 +58,7 @@ public final class ServiceMachine {
   private Limits limits;
   private long epoch;
   private Placement placement;
-  private int place;
+  private Place place = Place.GROUP;
   private Deployments deployments;
   private VirtualObjects objects;
   private Invocations invocations;
@@ -181,7 +182,7 @@ public final class ServiceMachine {
 
   /** Returns whether this is the machine of the Raft group, and it has only the deployments. */
   private boolean isRegistry() {
-    return placement.isDivided() && place == ServiceMachines.GROUP;
+    return placement.isDivided() && place.isGroup();
   }
 
   void deliver(Message message) {
@@ -189,7 +190,7 @@ public final class ServiceMachine {
   }
 
   private void sendToPartitions(Message.Builder message) {
-    for (int receiver = 1; receiver <= placement.partitions(); receiver++) {
+    for (Place receiver : Place.partitions(placement.partitions())) {
       outboxes().add(receiver, message.build());
     }
   }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.wire.Receive;
@@ -11,7 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -31,13 +32,12 @@ import java.util.stream.Stream;
  * <p>All methods must be called on one loop, unless they say otherwise.
  */
 public final class ServiceMachines {
-  /** The place of the Raft group's machine. That of a partition is its number plus 1. */
-  public static final int GROUP = 0;
-
   private final long cluster;
   private final Limits limits;
 
-  /** By place. */
+  private final List<Place> places;
+
+  /** The machines, by the number of their place. */
   private final List<ServiceMachine> machines;
 
   private final ServiceMachine group;
@@ -62,11 +62,12 @@ public final class ServiceMachines {
         Stream.generate(() -> new ServiceMachine(limits, rules.create()))
             .limit(partitions + 1L)
             .toList();
-    group = machines.get(GROUP);
+    places = Place.all(partitions);
+    group = at(Place.GROUP);
   }
 
-  public ServiceMachine at(int place) {
-    return machines.get(place);
+  public ServiceMachine at(Place place) {
+    return machines.get(place.number());
   }
 
   /** Returns whether a service is registered, but the partitions do not run its calls yet. */
@@ -75,15 +76,18 @@ public final class ServiceMachines {
   }
 
   /** Returns whether a partition has received its first message, and thus accepts commands. */
-  public boolean hasBegun(int place) {
-    return at(place).outboxes().with(GROUP).received() > 0;
+  public boolean hasBegun(Place place) {
+    return at(place).outboxes().with(Place.GROUP).received() > 0;
   }
 
   /** Returns the command that receives all messages for a partition; empty if there are none. */
-  public Optional<ServiceCommand> receiveAll(int place) {
+  public Optional<ServiceCommand> receiveAll(Place place) {
+    if (!group.placement().isDivided()) {
+      return Optional.empty();
+    }
     Receive.Builder receive = Receive.newBuilder();
     boolean isNew = false;
-    for (int sender = 0; sender < machines.size() && group.placement().isDivided(); sender++) {
+    for (Place sender : places) {
       long sent = at(sender).outboxes().with(place).sent();
       isNew |= sent > at(place).outboxes().with(sender).received();
       receive.addNumbers(sent);
@@ -94,9 +98,9 @@ public final class ServiceMachines {
   }
 
   /** Returns whether a command receives a message that is not sent on this node yet. */
-  boolean mustWait(int place, ServiceCommand command) {
-    for (int sender = 0; sender < command.getReceive().getNumbersCount(); sender++) {
-      long number = command.getReceive().getNumbers(sender);
+  boolean mustWait(Place place, ServiceCommand command) {
+    for (Place sender : sendersOf(command)) {
+      long number = command.getReceive().getNumbers(sender.number());
       if (at(sender).outboxes().with(place).sent() < number) {
         return true;
       }
@@ -104,9 +108,14 @@ public final class ServiceMachines {
     return false;
   }
 
+  /** Returns the places from which a command receives messages; empty for most commands. */
+  private List<Place> sendersOf(ServiceCommand command) {
+    return places.subList(0, command.getReceive().getNumbersCount());
+  }
+
   /** Applies a command for which {@link #mustWait} is false. */
-  ServiceReply apply(int place, ServiceCommand command, long logTimeMillis, Room room) {
-    if (place != GROUP && !hasBegun(place) && !command.hasReceive()) {
+  ServiceReply apply(Place place, ServiceCommand command, long logTimeMillis, Room room) {
+    if (!place.isGroup() && !hasBegun(place) && !command.hasReceive()) {
       // Nodes that have applied Divide would give another answer than those that have not.
       return Replies.refused(Status.NOT_BEGUN, "the partition does not know the deployments yet");
     }
@@ -115,8 +124,8 @@ public final class ServiceMachines {
     }
     // The messages of the Raft group come first, because a call may need a new deployment.
     List<Message> messages = new ArrayList<>();
-    for (int sender = 0; sender < command.getReceive().getNumbersCount(); sender++) {
-      long number = command.getReceive().getNumbers(sender);
+    for (Place sender : sendersOf(command)) {
+      long number = command.getReceive().getNumbers(sender.number());
       messages.addAll(at(sender).outboxes().take(place, number));
       at(place).outboxes().received(sender, number);
     }
@@ -152,13 +161,13 @@ public final class ServiceMachines {
   }
 
   /** Returns what the other machines and all outboxes need. May be called on any thread. */
-  public Usage usageBeside(int place) {
+  public Usage usageBeside(Place place) {
     List<Usage> all = usages;
     Usage.Builder sum = Usage.newBuilder();
     for (int other = 0; other < all.size(); other++) {
       Usage one = all.get(other);
       sum.setOutboxes(sum.getOutboxes() + one.getOutboxes());
-      if (other != place) {
+      if (other != place.number()) {
         sum.setState(sum.getState() + one.getState())
             .setJournals(sum.getJournals() + one.getJournals())
             .setOutputs(sum.getOutputs() + one.getOutputs())
@@ -180,8 +189,8 @@ public final class ServiceMachines {
    *
    * @param isNewer says for each place whether the snapshot has applied more of its log
    */
-  void restore(List<MachineState> states, IntPredicate isNewer) {
-    Placement placement = states.get(GROUP).placement();
+  void restore(List<MachineState> states, Predicate<Place> isNewer) {
+    Placement placement = states.get(Place.GROUP.number()).placement();
     if (placement.isDivided() && placement.cluster() != cluster) {
       // The backup of another cluster, which may have had another number of partitions.
       install(List.of(MachineState.join(states, limits)));
@@ -189,7 +198,7 @@ public final class ServiceMachines {
         sender.channels().forEach(to -> to.outbox().forEach(sent -> group.deliver(sent.value())));
       }
     } else if (placement.isDivided() && group.placement().isDivided()) {
-      catchUp(states, place -> place == GROUP || isNewer.test(place));
+      catchUp(states, place -> place.isGroup() || isNewer.test(place));
     } else {
       install(states);
     }
@@ -197,8 +206,10 @@ public final class ServiceMachines {
   }
 
   private void install(List<MachineState> states) {
-    for (int place = 0; place < machines.size(); place++) {
-      at(place).restore(place < states.size() ? states.get(place) : MachineState.EMPTY);
+    for (Place place : places) {
+      at(place)
+          .restore(
+              place.number() < states.size() ? states.get(place.number()) : MachineState.EMPTY);
     }
   }
 
@@ -209,10 +220,10 @@ public final class ServiceMachines {
    * @throws IOException if a partition has received messages that this node's Raft group has not
    *     sent yet
    */
-  void requireCauses(List<MachineState> states, IntPredicate isOpen) throws IOException {
-    for (int place = 1; place < states.size(); place++) {
-      long received = states.get(place).channels().get(GROUP).received();
-      if (states.get(GROUP).placement().cluster() != cluster
+  void requireCauses(List<MachineState> states, Predicate<Place> isOpen) throws IOException {
+    for (Place place : Place.partitions(states.size() - 1)) {
+      long received = states.get(place.number()).channels().get(Place.GROUP.number()).received();
+      if (states.get(Place.GROUP.number()).placement().cluster() != cluster
           || received > group.outboxes().with(place).sent()
           || (received > 0 && !isOpen.test(place))) {
         throw new IOException("the Raft group of this node is behind the snapshot");
@@ -221,17 +232,17 @@ public final class ServiceMachines {
   }
 
   /** Takes some machines from a snapshot. The result is consistent, because both sources are. */
-  void catchUp(List<MachineState> states, IntPredicate isNewer) {
+  void catchUp(List<MachineState> states, Predicate<Place> isNewer) {
     if (states.size() != machines.size() || !group.placement().isDivided()) {
       return; // The partitions in the snapshot have applied no command of registered services.
     }
-    for (int place = 0; place < machines.size(); place++) {
+    for (Place place : places) {
       if (isNewer.test(place)) {
-        at(place).restore(states.get(place));
+        at(place).restore(states.get(place.number()));
       }
     }
-    for (int sender = 0; sender < machines.size(); sender++) {
-      for (int receiver = 0; receiver < machines.size(); receiver++) {
+    for (Place sender : places) {
+      for (Place receiver : places) {
         at(sender).outboxes().take(receiver, at(receiver).outboxes().with(sender).received());
       }
     }

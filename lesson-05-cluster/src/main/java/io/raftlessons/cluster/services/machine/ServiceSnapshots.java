@@ -4,6 +4,7 @@ import static io.raftlessons.cluster.services.machine.CheckedMessages.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.machine.Outboxes.Channel;
@@ -56,7 +57,7 @@ final class ServiceSnapshots {
           header.addChannelsBuilder().setSent(channel.sent()).setReceived(channel.received());
       channel.outbox().forEach(message -> stored.addOutbox(message.key()));
     }
-    if (state.place() == ServiceMachines.GROUP) {
+    if (state.place().isGroup()) {
       header
           .setCluster(state.placement().cluster())
           .addAllEarlierKeys(state.placement().earlierKeys());
@@ -183,7 +184,7 @@ final class ServiceSnapshots {
                 Math.max(0, channels.size() - 1),
                 new TreeSet<>(header.getEarlierKeysList()))
             : before.get(0).placement(),
-        before.size(),
+        new Place(before.size()),
         channels);
   }
 

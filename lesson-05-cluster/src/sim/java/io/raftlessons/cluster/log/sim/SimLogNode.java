@@ -7,6 +7,7 @@ import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
+import io.raftlessons.cluster.log.ReadOutcome;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.log.sim.AimedFaults.Moment;
@@ -45,7 +46,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,11 +220,17 @@ final class SimLogNode {
     Replica replica = replicas.get(partition);
     long before = replica.checks.acknowledged();
     long began = world.now();
-    LongConsumer answer =
-        index -> {
-          if (index >= 0) {
-            replica.checks.read(id, index, before);
+    ReadOutcome answer =
+        new ReadOutcome() {
+          @Override
+          public void readyAt(long lsn) {
+            replica.checks.read(id, lsn, before);
             replica.writer.answersRead(began);
+          }
+
+          @Override
+          public void notLeader() {
+            // A refused read cannot be stale, so there is nothing to check.
           }
         };
     call(partition, call -> call.log().readIndex(call.step(), 0, answer));

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.sim;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -32,7 +33,7 @@ final class LateMessages {
   }
 
   /** Records messages that have taken effect. */
-  void applied(int place, ServiceCommand command) {
+  void applied(Place place, ServiceCommand command) {
     ServiceCommand before = latest.put(command.getTold().getId(), command);
     if (!active || before == null) {
       return;
@@ -47,7 +48,7 @@ final class LateMessages {
     }
   }
 
-  void received(int place, ServiceCommand receive) {
+  void received(Place place, ServiceCommand receive) {
     if (active && random.chance(0.1)) {
       world.after(random.between(0, 50 * MILLI), () -> append(place, receive, "repeated delivery"));
     }
@@ -61,11 +62,15 @@ final class LateMessages {
     active = false;
   }
 
-  private void append(int place, ServiceCommand late, String fault) {
+  private void append(Place place, ServiceCommand late, String fault) {
     Node server = servers.get(world.ids().get(random.nextInt(world.ids().size())));
     if (server != null && world.fault(fault)) {
       world.reach().count("fault: " + fault);
-      server.partitions().groups().get(place - 1).append(ServiceCommands.encode(late), 100 * MILLI);
+      server
+          .partitions()
+          .groups()
+          .get(place.partition())
+          .append(ServiceCommands.encode(late), 100 * MILLI);
     }
   }
 }

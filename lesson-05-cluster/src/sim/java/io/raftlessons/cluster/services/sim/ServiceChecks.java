@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.sim;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.services.machine.Invocation;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.Frame;
@@ -23,7 +24,7 @@ import java.util.TreeSet;
 /** Checks the replicated state of registered services in one partition after each command. */
 final class ServiceChecks {
   private final ReachCounters reach;
-  private final int place;
+  private final Place place;
   private final LateMessages late;
   private final SuspensionCheck suspensions;
   private final ObjectOrderCheck order;
@@ -36,7 +37,7 @@ final class ServiceChecks {
 
   private Set<String> known = new TreeSet<>();
 
-  ServiceChecks(int place, ReachCounters reach, LateMessages late) {
+  ServiceChecks(Place place, ReachCounters reach, LateMessages late) {
     this.place = place;
     this.reach = reach;
     this.late = late;
@@ -60,7 +61,7 @@ final class ServiceChecks {
     if (other != null && other != hash) {
       throw new Violation(
           "ReplicasAreEqual",
-          "%s has another state than an earlier server after entry %d of log %d"
+          "%s has another state than an earlier server after entry %d of %s"
               .formatted(server, index, place));
     }
     if (index > checkedTo) {

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.sim;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.RaftParts;
@@ -45,7 +46,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -93,7 +93,7 @@ public final class ServicesScenario implements Scenario {
     private final SimulatedServices services;
     private final LateMessages late;
 
-    /** By place. */
+    /** The checks, by the number of their place. */
     private final List<ServiceChecks> checks = new ArrayList<>();
 
     private final ServiceClients clients;
@@ -110,7 +110,7 @@ public final class ServicesScenario implements Scenario {
       logs = new LogChecks(world.reach(), false);
       services = new SimulatedServices(world, random.split());
       late = new LateMessages(world, random.split(), servers);
-      for (int place = 0; place <= partitions; place++) {
+      for (Place place : Place.all(partitions)) {
         checks.add(new ServiceChecks(place, world.reach(), late));
       }
       clients = new ServiceClients(world, random.split(), calls);
@@ -174,7 +174,9 @@ public final class ServicesScenario implements Scenario {
     private void check(String id, ClusterMachine machine) {
       machine.inspect(
           (place, index, command, reply) ->
-              checks.get(place).applied(id, index, command, reply, machine.services().at(place)));
+              checks
+                  .get(place.number())
+                  .applied(id, index, command, reply, machine.services().at(place)));
     }
 
     @Override
@@ -298,7 +300,7 @@ public final class ServicesScenario implements Scenario {
     }
 
     private Stream<ServiceMachine> machinesOf(Node server) {
-      return IntStream.rangeClosed(0, partitions).mapToObj(server.machine().services()::at);
+      return Place.all(partitions).stream().map(server.machine().services()::at);
     }
 
     private boolean isIdle() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceDirectory;
@@ -60,7 +61,7 @@ class ServiceCallsTest {
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> read(
-        int place, Function<ServiceMachine, T> query) {
+        Place place, Function<ServiceMachine, T> query) {
       T answer = query.apply(machine);
       return answers.thenApply(done -> answer);
     }

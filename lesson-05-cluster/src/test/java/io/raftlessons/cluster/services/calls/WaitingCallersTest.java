@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
@@ -37,7 +38,7 @@ class WaitingCallersTest {
   private static final class SilentReader implements ServiceCalls.Reader {
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> read(
-        int place, Function<ServiceMachine, T> query) {
+        Place place, Function<ServiceMachine, T> query) {
       return new CompletableFuture<>();
     }
   }

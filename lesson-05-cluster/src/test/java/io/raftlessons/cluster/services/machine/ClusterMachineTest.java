@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.PutDeployment;
@@ -67,7 +68,7 @@ class ClusterMachineTest {
 
     restored.restore(new ByteArrayInputStream(snapshot));
     assertThat(bytes(restored)).isEqualTo(snapshot);
-    assertThat(restored.services().at(ServiceMachines.GROUP).directory().services())
+    assertThat(restored.services().at(Place.GROUP).directory().services())
         .containsOnlyKeys("Counter", "Greeter", "Signup");
   }
 

@@ -6,6 +6,7 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.CallCommand;
@@ -81,7 +82,7 @@ class JournalRoomTest {
         }
       }
       cluster.time += 50;
-      for (int place = 1; place <= 3; place++) {
+      for (Place place : Place.partitions(3)) {
         cluster.apply(place, ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()));
       }
       cluster.deliverAll();

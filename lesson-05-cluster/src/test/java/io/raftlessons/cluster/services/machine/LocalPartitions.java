@@ -1,11 +1,12 @@
 package io.raftlessons.cluster.services.machine;
 
-import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+import static io.raftlessons.cluster.group.Place.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
@@ -35,14 +36,14 @@ import org.jspecify.annotations.Nullable;
 /** The machines of one node, without logs. The test is the leader of all, and the services. */
 public final class LocalPartitions {
   /** A command in the log of a place. */
-  record Logged(int place, ServiceCommand command, long time) {}
+  record Logged(Place place, ServiceCommand command, long time) {}
 
   final ServiceMachines machines;
 
   /** All commands, in the order in which this node has applied them. */
   final List<Logged> log = new ArrayList<>();
 
-  /** The places that answer no reads. */
+  /** The numbers of the places that answer no reads. */
   public final Set<Integer> silent = new TreeSet<>();
 
   private final int partitions;
@@ -67,7 +68,7 @@ public final class LocalPartitions {
   public ServiceCalls calls(EventLoop loop) {
     List<Group> groups = new ArrayList<>();
     ServiceCalls[] calls = new ServiceCalls[1];
-    for (int place = 0; place <= partitions; place++) {
+    for (Place place : Place.all(partitions)) {
       groups.add(group(place, () -> tell(calls[0])));
     }
     calls[0] = new ServiceCalls(loop, groups, this::read, System::currentTimeMillis);
@@ -75,7 +76,7 @@ public final class LocalPartitions {
     return calls[0];
   }
 
-  private Group group(int place, Runnable then) {
+  private Group group(Place place, Runnable then) {
     return new Group() {
       @Override
       public CompletableFuture<byte[]> append(byte[] command, long timeoutNanos) {
@@ -94,8 +95,8 @@ public final class LocalPartitions {
   }
 
   private synchronized <T extends @Nullable Object> CompletableFuture<T> read(
-      int place, Function<ServiceMachine, T> query) {
-    return silent.contains(place)
+      Place place, Function<ServiceMachine, T> query) {
+    return silent.contains(place.number())
         ? CompletableFuture.failedFuture(new IllegalStateException("no leader is known"))
         : CompletableFuture.completedFuture(query.apply(machines.at(place)));
   }
@@ -103,7 +104,7 @@ public final class LocalPartitions {
   /** Passes the events of all machines on. */
   public synchronized void tell(ServiceCalls calls) {
     calls.registered(machines.at(GROUP).directory(), placement());
-    for (int place = 1; place <= partitions; place++) {
+    for (Place place : Place.partitions(partitions)) {
       calls.accept(machines.at(place).takeEvents());
     }
   }
@@ -113,9 +114,9 @@ public final class LocalPartitions {
     return log.size();
   }
 
-  synchronized ServiceReply apply(int place, ServiceCommand.Builder command) {
+  synchronized ServiceReply apply(Place place, ServiceCommand.Builder command) {
     machines.measure();
-    if (place != GROUP) {
+    if (!place.isGroup()) {
       command.setOthers(machines.usageBeside(place));
     }
     return apply(new Logged(place, command.build(), time));
@@ -128,7 +129,7 @@ public final class LocalPartitions {
         record.place(),
         record.command(),
         record.time(),
-        record.place() == GROUP ? Room.getDefaultInstance() : room.build());
+        record.place().isGroup() ? Room.getDefaultInstance() : room.build());
   }
 
   /** Registers a deployment, and lets the partitions receive it. */
@@ -143,7 +144,7 @@ public final class LocalPartitions {
   }
 
   /** Lets a partition receive its messages, and returns whether there were any. */
-  boolean receive(int place) {
+  boolean receive(Place place) {
     Optional<ServiceCommand> receive = machines.receiveAll(place);
     receive.ifPresent(command -> apply(place, command.toBuilder()));
     return receive.isPresent();
@@ -154,10 +155,9 @@ public final class LocalPartitions {
     if (machines.mustBeDivided()) {
       apply(GROUP, ServiceCommand.newBuilder().setDivide(Divide.getDefaultInstance()));
     }
-    for (int place = 1; place <= partitions; place++) {
-      if (receive(place)) {
-        place = 0;
-      }
+    boolean more = true;
+    while (more) {
+      more = Place.partitions(partitions).stream().anyMatch(this::receive);
     }
   }
 
@@ -165,8 +165,8 @@ public final class LocalPartitions {
     return machines.at(GROUP).placement();
   }
 
-  int placeOf(String id) {
-    return placement().of(id) + 1;
+  Place placeOf(String id) {
+    return Place.of(placement().of(id));
   }
 
   ServiceMachine machineOf(String id) {
@@ -174,10 +174,10 @@ public final class LocalPartitions {
   }
 
   /** Returns a key whose object is at this place. */
-  String keyAt(String service, int place) {
+  String keyAt(String service, Place place) {
     return IntStream.range(0, 1_000)
         .mapToObj(number -> "k" + number)
-        .filter(key -> placement().of(service, key, "", "") + 1 == place)
+        .filter(key -> placement().of(service, key, "", "") == place.partition())
         .findFirst()
         .orElseThrow();
   }
@@ -227,8 +227,8 @@ public final class LocalPartitions {
 
   /** Returns the invocations of all partitions that have not ended. */
   public synchronized List<Invocation> running() {
-    return IntStream.rangeClosed(1, partitions)
-        .mapToObj(place -> machines.at(place).invocations(Integer.MAX_VALUE))
+    return Place.partitions(partitions).stream()
+        .map(place -> machines.at(place).invocations(Integer.MAX_VALUE))
         .flatMap(List::stream)
         .toList();
   }

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
-import static io.raftlessons.cluster.services.machine.ServiceMachines.GROUP;
+import static io.raftlessons.cluster.group.Place.GROUP;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.END;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.attach;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.call;
@@ -11,6 +11,7 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.services.machine.LocalPartitions.Logged;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.protocol.Frame;
@@ -32,12 +33,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the messages between partitions. Objects A and B are in the partitions at places 1 and 2.
+ * Tests the messages between partitions. Objects A and B are in the first and the second partition.
  */
 class MessagesTest {
+  private static final Place FIRST = Place.of(0);
+  private static final Place SECOND = Place.of(1);
+
   private LocalPartitions node = start(Limits.defaults());
-  private final String a = "Counter/" + node.keyAt("Counter", 1) + "/add";
-  private final String b = "Counter/" + node.keyAt("Counter", 2) + "/add";
+  private final String a = "Counter/" + node.keyAt("Counter", FIRST) + "/add";
+  private final String b = "Counter/" + node.keyAt("Counter", SECOND) + "/add";
 
   private static LocalPartitions start(Limits limits) {
     return new LocalPartitions(1, 3, limits).register(Replica.deployment("dp_1"));
@@ -69,7 +73,7 @@ class MessagesTest {
     assertThat(resultOf(caller, 1).getValue().getContent().toStringUtf8()).isEqualTo(result);
   }
 
-  private Logged receiveAt(int place) {
+  private Logged receiveAt(Place place) {
     return new Logged(place, node.machines.receiveAll(place).orElseThrow(), node.time);
   }
 
@@ -86,14 +90,14 @@ class MessagesTest {
     node.says(callee, output("7"), END);
     node.deliverAll();
     assertResumedWith(caller, "7");
-    assertThat(node.machines.at(1).isDelivered()).isTrue();
+    assertThat(node.machines.at(FIRST).isDelivered()).isTrue();
   }
 
   @Test
   void receiverTakesOnlyTheMessagesWhoseNumbersItsRecordHas() {
     String sender = node.call(a, "");
     node.says(sender, send(1, b, 0));
-    Logged first = receiveAt(2);
+    Logged first = receiveAt(SECOND);
     node.says(sender, send(2, b, 0));
 
     node.apply(first);
@@ -102,7 +106,7 @@ class MessagesTest {
         .as("calls after a late and a repeated record for the first one")
         .hasSize(1);
 
-    node.receive(2);
+    node.receive(SECOND);
     assertThat(callsOfB()).hasSize(2);
     assertThat(node.invocation(callsOfB().get(0)).status())
         .isNotEqualTo(node.invocation(callsOfB().get(1)).status());
@@ -111,15 +115,15 @@ class MessagesTest {
   @Test
   void messageStaysInTheOutboxIfTheRecordOfItsReceiverIsLost() {
     callerOfB();
-    receiveAt(2); // The leader appends this record, and crashes.
+    receiveAt(SECOND); // The leader appends this record, and crashes.
 
-    node.receive(2);
+    node.receive(SECOND);
     assertThat(callsOfB()).as("calls that the next leader has received").hasSize(1);
   }
 
   @Test
   void resultFollowsItsCommandInTheJournal() {
-    String ended = node.call("Counter/" + node.keyAt("Counter", 1) + "/get", "");
+    String ended = node.call("Counter/" + node.keyAt("Counter", FIRST) + "/get", "");
     node.says(ended, output("7"), END);
     String id = node.call(a, "");
 
@@ -138,11 +142,11 @@ class MessagesTest {
     LocalPartitions follower = start(Limits.defaults());
     int known = node.log.size();
     callerOfB();
-    ServiceCommand receive = receiveAt(2).command();
+    ServiceCommand receive = receiveAt(SECOND).command();
 
-    assertThat(follower.machines.mustWait(2, receive)).isTrue();
+    assertThat(follower.machines.mustWait(SECOND, receive)).isTrue();
     node.log.subList(known, node.log.size()).forEach(follower::apply);
-    assertThat(follower.machines.mustWait(2, receive)).isFalse();
+    assertThat(follower.machines.mustWait(SECOND, receive)).isFalse();
   }
 
   @Test
@@ -161,11 +165,11 @@ class MessagesTest {
   @Test
   void killEndsACalleeWhoseIdHasNotArrivedYet() {
     String caller = callerOfB();
-    node.apply(1, ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(caller)));
+    node.apply(FIRST, ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(caller)));
     node.deliverAll();
 
     assertThat(node.running()).isEmpty();
-    assertThat(node.machines.at(2).endedInvocations())
+    assertThat(node.machines.at(SECOND).endedInvocations())
         .extracting(call -> call.state().getLastError())
         .containsExactly("killed");
   }
@@ -178,12 +182,12 @@ class MessagesTest {
         GROUP,
         ServiceCommand.newBuilder()
             .setPutDeployment(PutDeployment.newBuilder().setDeployment(second)));
-    node.receive(1);
+    node.receive(FIRST);
     node.says(node.call(a, ""), send(1, b.replace("add", "reset"), 0));
 
-    node.receive(2);
+    node.receive(SECOND);
 
-    assertThat(node.machines.at(2).invocations(9))
+    assertThat(node.machines.at(SECOND).invocations(9))
         .extracting(call -> call.state().getDeployment())
         .containsExactly("dp_2");
   }
@@ -210,7 +214,7 @@ class MessagesTest {
     String error = "";
     for (int calls = 0; error.isEmpty(); calls++) {
       assertThat(calls).isLessThan(100);
-      String sender = node.call("Counter/" + node.keyAt("Counter", 1) + "/get", "");
+      String sender = node.call("Counter/" + node.keyAt("Counter", FIRST) + "/get", "");
       node.says(sender, send(1, b, 0), output(""), END);
       error = node.invocation(sender).state().getLastError();
     }
@@ -242,8 +246,8 @@ class MessagesTest {
     String caller = callerOfB();
     List<Runnable> way =
         List.of(
-            () -> node.receive(2),
-            () -> node.receive(1),
+            () -> node.receive(SECOND),
+            () -> node.receive(FIRST),
             () -> node.says(callsOfB().get(0), output("7"), END));
     way.subList(0, steps).forEach(Runnable::run);
     byte[] backup = node.snapshot();
@@ -261,9 +265,9 @@ class MessagesTest {
   void nodeThatTakesOnlyTheReceiverFromASnapshotEmptiesTheOutboxOfTheSender() throws IOException {
     callerOfB();
     LocalPartitions behind = new LocalPartitions(3).restore(node.snapshot());
-    node.receive(2);
+    node.receive(SECOND);
 
-    behind.machines.catchUp(node.machines.states(), place -> place == 2);
+    behind.machines.catchUp(node.machines.states(), place -> place.equals(SECOND));
 
     assertThat(behind.snapshot()).isEqualTo(node.snapshot());
   }
@@ -282,7 +286,7 @@ class MessagesTest {
     for (int call = 0; call < 300; call++) {
       node.call("Greeter/greet", call % 2 == 0 ? "" : "key-" + call);
     }
-    assertThat(List.of(1, 2, 3))
+    assertThat(Place.partitions(3))
         .allSatisfy(
             place -> assertThat(node.machines.at(place).invocationCount()).isBetween(75, 125));
   }
@@ -311,7 +315,7 @@ class MessagesTest {
     node = new LocalPartitions(3).restore(node.snapshot());
 
     assertThat(keys).map(key -> node.call("Greeter/greet", key)).isEqualTo(ids);
-    assertThat(node.machines.at(1).objects().size()).isEqualTo(1);
+    assertThat(node.machines.at(FIRST).objects().size()).isEqualTo(1);
     assertThat(node.machines.at(GROUP).invocationCount()).isZero();
     node.says(callsOfB().get(0), output("7"), END);
     node.deliverAll();
@@ -324,10 +328,10 @@ class MessagesTest {
     ServiceCommand.Builder call = earlier.invoke(a);
     node = new LocalPartitions(3).restore(earlier.snapshot());
 
-    assertThat(node.apply(1, call).getStatus()).isEqualTo(ServiceReply.Status.NOT_BEGUN);
+    assertThat(node.apply(FIRST, call).getStatus()).isEqualTo(ServiceReply.Status.NOT_BEGUN);
     node.apply(GROUP, ServiceCommand.newBuilder().setDivide(Divide.getDefaultInstance()));
-    assertThat(node.apply(1, call).getStatus()).isEqualTo(ServiceReply.Status.NOT_BEGUN);
-    node.receive(1);
-    assertThat(node.apply(1, call).getCreated()).isTrue();
+    assertThat(node.apply(FIRST, call).getStatus()).isEqualTo(ServiceReply.Status.NOT_BEGUN);
+    node.receive(FIRST);
+    assertThat(node.apply(FIRST, call).getCreated()).isTrue();
   }
 }
