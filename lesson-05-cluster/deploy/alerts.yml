@@ -126,7 +126,7 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.node_name }} cannot copy snapshots to the S3 store."
+          summary: "{{ $labels.node_name }} cannot upload snapshots to the S3 store."
           action: "GET /health on the admin port of this node shows the reason as archive.problem. Until this is solved, a lost cluster can only be restored to the newest snapshot in the store."
 
   - name: raft-resources

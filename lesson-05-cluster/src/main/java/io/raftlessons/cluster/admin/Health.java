@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param lastSnapshotIndex log index at which the newest snapshot ends; 0 if there is none
  * @param version the version of the program
  * @param disk empty if the space is unknown
- * @param archive state of the archive to which snapshots are copied; empty if none is configured
+ * @param archive state of the archive to which snapshots are uploaded; empty if none is configured
  * @param problems one sentence for each problem that an operator should fix. The node keeps working
  *     despite these problems
  */

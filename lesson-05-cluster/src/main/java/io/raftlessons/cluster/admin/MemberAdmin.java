@@ -243,11 +243,11 @@ public final class MemberAdmin implements AdminRoutes {
       return message(snapshot)
           .put(
               "problem",
-              "the snapshot was taken, but it could not be copied to %s: %s. The node will try again"
+              "the snapshot was taken, but it could not be uploaded to %s: %s. The node will try again"
                   .formatted(taken.getArchive(), taken.getNotArchived()));
     }
     return message(
-        taken.getArchive().isEmpty() ? snapshot : snapshot + "\ncopied to " + taken.getArchive());
+        taken.getArchive().isEmpty() ? snapshot : snapshot + "\nuploaded to " + taken.getArchive());
   }
 
   private void backup(Context request, OperatorClient leader)

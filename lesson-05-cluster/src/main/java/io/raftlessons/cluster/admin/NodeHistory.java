@@ -36,7 +36,7 @@ public final class NodeHistory implements AutoCloseable {
     OPENING,
     /** The node has sealed its copy of a segment. */
     SEAL,
-    /** The node has copied a snapshot to the archive. */
+    /** The node has uploaded a snapshot to the archive. */
     SNAPSHOT,
     /** The members of the cluster have changed. */
     MEMBERS,
@@ -178,9 +178,9 @@ public final class NodeHistory implements AutoCloseable {
   }
 
   private void archive(Optional<ArchiveStatus> before, ArchiveStatus now) {
-    if (before.filter(old -> old.copies() < now.copies()).isPresent()) {
-      String copied = "%s copied the snapshot up to entry %d to %s";
-      add(Kind.SNAPSHOT, copied.formatted(name, now.newestIndex(), now.place()));
+    if (before.filter(old -> old.uploads() < now.uploads()).isPresent()) {
+      String uploaded = "%s uploaded the snapshot up to entry %d to %s";
+      add(Kind.SNAPSHOT, uploaded.formatted(name, now.newestIndex(), now.destination()));
     }
     if (!now.problem().equals(before.flatMap(ArchiveStatus::problem))) {
       now.problem().ifPresent(problem -> add(Kind.PROBLEM, name + ": " + problem));

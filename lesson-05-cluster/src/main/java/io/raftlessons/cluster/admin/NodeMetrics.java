@@ -100,10 +100,11 @@ public final class NodeMetrics implements AutoCloseable {
     if (node.health().archive().isPresent()) {
       archive("index", "log index of the newest snapshot", node, ArchiveStatus::newestIndex);
       archive("oldest.index", "log index of the oldest snapshot", node, ArchiveStatus::oldestIndex);
-      archiveCounter("copied", "snapshots that this node has copied", node, ArchiveStatus::copies);
+      archiveCounter(
+          "copied", "snapshots that this node has uploaded", node, ArchiveStatus::uploads);
       archiveCounter("failed", "failed attempts of this node", node, ArchiveStatus::failures);
       // Existing dashboards may read these two counters under their older names, as gauges.
-      archive("copies", "snapshots that this node has copied", node, ArchiveStatus::copies);
+      archive("copies", "snapshots that this node has uploaded", node, ArchiveStatus::uploads);
       archive("failures", "failed attempts of this node", node, ArchiveStatus::failures);
       archive("up", "1 if the last attempt succeeded", node, s -> s.problem().isPresent() ? 0 : 1);
     }
@@ -166,7 +167,7 @@ public final class NodeMetrics implements AutoCloseable {
         node,
         id,
         "archived.lsn",
-        "last record in the archive, if this node has copied it",
+        "last record in the archive, if this node has uploaded it",
         p -> p.archivedLsn().orElse(0L));
     partition(
         node, id, "lag", "committed records that this node has not applied", PartitionStatus::lag);

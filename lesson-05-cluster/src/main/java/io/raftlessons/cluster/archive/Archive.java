@@ -26,14 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the leader's snapshots to a place outside of the nodes, and reports how much of the log
- * the archive still needs. If that place is down or slow, the cluster keeps working: the nodes keep
- * more of their logs, up to a limit (see {@link #mayCutTo}), and the leader copies again later.
+ * Uploads the leader's snapshots to a destination outside of the nodes, and reports how much of the
+ * log the archive still needs. If that destination is down or slow, the cluster keeps working: the
+ * nodes keep more of their logs, up to a limit (see {@link #mayCutTo}), and the leader uploads
+ * again later.
  *
  * <p>Every node reads the archive, because every node truncates its own log. When the leader
- * changes, two nodes may copy at the same time. The {@link Place} must accept simultaneous uploads.
+ * changes, two nodes may upload at the same time. The {@link Destination} must accept simultaneous
+ * uploads.
  *
- * <p>All state belongs to the event loop, which blocks while a snapshot is copied.
+ * <p>All state belongs to the event loop, which blocks while a snapshot is uploaded.
  */
 public final class Archive {
   private static final Logger log = LoggerFactory.getLogger(Archive.class);
@@ -56,13 +58,13 @@ public final class Archive {
   /** How long the Raft server may take to list or open its snapshots. */
   private static final long ANSWER_SECONDS = 60;
 
-  /** The place to which snapshots are copied. Its methods block. Logs show its {@code toString}. */
-  public interface Place {
+  /** The store that receives the snapshots. Its methods block. Logs show its {@code toString}. */
+  public interface Destination {
     /**
-     * Verifies that the place can store snapshots. The archive calls this method until it succeeds
-     * once, before it calls any other method.
+     * Verifies that the destination can store snapshots. The archive calls this method until it
+     * succeeds once, before it calls any other method.
      *
-     * @throws IOException if the place cannot be reached or cannot store snapshots
+     * @throws IOException if the destination cannot be reached or cannot store snapshots
      */
     default void check() throws IOException {}
 
@@ -89,9 +91,9 @@ public final class Archive {
   /**
    * @param pause time between two checks of the node
    * @param looksPerRead number of such checks after which the archive itself is listed again. A
-   *     leader lists it in addition after each copy
-   * @param interval minimum time between two copies, for each 16 MiB that were begun, because each
-   *     copy costs requests and traffic. A copy that an operator asks for ignores this limit
+   *     leader lists it in addition after each upload
+   * @param interval minimum time between two uploads, for each 16 MiB that were begun, because each
+   *     upload costs requests and traffic. An upload that an operator asks for ignores this limit
    */
   public record Options(Duration pause, int looksPerRead, Duration interval) {
     public Options {
@@ -109,7 +111,7 @@ public final class Archive {
   }
 
   private final EventLoop loop;
-  private final Place place;
+  private final Destination destination;
   private @Nullable Node node;
   private final Options options;
   private final Path logDirectory;
@@ -124,7 +126,7 @@ public final class Archive {
   /** When the archive fell behind this node's second newest snapshot; null if it is not behind. */
   private @Nullable Long lateSince;
 
-  private long copies;
+  private long uploads;
   private long failures;
   private Optional<String> problem = Optional.empty();
   private boolean checked;
@@ -135,19 +137,23 @@ public final class Archive {
 
   /**
    * @param loop an event loop for this archive alone, because its tasks block
-   * @param place the place to copy to; used only on that loop
+   * @param destination receives the snapshots; used only on that loop
    * @param logDirectory the directory with the files of the Raft log
    * @param maxLogBytes size of these files above which the log is truncated even if the archive
    *     needs it
    */
   public Archive(
-      EventLoop loop, Place place, Options options, Path logDirectory, long maxLogBytes) {
+      EventLoop loop,
+      Destination destination,
+      Options options,
+      Path logDirectory,
+      long maxLogBytes) {
     this.loop = loop;
-    this.place = place;
+    this.destination = destination;
     this.options = options;
     this.logDirectory = logDirectory;
     this.maxLogBytes = maxLogBytes;
-    status = new ArchiveStatus(place.toString(), 0, 0, 0, 0, Optional.empty());
+    status = new ArchiveStatus(destination.toString(), 0, 0, 0, 0, Optional.empty());
   }
 
   public ArchiveStatus status() {
@@ -192,23 +198,23 @@ public final class Archive {
         });
   }
 
-  /** Stops further checks and copies. May be called by any thread. */
+  /** Stops further checks and uploads. May be called by any thread. */
   public void close() {
     closed = true;
   }
 
   /**
-   * Copies the node's newest snapshot now, unless the archive already has one that is as new. May
+   * Uploads the node's newest snapshot now, unless the archive already has one that is as new. May
    * be called from any thread.
    *
    * @return a future that completes when the archive has the snapshot, or fails with an {@link
    *     IOException}
    */
-  public CompletableFuture<ArchiveStatus> copyNow() {
+  public CompletableFuture<ArchiveStatus> uploadNow() {
     CompletableFuture<ArchiveStatus> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          lastArrival = null; // A copy that an operator asks for does not wait for the interval.
+          lastArrival = null; // An upload that an operator asks for does not wait for the interval.
           attempt(true);
           status
               .problem()
@@ -231,14 +237,14 @@ public final class Archive {
     loop.schedule(options.pause().toNanos(), this::look);
   }
 
-  private void attempt(boolean copies) {
+  private void attempt(boolean uploads) {
     try {
       if (!checked) {
-        place.check();
+        destination.check();
         checked = true;
       }
-      if (copies) {
-        copyNewest();
+      if (uploads) {
+        uploadNewest();
       }
       if (looksToRead-- <= 0) {
         read();
@@ -251,7 +257,7 @@ public final class Archive {
     publish();
   }
 
-  private void copyNewest() throws IOException {
+  private void uploadNewest() throws IOException {
     Node from = requireNonNull(node, "the archive has not begun");
     List<SnapshotMeta> kept = await(from.snapshots().get());
     if (kept.isEmpty() || kept.get(0).getIndex() <= newestIndex || tooEarly(kept.get(0))) {
@@ -259,17 +265,17 @@ public final class Archive {
     }
     SnapshotMeta newest = kept.get(0);
     try {
-      copy(from, newest);
+      upload(from, newest);
     } catch (IOException e) {
       read();
       if (newestIndex < newest.getIndex()) {
         throw e;
       }
-      return; // The archive has a newer snapshot: another leader has copied it.
+      return; // The archive has a newer snapshot: another leader has uploaded it.
     }
     read();
-    copies++;
-    log.info("snapshot {} was copied to {}", newest.getId(), place);
+    uploads++;
+    log.info("snapshot {} was uploaded to {}", newest.getId(), destination);
   }
 
   private boolean tooEarly(SnapshotMeta newest) {
@@ -280,14 +286,14 @@ public final class Archive {
     return options.interval().toNanos() * (1 + next.getSize() / BYTES_PER_INTERVAL);
   }
 
-  private void copy(Node from, SnapshotMeta newest) throws IOException {
+  private void upload(Node from, SnapshotMeta newest) throws IOException {
     try (SnapshotSource source = await(from.openSnapshot().apply(newest.getId()))) {
-      place.upload(source);
+      destination.upload(source);
     }
   }
 
   private void read() throws IOException {
-    List<SnapshotMeta> there = place.list();
+    List<SnapshotMeta> there = destination.list();
     looksToRead = options.looksPerRead();
     long newest = there.isEmpty() ? 0 : there.get(0).getIndex();
     if (newest > newestIndex) {
@@ -299,8 +305,8 @@ public final class Archive {
   }
 
   /**
-   * Fails if the leader has not copied a snapshot for a long time. A follower that can read the
-   * archive has no other way to notice that the leader copies nothing. The leader takes its
+   * Fails if the leader has not uploaded a snapshot for a long time. A follower that can read the
+   * archive has no other way to notice that the leader uploads nothing. The leader takes its
    * snapshots at other indexes than this node, so the archive may be behind this node's newest
    * snapshot. But the archive should not stay behind the second newest one.
    */
@@ -336,7 +342,7 @@ public final class Archive {
   private void succeeded() {
     failuresInARow = 0;
     if (problem.isPresent()) {
-      log.info("{} can be used again", place);
+      log.info("{} can be used again", destination);
       problem = Optional.empty();
     }
   }
@@ -348,7 +354,7 @@ public final class Archive {
     looksToRead = 0; // Only a successful read can clear the problem.
     String why = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
     if (!closed && !problem.equals(Optional.of(why))) {
-      log.warn("cannot copy snapshots to {}; this node will retry: {}", place, why);
+      log.warn("cannot upload snapshots to {}; this node will retry: {}", destination, why);
       log.debug("because of", e);
     }
     problem = Optional.of(why);
@@ -356,6 +362,7 @@ public final class Archive {
 
   private void publish() {
     status =
-        new ArchiveStatus(place.toString(), newestIndex, oldestIndex, copies, failures, problem);
+        new ArchiveStatus(
+            destination.toString(), newestIndex, oldestIndex, uploads, failures, problem);
   }
 }

@@ -1,4 +1,4 @@
-/** Copies the cluster's snapshots to a place outside of its nodes. */
+/** Uploads the cluster's snapshots to a destination outside of its nodes. */
 @NullMarked
 package io.raftlessons.cluster.archive;
 

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The place in S3 where snapshots are stored.
+ * The bucket and the prefix in S3 under which snapshots are stored.
  *
  * @param prefix start of all object keys, without a slash at either end; may be empty
  */

@@ -24,7 +24,7 @@ final class RestoreCommand extends BaseCommand {
     @Option(
         names = "--from-s3",
         description =
-            "Use the newest snapshot in S3. The new cluster then owns that place: nodes that remain"
+            "Use the newest snapshot in S3. The new cluster then owns that destination: nodes that remain"
                 + " of the old cluster can no longer write there.")
     private boolean s3;
   }

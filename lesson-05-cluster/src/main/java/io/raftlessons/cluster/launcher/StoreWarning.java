@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Warns the user who starts a cluster if its snapshots cannot be copied to S3. The nodes notice
+ * Warns the user who starts a cluster if its snapshots cannot be uploaded to S3. The nodes notice
  * this too, but they report it only in their logs and in {@code /health}.
  */
 final class StoreWarning {
@@ -62,7 +62,7 @@ final class StoreWarning {
       }
     } catch (IOException e) {
       warn.accept(
-          "warning: cannot copy snapshots to %s: %s"
+          "warning: cannot upload snapshots to %s: %s"
               .formatted(config.snapshotDestination().orElseThrow(), e.getMessage()));
     }
   }

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Everything that a log server needs besides its rules: the copies, the journal, and the messages.
- * {@link ReferenceLogServer} implements the rules.
+ * Everything that a log server needs besides its rules: the copies, the copy store, and the
+ * messages. {@link ReferenceLogServer} implements the rules.
  */
 public abstract class AbstractLogServer implements LogServer {
   protected final LogConfig config;
@@ -173,7 +173,7 @@ public abstract class AbstractLogServer implements LogServer {
         .setSegment(request.getSegment());
   }
 
-  /** Seals a copy if it is still open, and writes this to the journal. */
+  /** Seals a copy if it is still open, and writes this to the copy store. */
   protected static void seal(LogStep step, String segment, StoredCopy copy) {
     if (!copy.sealed()) {
       SealCopy seal = SealCopy.getDefaultInstance();
@@ -257,7 +257,8 @@ public abstract class AbstractLogServer implements LogServer {
     copies.forEach(
         (segment, copy) -> {
           if (copy.begin().getPartition() == partition) {
-            // Also if no record is deleted: the journal can then drop older entries about the copy.
+            // Also if no record is deleted: the copy store can then drop older entries about the
+            // copy.
             TrimCopy trim = copy.trim(firstToKeep(copy, lsn));
             step.write(CopyChange.newBuilder().setSegment(segment).setTrim(trim).build());
           }

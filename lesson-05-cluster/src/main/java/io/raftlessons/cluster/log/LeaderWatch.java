@@ -9,14 +9,15 @@ public interface LeaderWatch {
    * Notes a message by which another node opens a segment. The timer restarts, so that the other
    * node has time to finish, but only once for each attempt: that node may crash before it leads.
    *
-   * @param attempt names the sender, the segment and what the sender does. It is the same when the
-   *     sender repeats the message
+   * @param attempt names the sender, the segment and the step of the opening. A repeated message
+   *     has the same text
    */
   void attemptHeard(long now, String attempt);
 
   /**
    * Returns whether this node must open a segment, because it has waited for the delay. A node that
-   * is behind waits twice as long, so that usually a complete node leads.
+   * lacks committed records waits twice as long, so that a node with all records usually opens the
+   * segment first.
    *
    * @param behind whether this node lacks committed records
    */

@@ -20,7 +20,9 @@ public interface LogServer {
    */
   record Copy(String segment, long base, long tail, long commit, boolean sealed) {}
 
-  /** Applies a change that this node's journal contains. Called when the node starts, in order. */
+  /**
+   * Applies a change that this node's copy store contains. Called when the node starts, in order.
+   */
   void load(CopyChange change, long now);
 
   /** Handles {@code Store}, {@code Seal} and {@code ReadRecords}. */

@@ -17,7 +17,7 @@ public interface LogStep {
   /** Sends a message when everything that this node has written so far is on disk. */
   void sendAfterSync(String to, SegmentMessage message);
 
-  /** Writes a change of a copy to this node's journal, with the next sync. */
+  /** Writes a change of a copy to this node's copy store, with the next sync. */
   void write(CopyChange change);
 
   /**

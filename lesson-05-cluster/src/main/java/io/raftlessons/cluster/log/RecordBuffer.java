@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The newest records of a segment, in the memory of its writer. */
 final class RecordBuffer {
-  /** The records from {@link #first} on, after {@link #dropped} places that are free. */
+  /** The records from {@link #first} on, after {@link #dropped} free positions. */
   private final ArrayList<ByteString> records = new ArrayList<>();
 
   private int dropped;
@@ -58,10 +58,10 @@ final class RecordBuffer {
    * @param maxBytes the size of all records together, if there is more than one
    */
   List<ByteString> from(long from, long end, int maxBytes) {
-    int begin = place(from);
+    int begin = position(from);
     int next = begin;
     int size = 0;
-    while (next < place(end)) {
+    while (next < position(end)) {
       size += records.get(next).size();
       if (size > maxBytes && next > begin) {
         break;
@@ -71,7 +71,7 @@ final class RecordBuffer {
     return List.copyOf(records.subList(begin, next));
   }
 
-  private int place(long lsn) {
+  private int position(long lsn) {
     return (int) (lsn - first) + dropped;
   }
 }

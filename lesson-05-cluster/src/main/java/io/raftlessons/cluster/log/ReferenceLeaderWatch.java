@@ -33,7 +33,10 @@ public class ReferenceLeaderWatch implements LeaderWatch {
     }
   }
 
-  /** A node that is behind waits twice as long, so that usually a complete node leads. */
+  /**
+   * Returns whether the delay is over. A node that lacks committed records waits twice as long, so
+   * that a node with all records usually opens the segment first.
+   */
   @Override
   public boolean mustOpen(long now, boolean behind) {
     return now - waitsSince >= (behind ? 2 * delay.nanos() : delay.nanos());

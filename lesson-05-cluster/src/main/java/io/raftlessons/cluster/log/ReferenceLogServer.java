@@ -10,7 +10,11 @@ public class ReferenceLogServer extends AbstractLogServer {
     super(config);
   }
 
-  /** LS-3. */
+  /**
+   * Returns the state of a copy that this node does not have yet. The copy is sealed if a newer
+   * chain lacks its segment, and open only if the message begins with the segment's first record
+   * (LS-3).
+   */
   @Override
   protected Stored.State stateOfNewCopy(Chain chain, String segment, Store store) {
     if (chain.version() > store.getChainVersion() && !chain.contains(segment)) {

@@ -48,14 +48,15 @@ public class ReferenceSegmentOpener extends AbstractSegmentOpener {
     return answer.getSealed() && last.isOn(from, disk);
   }
 
-  /** SO-3. */
+  /** Returns the first record that no sealed copy knows to be committed (SO-3). */
   @Override
   protected long firstToCopy(Segment last) {
     long commit = last.base();
     for (Sealed copy : sealed.values()) {
       commit = Math.max(commit, copy.getCommit());
     }
-    // A copy can know of commits that it has not received. After a recovery it is the only one.
+    // A copy can know that records are committed which it has not received. After a recovery, no
+    // other copy has these records.
     return Math.min(commit, tail());
   }
 
@@ -64,7 +65,7 @@ public class ReferenceSegmentOpener extends AbstractSegmentOpener {
     return sealed.values().stream().mapToLong(Sealed::getTail).max().orElseThrow();
   }
 
-  /** SO-8. */
+  /** Returns the LSN below which enough nodes have all records in their snapshots (SO-8). */
   @Override
   protected long inSnapshots() {
     return sealed.values().stream()

@@ -33,7 +33,7 @@ public class ReferenceSequencer extends AbstractSequencer {
     super(config, partition, segment, chain, base, rest, nodes, rules);
   }
 
-  /** SQ-1. */
+  /** Returns the highest value that enough copies have reached to commit a record (SQ-1). */
   @Override
   protected long highestOfEnough(ToLongFunction<CopyProgress> value) {
     return counted()
@@ -44,7 +44,7 @@ public class ReferenceSequencer extends AbstractSequencer {
         .orElse(Long.MIN_VALUE / 2);
   }
 
-  /** SQ-7. */
+  /** Lets a read wait until enough copies confirm that they are still open (SQ-7). */
   @Override
   protected void await(LogStep step, LongConsumer ready) {
     reads.add(new PendingRead(step.now(), commit, ready));

@@ -45,7 +45,7 @@ final class StoredCopy {
     recent = new RecordBuffer(tail, List.of());
   }
 
-  /** Creates a copy whose older records were deleted, when the journal is read after a start. */
+  /** Creates a copy whose older records were deleted, when the copy store is read after a start. */
   static StoredCopy trimmed(TrimCopy trim, long now, int recentLimit) {
     StoredCopy copy = new StoredCopy(trim.getBegin(), now, recentLimit);
     copy.first = trim.getFirst();
@@ -61,7 +61,7 @@ final class StoredCopy {
   /**
    * Deletes the records below {@code lsn}. They are in snapshots and therefore committed.
    *
-   * @return what the journal must contain about this copy, except for its records
+   * @return what the copy store must contain about this copy, except for its records
    */
   TrimCopy trim(long lsn) {
     first = lsn;
@@ -74,11 +74,13 @@ final class StoredCopy {
         .build();
   }
 
-  /** Applies a change of this copy, when it is made and when the journal is read after a start. */
+  /**
+   * Applies a change of this copy, when it is made and when the copy store is read after a start.
+   */
   void apply(CopyChange change) {
     switch (change.getKindCase()) {
       case APPEND -> {
-        // After a start, the journal may still have records that were deleted from this copy.
+        // After a start, the copy store may still have records that were deleted from this copy.
         long known = Math.max(0, tail - change.getAppend().getFirst());
         change.getAppend().getRecordsList().stream().skip(known).forEach(this::append);
         committed(change.getAppend().getCommit());

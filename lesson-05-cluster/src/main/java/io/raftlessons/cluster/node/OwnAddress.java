@@ -48,7 +48,7 @@ record OwnAddress(ClusterConfig config, long cluster, NodeCalls calls) {
     if (!usedByAnotherNode(number, self.getAddress())
         && OperatorClient.answers(cluster, self.getAddress(), calls)) {
       throw new ConfigException(
-          "the cluster is running with %s at %s, so %s contains a copy of its data. To move the cluster here, stop it there first; to use a copy, make a backup and restore it"
+          "the cluster is running with %s at %s, so %s contains a clone of its data. To move the cluster here, stop it there first; to use its data in a second cluster, make a backup and restore it"
               .formatted(name, self.getAddress(), config.dataDirectory()));
     }
     return Optional.of(self.getAddress());

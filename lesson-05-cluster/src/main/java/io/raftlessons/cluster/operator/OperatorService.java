@@ -79,10 +79,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   /**
    * Starts to answer requests with the state of this Raft server. Earlier requests are refused.
    *
-   * @param copies the archive to which the node's snapshots are copied, if there is one
+   * @param newArchive receives the node's snapshots, if there is one
    */
-  public void serve(Raft node, Optional<Archive> copies) {
-    archive = copies;
+  public void serve(Raft node, Optional<Archive> newArchive) {
+    archive = newArchive;
     this.node = node;
   }
 
@@ -276,7 +276,8 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   }
 
   /**
-   * Copies the new snapshot to the archive. Reports the snapshot as taken even if the copy fails.
+   * Uploads the new snapshot to the archive. Reports the snapshot as taken even if the upload
+   * fails.
    */
   private CompletableFuture<Answer> archived(SnapshotMeta meta) {
     SnapshotTaken.Builder taken =
@@ -287,15 +288,15 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
             .setSize(meta.getSize());
     return archive
         .map(
-            copies ->
-                copies
-                    .copyNow()
+            present ->
+                present
+                    .uploadNow()
                     .handle(
                         (now, failure) ->
                             failure == null
-                                ? taken.setArchive(now.place())
+                                ? taken.setArchive(now.destination())
                                 : taken
-                                    .setArchive(copies.status().place())
+                                    .setArchive(present.status().destination())
                                     .setNotArchived(
                                         String.valueOf(
                                             CallException.causeOf(failure).getMessage()))))

@@ -39,7 +39,7 @@ public final class NodeSnapshots implements SnapshotStore {
 
   /**
    * @param written returns the snapshot that the state machine has written last
-   * @param archive gets copies of the snapshots, if there is one
+   * @param archive receives the snapshots, if there is one
    */
   public NodeSnapshots(SnapshotStore store, Supplier<Written> written, Optional<Archive> archive) {
     this.store = store;
@@ -69,7 +69,7 @@ public final class NodeSnapshots implements SnapshotStore {
    * there is none, or if this node has not taken that snapshot lately. May be called on any thread.
    */
   Optional<long[]> archived() {
-    return archive.map(copies -> byIndex.get(copies.status().newestIndex()));
+    return archive.map(present -> byIndex.get(present.status().newestIndex()));
   }
 
   private void published(long index, Written snapshot) {

@@ -21,10 +21,10 @@ import software.amazon.awssdk.core.sync.RequestBody;
  * create the same version, only one of them succeeds, in every store. The object with the highest
  * number is valid.
  *
- * <p>{@code latest.json} is a copy of it, for people and for other programs. Writers replace {@code
- * latest.json} with conditional writes, and only by a higher version. This copy cannot replace the
- * numbered objects: some stores, for example s3proxy with files, first compare and then write. In
- * such a store, a late writer could restore an old list that names deleted snapshots.
+ * <p>{@code latest.json} is a mirror of it, for people and for other programs. Writers replace
+ * {@code latest.json} with conditional writes, and only by a higher version. This mirror cannot
+ * replace the numbered objects: some stores, for example s3proxy with files, first compare and then
+ * write. In such a store, a late writer could restore an old list that names deleted snapshots.
  *
  * <p>A write counts only after it was read back, whatever the store answered: a failed request may
  * have been executed, and a request may have been sent twice.
@@ -116,10 +116,10 @@ final class RetainedObjects {
   }
 
   /**
-   * Updates {@code latest.json} to the valid list. Reads the copy first and the valid list second,
-   * so that it never replaces the copy by an older list, even if the copy could not be decoded.
-   * Afterwards it checks the copy again, and so repairs it if a late writer has restored an old
-   * one.
+   * Updates {@code latest.json} to the valid list. Reads the mirror first and the valid list
+   * second, so that it never replaces the mirror by an older list, even if the mirror could not be
+   * decoded. Afterwards it checks the mirror again, and so repairs it if a late writer has restored
+   * an old one.
    */
   void copyToLatest() throws IOException {
     Retry retry = new Retry("replacing " + LATEST);
@@ -151,7 +151,7 @@ final class RetainedObjects {
     }
   }
 
-  /** Returns the version of the copy. A damaged copy has version 0, so it is replaced. */
+  /** Returns the version of the mirror. A damaged mirror has version 0, so it is replaced. */
   private long versionOf(ObjectStore.Found latest) throws UnknownFormatException {
     try {
       return Retained.decode(group + LATEST, latest.bytes()).version();

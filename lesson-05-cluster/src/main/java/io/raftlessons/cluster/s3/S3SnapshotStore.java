@@ -43,13 +43,13 @@ import org.slf4j.LoggerFactory;
  * <p><b>Owner.</b> The list contains the name and the fingerprint of the cluster that created it.
  * Other clusters may neither read nor write: all methods fail with a {@link
  * SnapshotRefusedException}. A cluster that is restored from these snapshots {@link #claim claims}
- * the place, and from then on servers of the old cluster are refused. Claiming needs a store that
- * honours {@code If-None-Match}, which is tested before the first write.
+ * the destination, and from then on servers of the old cluster are refused. Claiming needs a store
+ * that honours {@code If-None-Match}, which is tested before the first write.
  *
  * <p>The methods block, for as long as an upload takes, and are used by one thread at a time.
  * Opening this store sends no request, so it works while the object store is down.
  */
-public final class S3SnapshotStore implements Archive.Place, Closeable {
+public final class S3SnapshotStore implements Archive.Destination, Closeable {
   /** Maximum size of a snapshot: S3 accepts 5 GiB in a single upload. */
   static final long MAX_BYTES = 5L << 30;
 
@@ -160,7 +160,7 @@ public final class S3SnapshotStore implements Archive.Place, Closeable {
    * is written before the store has passed this check. A store that has passed is not checked
    * again; a store that has failed is checked again after ten minutes.
    *
-   * @throws SnapshotRefusedException if the store ignores conditions, or the place belongs to
+   * @throws SnapshotRefusedException if the store ignores conditions, or the destination belongs to
    *     another cluster
    * @throws IOException if the store cannot be used at the moment; the next call tries again
    */
@@ -201,7 +201,7 @@ public final class S3SnapshotStore implements Archive.Place, Closeable {
     return current;
   }
 
-  /** Returns the list of retained snapshots. Takes over the place if it has no owner yet. */
+  /** Returns the list of retained snapshots. Takes over the destination if it has no owner yet. */
   private Retained occupy() throws IOException {
     check();
     return retained.change(
@@ -355,10 +355,10 @@ public final class S3SnapshotStore implements Archive.Place, Closeable {
   }
 
   /**
-   * Makes another cluster, which was restored from one of the snapshots, the owner of this place.
-   * Afterwards, all servers of this cluster that still run are refused. Snapshots that are newer
-   * than the restored one are removed from the list, because they are not part of the new cluster's
-   * history. Does nothing if the new cluster is already the owner.
+   * Makes another cluster, which was restored from one of the snapshots, the owner of this
+   * destination. Afterwards, all servers of this cluster that still run are refused. Snapshots that
+   * are newer than the restored one are removed from the list, because they are not part of the new
+   * cluster's history. Does nothing if the new cluster is already the owner.
    *
    * @param by the new cluster
    * @param restoredFrom id of the snapshot from which the new cluster was restored

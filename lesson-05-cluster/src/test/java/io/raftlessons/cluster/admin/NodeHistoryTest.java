@@ -90,7 +90,7 @@ class NodeHistoryTest {
   void snapshotsAndProblemsAreEvents() {
     news();
     node.archive = new ArchiveStatus("s3://b/p", 50, 20, 3, 1, Optional.empty());
-    assertThat(news()).containsExactly("node-1 copied the snapshot up to entry 50 to s3://b/p");
+    assertThat(news()).containsExactly("node-1 uploaded the snapshot up to entry 50 to s3://b/p");
     node.archive = new ArchiveStatus("s3://b/p", 50, 20, 3, 2, Optional.of("no answer"));
     node.problems = List.of("node-2 is refused");
     assertThat(news()).containsExactlyInAnyOrder("node-1: no answer", "node-1: node-2 is refused");

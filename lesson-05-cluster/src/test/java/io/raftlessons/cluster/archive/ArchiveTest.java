@@ -26,7 +26,7 @@ class ArchiveTest {
   private static final long SECOND = 1_000_000_000;
 
   /** An archive that can be made to fail in several ways. Counts the requests that it receives. */
-  private static final class Remote implements Archive.Place {
+  private static final class Remote implements Archive.Destination {
     final InmemSnapshotStore store = new InmemSnapshotStore(() -> 1, 2);
     boolean down;
     boolean unsafe;
@@ -68,7 +68,7 @@ class ArchiveTest {
 
     @Override
     public String toString() {
-      return "the place";
+      return "the destination";
     }
   }
 
@@ -156,7 +156,7 @@ class ArchiveTest {
     assertThat(remote.store.list()).isEqualTo(node.store.list());
     assertThat(archive.status().newestIndex()).isEqualTo(20);
     assertThat(archive.status().oldestIndex()).isEqualTo(10);
-    assertThat(archive.status().copies()).isEqualTo(2);
+    assertThat(archive.status().uploads()).isEqualTo(2);
     assertThat(archive.status().problem()).isEmpty();
   }
 
@@ -184,7 +184,7 @@ class ArchiveTest {
     assertThat(own.mayCutTo()).as("the archive's content is not known yet").isZero();
     begin(archive);
     run(1);
-    assertThat(archive.status().oldestIndex()).as("only the newest was copied").isEqualTo(20);
+    assertThat(archive.status().oldestIndex()).as("only the newest was uploaded").isEqualTo(20);
     assertThat(own.mayCutTo()).as("the node still keeps its own older snapshot").isEqualTo(10);
     take(node.store, 30);
     assertThat(own.mayCutTo()).isEqualTo(20);
@@ -217,9 +217,9 @@ class ArchiveTest {
     begin(archive);
     run(2);
     assertThat(archive.status().problem().orElse("")).contains("a/part/of/the/S3/client");
-    CompletableFuture<ArchiveStatus> copy = archive.copyNow();
+    CompletableFuture<ArchiveStatus> upload = archive.uploadNow();
     run(0);
-    assertThat(copy).isCompletedExceptionally();
+    assertThat(upload).isCompletedExceptionally();
     remote.broken = false;
     run(10);
     assertThat(archive.status().newestIndex()).isEqualTo(10);
@@ -242,16 +242,16 @@ class ArchiveTest {
     begin(archive);
     run(1);
     take(node.store, 10);
-    CompletableFuture<ArchiveStatus> done = archive.copyNow();
+    CompletableFuture<ArchiveStatus> done = archive.uploadNow();
     run(0);
     assertThat(done).isCompletedWithValueMatching(status -> status.newestIndex() == 10);
     remote.down = true;
     take(node.store, 20);
-    CompletableFuture<ArchiveStatus> failed = archive.copyNow();
+    CompletableFuture<ArchiveStatus> failed = archive.uploadNow();
     run(0);
     assertThat(failed).isCompletedExceptionally();
     remote.down = false;
-    CompletableFuture<ArchiveStatus> again = archive.copyNow();
+    CompletableFuture<ArchiveStatus> again = archive.uploadNow();
     run(0);
     assertThat(again).isCompletedWithValueMatching(status -> status.newestIndex() == 20);
   }
@@ -277,7 +277,7 @@ class ArchiveTest {
     begin(archive);
     run(5);
     assertThat(archive.status().warning().orElse(""))
-        .startsWith("cannot copy snapshots to ")
+        .startsWith("cannot upload snapshots to ")
         .contains(": the store ignores conditions. ");
     assertThat(archive.status().newestIndex()).isZero();
     node.leads = true;
@@ -310,16 +310,16 @@ class ArchiveTest {
     take(node.store, 10);
     begin(rare);
     run(2);
-    assertThat(rare.status().newestIndex()).as("the first copy does not wait").isEqualTo(10);
+    assertThat(rare.status().newestIndex()).as("the first upload does not wait").isEqualTo(10);
     take(node.store, 20);
     run(50);
     assertThat(rare.status().newestIndex()).isEqualTo(10);
     take(node.store, 30);
     run(12);
     assertThat(rare.status().newestIndex()).as("after the interval").isEqualTo(30);
-    assertThat(rare.status().copies()).isEqualTo(2);
+    assertThat(rare.status().uploads()).isEqualTo(2);
     take(node.store, 40);
-    assertThat(rare.copyNow()).isNotDone();
+    assertThat(rare.uploadNow()).isNotDone();
     run(0);
     assertThat(rare.status().newestIndex()).isEqualTo(40);
   }
@@ -362,7 +362,7 @@ class ArchiveTest {
   }
 
   /**
-   * A busy node takes several snapshots between two copies, so the archive is always behind. The
+   * A busy node takes several snapshots between two uploads, so the archive is always behind. The
    * node must not report this delay as an error.
    */
   @Test
@@ -374,7 +374,7 @@ class ArchiveTest {
       run(4);
       assertThat(busy.status().problem()).isEmpty();
     }
-    assertThat(busy.status().copies()).isGreaterThan(20);
+    assertThat(busy.status().uploads()).isGreaterThan(20);
   }
 
   /** If the archive is unavailable for days, the log must not fill the disk. */

@@ -63,9 +63,9 @@ class SnapshotsTest {
       cluster.done("transfer", "1"); // Node 3 will lose its data, so it must not be the leader.
     }
     count(25);
-    assertThat(cluster.done("snapshot")).contains("copied to s3://raft/snapshots");
+    assertThat(cluster.done("snapshot")).contains("uploaded to s3://raft/snapshots");
     count(15); // The next snapshot truncates the log, because this one is in the bucket.
-    assertThat(cluster.done("snapshot")).contains("copied to s3://raft/snapshots");
+    assertThat(cluster.done("snapshot")).contains("uploaded to s3://raft/snapshots");
 
     // Lose one directory.
     assertThat(cluster.done("kill", "3")).contains("was killed");
@@ -85,7 +85,7 @@ class SnapshotsTest {
     assertThat(cluster.done("backup", backup.toString())).contains("is a backup of the cluster");
     assertThat(cluster.run("backup", backup.toString()).err()).contains("already exists");
     count(1);
-    assertThat(cluster.done("snapshot")).contains("copied to s3://raft/snapshots");
+    assertThat(cluster.done("snapshot")).contains("uploaded to s3://raft/snapshots");
     long inBucket = counted;
     assertThat(cluster.done("down")).contains("stopped");
     assertThat(cluster.done("snapshots")).contains("cluster raft-lessons in s3://raft/snapshots");
@@ -103,7 +103,7 @@ class SnapshotsTest {
     count(1);
     assertThat(cluster.done("snapshot"))
         .as("the new cluster owns the bucket")
-        .contains("copied to s3://");
+        .contains("uploaded to s3://");
   }
 
   @Test
@@ -114,7 +114,7 @@ class SnapshotsTest {
     cluster.set("RAFT_WORKER__SNAPSHOTS__AWS_ACCESS_KEY_ID", user.accessKeyId());
     cluster.set("RAFT_WORKER__SNAPSHOTS__AWS_SECRET_ACCESS_KEY", user.secretAccessKey());
     assertThat(cluster.up("--detach"))
-        .contains("warning: cannot copy snapshots to s3://raft/snapshots: no answer");
+        .contains("warning: cannot upload snapshots to s3://raft/snapshots: no answer");
     count(25);
     int leader = ThreeNodes.numberOf(cluster.leaderOnceAllAgree(List.of(1, 2, 3)));
     await()
@@ -126,7 +126,7 @@ class SnapshotsTest {
         .until(() -> health(leader).path("last_snapshot_index").asLong(0) > 0);
     assertThat(health(leader).path("status").asString("")).isEqualTo("ok");
     assertThat(cluster.run("snapshot").err())
-        .contains("could not be copied to s3://raft/snapshots");
+        .contains("could not be uploaded to s3://raft/snapshots");
     assertThat(metrics(leader)).containsPattern("raft_snapshot_archive_up\\{[^}]*} 0.0");
     count(1);
 

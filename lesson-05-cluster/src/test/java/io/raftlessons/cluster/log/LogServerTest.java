@@ -52,7 +52,7 @@ class LogServerTest {
     return answers.get(0);
   }
 
-  /** Seals the copy like a node that reads its journal. */
+  /** Seals the copy like a node that reads its copy store. */
   private void loadSeal() {
     SealCopy seal = SealCopy.getDefaultInstance();
     server.load(CopyChange.newBuilder().setSegment("a").setSeal(seal).build(), step.now);
@@ -288,7 +288,7 @@ class LogServerTest {
     assertThat(copy().tail()).as("tail of a copy with one record after a restart").isEqualTo(2);
   }
 
-  /** Restarts like a node whose journal has dropped what the newest trimming replaces. */
+  /** Restarts like a node whose copy store has dropped what the newest trimming replaces. */
   private void restartAfterTrimming() {
     List<CopyChange> kept =
         Stream.concat(

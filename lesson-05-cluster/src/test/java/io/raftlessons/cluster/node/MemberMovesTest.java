@@ -85,19 +85,19 @@ class MemberMovesTest {
   void copyOfARunningNodeIsRefused() throws Exception {
     Commands commands = new Commands(data);
     start(commands, 2).close();
-    Path copy = temporary.resolve("copy");
+    Path clone = temporary.resolve("clone");
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(data.relativize(file).toString()));
+        Files.copy(file, clone.resolve(data.relativize(file).toString()));
       }
     }
     try (NodeProcess running = start(commands, 2)) {
       assertThat(running.failure()).isEmpty();
       String address = addresses(commands).get(1);
-      assertThatThrownBy(() -> start(new Commands(copy), 2))
+      assertThatThrownBy(() -> start(new Commands(clone), 2))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("the cluster is running with node-2 at " + address)
-          .hasMessageContaining(copy + " contains a copy of its data");
+          .hasMessageContaining(clone + " contains a clone of its data");
     }
   }
 }

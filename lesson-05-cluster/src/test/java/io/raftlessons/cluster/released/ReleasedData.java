@@ -116,7 +116,7 @@ final class ReleasedData {
     }
   }
 
-  /** Writes a file. Leaves holes for blocks of zeros, because most of a log segment is empty. */
+  /** Writes a file. Leaves holes for blocks of zeros, because most of a log file is empty. */
   private static void write(InputStream in, Path file) throws IOException {
     byte[] buffer = new byte[ZEROS.length];
     try (FileChannel out =

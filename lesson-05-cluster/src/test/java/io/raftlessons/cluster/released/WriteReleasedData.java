@@ -115,10 +115,7 @@ final class WriteReleasedData {
     archive();
   }
 
-  /**
-   * Fills several log segments and takes snapshots often, so that the log's first segment is
-   * deleted.
-   */
+  /** Fills several log files and takes snapshots often, so that the log's first file is deleted. */
   private void cutTheLog() throws Exception {
     run("up", "--detach", "--worker.snapshots.snapshot-interval-num-records", "10");
     String large = "\"" + "x".repeat(MIB - 2) + "\"";

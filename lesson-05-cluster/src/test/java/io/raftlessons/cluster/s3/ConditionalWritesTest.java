@@ -78,7 +78,10 @@ class ConditionalWritesTest {
     assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).contains(RESTORED);
   }
 
-  /** The restored cluster claims the place at every possible moment of the old cluster's upload. */
+  /**
+   * The restored cluster claims the destination at every possible moment of the old cluster's
+   * upload.
+   */
   @Test
   void onlyAStoreThatHonoursConditionsKeepsTheOldClusterOut() throws IOException {
     assertThat(takenBackByTheOldCluster(false)).isZero();

@@ -189,7 +189,7 @@ class S3SnapshotStoreTest {
     void run() throws Exception;
   }
 
-  /** The cluster must own the place before it uploads gigabytes. */
+  /** The cluster must own the destination before it uploads gigabytes. */
   @Test
   void clusterClaimsItsPlaceBeforeItWritesTheFirstSnapshot() throws IOException {
     assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).isEmpty();
@@ -207,7 +207,7 @@ class S3SnapshotStoreTest {
   }
 
   @Test
-  void oldClusterIsRefusedAfterARestoredClusterClaimedThePlace() throws IOException {
+  void oldClusterIsRefusedAfterARestoredClusterClaimedTheDestination() throws IOException {
     publish(store, meta(10), content(30, 1));
     publish(store, meta(20), content(30, 2));
     store.claim(OTHER, "3-10-5");

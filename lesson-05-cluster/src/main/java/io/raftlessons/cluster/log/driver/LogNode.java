@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the logs of all partitions on one node. It does what the log server and the partitions
- * decide: sends their messages, writes their changes to the journal, and asks Raft for chains.
+ * decide: sends their messages, writes their changes to the copy store, and asks Raft for chains.
  *
- * <p>The loop {@code log} owns all their state. The loop {@code journal} blocks on the disk.
+ * <p>The loop {@code log} owns all their state. The loop {@code copies} blocks on the disk.
  */
 public final class LogNode {
   private static final Logger log = LoggerFactory.getLogger(LogNode.class);
@@ -67,7 +67,7 @@ public final class LogNode {
   private final EventLoop loop;
   private final EventLoop disk;
   private final Consumer<Envelope> network;
-  private final Journal journal;
+  private final CopyStore copyStore;
   private final LogServer server;
   private final Consumer<Throwable> failed;
   private final List<PartitionLog> partitions = new ArrayList<>();
@@ -107,10 +107,10 @@ public final class LogNode {
     this.config = config;
     this.identity = identity;
     this.loop = new FailStopLoop(host.loop("log"), this::fail);
-    this.disk = new FailStopLoop(host.loop("journal"), this::failSoon);
+    this.disk = new FailStopLoop(host.loop("copies"), this::failSoon);
     this.network = network;
     this.metadata = metadata;
-    this.journal = new Journal(store);
+    this.copyStore = new CopyStore(store);
     commit = new GroupCommit<>(loop, disk, this::write, this::written, this::failSoon);
     watch = new SyncWatch(identity.node(), "the partitions' logs", config.electionTimeoutNanos());
     this.server = server;
@@ -140,7 +140,7 @@ public final class LogNode {
   }
 
   /**
-   * Reads the journal and then starts the partitions. Until then, messages are dropped.
+   * Reads the copy store and then starts the partitions. Until then, messages are dropped.
    *
    * @param count how many partitions there are
    * @return a future that completes when the partitions have started
@@ -151,7 +151,7 @@ public final class LogNode {
         () -> {
           try {
             // No other loop uses the log server before it is complete.
-            journal.open(change -> server.load(change, disk.now()));
+            copyStore.open(change -> server.load(change, disk.now()));
           } catch (IOException e) {
             failSoon(e);
             return;
@@ -203,8 +203,8 @@ public final class LogNode {
   }
 
   /**
-   * Returns how long the current sync of the journal has taken so far; zero if none is running. May
-   * be called on any thread.
+   * Returns how long the current sync of the copy store has taken so far; zero if none is running.
+   * May be called on any thread.
    */
   public Duration pendingSync() {
     return Duration.ofNanos(watch.pendingNanos(loop.now()));
@@ -322,7 +322,7 @@ public final class LogNode {
     }
   }
 
-  /** Reports a failure on the loop {@code journal}. */
+  /** Reports a failure on the loop {@code copies}. */
   private void failSoon(Throwable cause) {
     loop.execute(() -> fail(cause));
   }
@@ -349,10 +349,10 @@ public final class LogNode {
     }
   }
 
-  /** Makes changes durable, on the loop {@code journal}. */
+  /** Makes changes durable, on the loop {@code copies}. */
   private void write(List<CopyChange> changes) throws IOException {
     try {
-      journal.write(changes);
+      copyStore.write(changes);
     } finally {
       watch.ended(disk.now());
     }
@@ -431,7 +431,7 @@ public final class LogNode {
             List<ByteString> records;
             try {
               records =
-                  journal.read(
+                  copyStore.read(
                       request.getSegment(),
                       read.getFirst(),
                       read.getEnd(),

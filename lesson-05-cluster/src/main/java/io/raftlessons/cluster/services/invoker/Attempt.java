@@ -317,7 +317,10 @@ final class Attempt {
     }
   }
 
-  /** Returns whether the next command is full. Then nothing more is read from the service. */
+  /**
+   * Returns whether the collected messages fill a log record. Nothing more is read from the service
+   * until that record is appended.
+   */
   private boolean isFull() {
     return collected.size() >= Limits.PART_BYTES;
   }
@@ -444,7 +447,8 @@ final class Attempt {
       reported = true;
       endRequest();
       if (!streamEnded) {
-        // The service should end its half, too. An open stream would take the place of another.
+        // The service should end its half, too. An open stream would occupy the slot of another
+        // attempt.
         patience = loop.schedule(options.silence().toNanos(), stream::abort);
       }
       over.accept(this);
@@ -453,7 +457,7 @@ final class Attempt {
 
   /**
    * Asks the service to suspend if no message has passed for this time, because another invocation
-   * needs the place. A service that may be about to start is left alone.
+   * needs the slot. A service that may be about to start is left alone.
    *
    * @return whether the service has been asked within the last second, so that it may still do so
    */

@@ -45,7 +45,7 @@ public final class Invoker {
   /** Time after which the invoker tries again if the leader has refused a command. */
   private static final long AGAIN_NANOS = 100_000_000;
 
-  /** Time without a message after which an attempt gives its place to an invocation that waits. */
+  /** Time without a message after which an attempt gives its slot to an invocation that waits. */
   private static final Duration SILENCE_IF_FULL = Duration.ofMillis(250);
 
   private static final long SHORTEST_TIMER_NANOS = 5_000_000;
@@ -83,10 +83,10 @@ public final class Invoker {
   /** Invocations whose start was requested from the state machine. */
   private final Set<String> starting = new TreeSet<>();
 
-  /** Attempts that wait for a place, by deployment. */
+  /** Attempts that wait for a slot, by deployment. */
   private final Map<String, Deque<String>> waiting = new TreeMap<>();
 
-  private final Map<String, Integer> places = new TreeMap<>();
+  private final Map<String, Integer> slots = new TreeMap<>();
 
   /** Whether {@link #makeRoom} is scheduled in this epoch. */
   private boolean makingRoom;
@@ -237,7 +237,7 @@ public final class Invoker {
     makingRoom = false;
     List.copyOf(running.values()).forEach(Attempt::abort);
     running.clear();
-    places.clear();
+    slots.clear();
     deferred.clear();
     completeDrainIfIdle();
   }
@@ -293,7 +293,7 @@ public final class Invoker {
           id,
           start -> {
             if (epoch == asked && starting.remove(id)) {
-              start.ifPresentOrElse(this::runOrWait, this::fillPlaces);
+              start.ifPresentOrElse(this::runOrWait, this::fillSlots);
             }
           });
     }
@@ -305,8 +305,8 @@ public final class Invoker {
       return;
     }
     String deployment = start.deployment().getId();
-    if (places.getOrDefault(deployment, 0) >= options.maxAttempts()) {
-      // The state may change until there is a place, so it is read again then.
+    if (slots.getOrDefault(deployment, 0) >= options.maxAttempts()) {
+      // The state may change until there is a slot, so it is read again then.
       waiting.computeIfAbsent(deployment, key -> new ArrayDeque<>()).add(start.id());
       String id = start.id();
       long of = epoch;
@@ -314,7 +314,7 @@ public final class Invoker {
       makeRoomLater();
       return;
     }
-    places.merge(deployment, 1, Integer::sum);
+    slots.merge(deployment, 1, Integer::sum);
     long of = epoch;
     running.put(
         start.id(),
@@ -328,7 +328,7 @@ public final class Invoker {
             attempt -> over(attempt, of)));
   }
 
-  /** Shows in the description of an invocation that it has been waiting for a place. */
+  /** Shows in the description of an invocation that it has been waiting for a slot. */
   private void explainIfWaiting(String deployment, String id, long of) {
     if (epoch == of && waiting.getOrDefault(deployment, new ArrayDeque<>()).contains(id)) {
       append(
@@ -359,7 +359,7 @@ public final class Invoker {
   }
 
   /**
-   * Asks as many silent attempts to suspend as invocations wait for a place. Without this, handlers
+   * Asks as many silent attempts to suspend as invocations wait for a slot. Without this, handlers
    * that wait for the calls they have made would keep those calls from starting.
    */
   private void makeRoom() {
@@ -384,21 +384,21 @@ public final class Invoker {
     if (epoch != of || !running.remove(attempt.id(), attempt)) {
       return;
     }
-    places.merge(attempt.deployment(), -1, Integer::sum);
+    slots.merge(attempt.deployment(), -1, Integer::sum);
     if (again.remove(attempt.id())) {
       ready(attempt.id());
     } else if (attempt.isLost()) {
       // The state machine reports no invocation twice whose attempt has not failed in the log.
       loop.schedule(AGAIN_NANOS, () -> readyIn(of, attempt.id()));
     }
-    fillPlaces();
+    fillSlots();
     completeDrainIfIdle();
   }
 
-  private void fillPlaces() {
+  private void fillSlots() {
     waiting.forEach(
         (deployment, ids) -> {
-          if (!ids.isEmpty() && places.getOrDefault(deployment, 0) < options.maxAttempts()) {
+          if (!ids.isEmpty() && slots.getOrDefault(deployment, 0) < options.maxAttempts()) {
             ready(ids.remove());
           }
         });

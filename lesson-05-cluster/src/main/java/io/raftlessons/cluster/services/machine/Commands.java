@@ -111,17 +111,17 @@ final class Commands {
       }
       return; // The invocation is about to end, and that makes room.
     }
-    // A closure that has run must be able to store its result, so there is as much room for
-    // results.
-    int places = MessageType.isCommand(frame.type()) ? 1 : 2;
-    if (journal.size() >= places * limits.maxJournalEntries()) {
+    // A closure that has run must be able to store its result, so results may fill the journal
+    // up to twice the limit for commands.
+    boolean isResult = !MessageType.isCommand(frame.type());
+    if (journal.size() >= (isResult ? 2 : 1) * limits.maxJournalEntries()) {
       throw RefusedCommandException.terminal(
           429,
           "the journal is full: it has %d entries. Divide the work among several calls"
               .formatted(journal.size()));
     }
     // If its result is refused, a closure runs again.
-    boolean isSmallResult = places == 2 && frame.content().size() <= JournalRoom.SMALL_RESULT_BYTES;
+    boolean isSmallResult = isResult && frame.content().size() <= JournalRoom.SMALL_RESULT_BYTES;
     if (!isSmallResult || !table.callKeys().isInUse()) {
       invocations.requireRoom(frame.content().size());
     }
@@ -162,11 +162,11 @@ final class Commands {
     if (output == null) {
       throw RefusedCommandException.terminal(500, "the service has ended without an output");
     }
-    // The callers get copies of the output, but the journal of this call is deleted.
-    long copies =
+    // Each caller gets the output, but the journal of this call is deleted.
+    long receivers =
         (long) invocations.waits().outputs.get(invocation.id()).size()
             + invocation.state().getWaitersCount();
-    invocations.requireRoom(copies * output.content().size() - invocation.weight());
+    invocations.requireRoom(receivers * output.content().size() - invocation.weight());
     invocations.end(invocation, output.content());
   }
 

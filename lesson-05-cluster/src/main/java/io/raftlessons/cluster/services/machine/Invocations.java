@@ -446,9 +446,9 @@ final class Invocations {
       ready(invocation);
       return;
     }
-    long place = nextOrder();
-    table.put(invocation.with(state -> state.setStatus(Status.INBOXED).setOrder(place)));
-    locks.enqueue(invocation.object(), place, invocation.id());
+    long position = nextOrder();
+    table.put(invocation.with(state -> state.setStatus(Status.INBOXED).setOrder(position)));
+    locks.enqueue(invocation.object(), position, invocation.id());
   }
 
   private void ready(Invocation invocation) {

@@ -25,7 +25,7 @@ import java.util.function.ToLongFunction;
  * @param order the highest order that a deployment or an invocation has received
  * @param running the invocations that have not ended, by id
  * @param ended the invocations that have ended, by id
- * @param histories the last states of those whose journals are still stored, by id
+ * @param histories the last states of the ended invocations whose journals are still stored, by id
  * @param keys the idempotency keys and workflows; see {@link CallKeys}
  * @param place the Raft group or the partition to which this state belongs
  * @param channels what this machine has exchanged with each place; empty before the division
@@ -62,7 +62,7 @@ record MachineState(
           Place.GROUP,
           List.of());
 
-  /** Returns this state with a table of its keys, if it has none yet. */
+  /** Returns this state with a table of its keys. Builds the table if the state has none. */
   MachineState withKeys(Limits defaults) {
     return new MachineState(
         time,
@@ -140,10 +140,7 @@ record MachineState(
     return parts;
   }
 
-  /**
-   * Returns the state in which the Raft group has everything that these places have, except
-   * messages.
-   */
+  /** Merges the states of all places into one state of the Raft group, without their messages. */
   static MachineState join(List<MachineState> all, Limits defaults) {
     // A backup of version 0.4 must give the same state as in that version.
     KeyTable keys =

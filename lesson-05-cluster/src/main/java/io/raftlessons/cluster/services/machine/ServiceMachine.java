@@ -35,10 +35,10 @@ import java.util.function.Consumer;
 
 /**
  * The replicated state of registered services in one partition: invocations with their journals,
- * the state of virtual objects, and a copy of the deployments. The machine of the Raft group
- * changes the deployments, and sends each change to the partitions. Every replica applies the same
- * commands at the same log times and gets the same state. Only the leader acts on the events, and
- * tells the machine by further commands what the services have said.
+ * the state of virtual objects, and the deployments as it has received them. The machine of the
+ * Raft group changes the deployments, and sends each change to the partitions. Every replica
+ * applies the same commands at the same log times and gets the same state. Only the leader acts on
+ * the events, and tells the machine by further commands what the services have said.
  *
  * <p>All methods must be called on one loop, but snapshots may be written on any thread.
  */

@@ -29,9 +29,9 @@ final class SimLogCluster implements Check {
   /**
    * The settings of a run.
    *
-   * @param journalFileBytes the size of a file of the journal; only whole files are deleted
+   * @param copy storeFileBytes the size of a file of the copy store; only whole files are deleted
    */
-  record Settings(int nodes, int partitions, LogConfig log, int journalFileBytes) {}
+  record Settings(int nodes, int partitions, LogConfig log, int copyStoreFileBytes) {}
 
   /** Receives the moments at which a fault matters. */
   interface MomentListener {
@@ -47,7 +47,8 @@ final class SimLogCluster implements Check {
   private final Map<String, ObservedSegment> segments = new TreeMap<>();
 
   /**
-   * For each disk, the entries of its journal that may not be durable; see {@link ObservedJournal}.
+   * For each disk, the entries of its copy store that may not be durable; see {@link
+   * ObservedCopyStore}.
    */
   private final Map<Long, Deque<Entry>> unsynced = new TreeMap<>();
 

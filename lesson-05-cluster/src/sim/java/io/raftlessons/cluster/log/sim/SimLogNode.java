@@ -92,9 +92,9 @@ final class SimLogNode {
     for (int number = 0; number < cluster.partitions().size(); number++) {
       replicas.add(new Replica(number));
     }
-    LogStore journal =
-        new ObservedJournal(
-            store(host, directory, cluster.settings().journalFileBytes()),
+    LogStore copyStore =
+        new ObservedCopyStore(
+            store(host, directory, cluster.settings().copyStoreFileBytes()),
             cluster.unsynced(disk),
             observing,
             copies::synced);
@@ -105,7 +105,7 @@ final class SimLogNode {
             host,
             this::send,
             new ObservedMetadata(startRaft(host, random, observer)),
-            journal,
+            copyStore,
             new ObservedLogServer(
                 parts.server().create(config),
                 copies,

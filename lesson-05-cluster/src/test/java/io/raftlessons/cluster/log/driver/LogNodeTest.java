@@ -52,7 +52,7 @@ class LogNodeTest {
   }
 
   @Test
-  void reportsBugOfJournal() throws Exception {
+  void reportsBugOfCopyStore() throws Exception {
     LogStore broken =
         (LogStore)
             Proxy.newProxyInstance(
@@ -65,7 +65,7 @@ class LogNodeTest {
             failureOf(
                 broken,
                 (partition, copies, now) -> {
-                  throw new AssertionError("started without its journal");
+                  throw new AssertionError("started without its copy store");
                 }))
         .isSameAs(BUG);
   }

@@ -246,7 +246,7 @@ class InvokerTest {
     for (int i = 0; i < 70; i++) {
       ids.add(test.call());
     }
-    test.kill(ids.get(64)); // waits for a place
+    test.kill(ids.get(64)); // waits for a slot
     test.kill(ids.get(0));
     test.kill(ids.get(1));
 

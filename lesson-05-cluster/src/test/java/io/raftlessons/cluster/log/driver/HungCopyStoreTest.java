@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a partition on three nodes whose leader's disk hangs. The election timeout is 300 ms. */
-class HungJournalTest {
+class HungCopyStoreTest {
   private static final LogConfig CONFIG = LogConfig.defaults();
   private static final List<String> IDS = List.of("n1", "n2", "n3");
 

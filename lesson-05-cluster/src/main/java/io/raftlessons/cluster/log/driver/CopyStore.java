@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All copies of a node, in one log on its disk. So one sync covers the changes of all partitions.
- * The methods block, and only one loop may use a journal.
+ * The methods block, and only one loop may use a copy store.
  */
-final class Journal {
+final class CopyStore {
   private static final long READ_BYTES = 1 << 20;
 
   private final LogStore store;
 
-  /** Where a copy is in the journal. */
-  private static final class Place {
+  /** Where a copy is in the copy store. */
+  private static final class Location {
     /** The newest entry that describes the whole copy, without its records. */
     long description;
 
@@ -46,14 +46,14 @@ final class Journal {
    */
   private record Records(long entry, long end) {}
 
-  private final Map<String, Place> places = new TreeMap<>();
+  private final Map<String, Location> locations = new TreeMap<>();
 
   private long last;
 
   /**
-   * @param store only this journal may use it
+   * @param store only this copy store may use it
    */
-  Journal(LogStore store) {
+  CopyStore(LogStore store) {
     this.store = store;
   }
 
@@ -94,31 +94,31 @@ final class Journal {
     try {
       return CopyChange.parseFrom(entry.getData());
     } catch (InvalidProtocolBufferException e) {
-      throw new IOException("entry " + entry.getIndex() + " of the journal is damaged", e);
+      throw new IOException("entry " + entry.getIndex() + " of the copy store is damaged", e);
     }
   }
 
   private void note(long index, CopyChange change) {
     String segment = change.getSegment();
     switch (change.getKindCase()) {
-      case BEGIN -> placeOf(segment).description = index;
+      case BEGIN -> locationOf(segment).description = index;
       case APPEND -> {
         Append append = change.getAppend();
         long end = append.getFirst() + append.getRecordsCount();
-        placeOf(segment).records.put(append.getFirst(), new Records(index, end));
+        locationOf(segment).records.put(append.getFirst(), new Records(index, end));
       }
       case TRIM -> {
-        Place place = placeOf(segment);
-        place.description = index;
-        place.records.values().removeIf(records -> records.end() <= change.getTrim().getFirst());
+        Location location = locationOf(segment);
+        location.description = index;
+        location.records.values().removeIf(records -> records.end() <= change.getTrim().getFirst());
       }
-      case DELETE -> places.remove(segment);
+      case DELETE -> locations.remove(segment);
       case SEAL, KIND_NOT_SET -> {}
     }
   }
 
-  private Place placeOf(String segment) {
-    return places.computeIfAbsent(segment, s -> new Place());
+  private Location locationOf(String segment) {
+    return locations.computeIfAbsent(segment, s -> new Location());
   }
 
   /** Writes changes. When this method returns, they survive a crash. */
@@ -140,7 +140,7 @@ final class Journal {
     if (changes.stream().anyMatch(change -> change.hasDelete() || change.hasTrim())) {
       // The store must keep an entry, so that it knows its last index.
       store.deletePrefix(
-          places.values().stream().mapToLong(Place::firstEntry).min().orElse(last) - 1);
+          locations.values().stream().mapToLong(Location::firstEntry).min().orElse(last) - 1);
     }
   }
 
@@ -152,11 +152,11 @@ final class Journal {
    */
   List<ByteString> read(String segment, long first, long end, int maxBytes) throws IOException {
     List<ByteString> found = new ArrayList<>();
-    Place place = places.get(segment);
+    Location location = locations.get(segment);
     Map.@Nullable Entry<Long, Records> next =
-        place == null ? null : place.records.floorEntry(first);
+        location == null ? null : location.records.floorEntry(first);
     int bytes = 0;
-    while (place != null && next != null && first + found.size() < end) {
+    while (location != null && next != null && first + found.size() < end) {
       Append append = parse(store.read(next.getValue().entry(), 1).get(0)).getAppend();
       for (int i = 0; i < append.getRecordsCount(); i++) {
         long lsn = append.getFirst() + i;
@@ -169,7 +169,7 @@ final class Journal {
           found.add(record);
         }
       }
-      next = place.records.higherEntry(next.getKey());
+      next = location.records.higherEntry(next.getKey());
     }
     return found;
   }

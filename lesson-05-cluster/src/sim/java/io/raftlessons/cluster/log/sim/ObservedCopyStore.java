@@ -10,8 +10,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The store of a node's journal. Reports each change when it has become durable. */
-final class ObservedJournal implements LogStore {
+/** The log below a node's copy store. Reports each change when it has become durable. */
+final class ObservedCopyStore implements LogStore {
   private final LogStore store;
   private final Deque<Entry> unreported;
   private final EventLoop loop;
@@ -25,7 +25,7 @@ final class ObservedJournal implements LogStore {
    * @param loop a loop of the node that never waits for the disk. A call of the simulated disk
    *     returns before its time is over, so only a later task knows that no crash came first
    */
-  ObservedJournal(
+  ObservedCopyStore(
       LogStore store, Deque<Entry> unreported, EventLoop loop, Consumer<CopyChange> synced)
       throws IOException {
     this.store = store;

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The journal contains the segment "busy", and the segment "idle" with a single record. */
-class JournalTest {
+/** The copy store contains the segment "busy", and the segment "idle" with a single record. */
+class CopyStoreTest {
   private final InmemLogStore store = new InmemLogStore();
-  private Journal journal = new Journal(store);
+  private CopyStore copyStore = new CopyStore(store);
 
-  JournalTest() throws IOException {
-    journal.open(change -> {});
-    journal.write(List.of(begin("idle"), append("idle", 1, "i")));
-    journal.write(List.of(begin("busy"), append("busy", 1, "x"), append("busy", 2, "y")));
+  CopyStoreTest() throws IOException {
+    copyStore.open(change -> {});
+    copyStore.write(List.of(begin("idle"), append("idle", 1, "i")));
+    copyStore.write(List.of(begin("busy"), append("busy", 1, "x"), append("busy", 2, "y")));
   }
 
   private static List<ByteString> records(String... texts) {
@@ -51,33 +51,33 @@ class JournalTest {
   }
 
   private List<CopyChange> reopened() throws IOException {
-    journal = new Journal(store);
+    copyStore = new CopyStore(store);
     List<CopyChange> changes = new ArrayList<>();
-    journal.open(changes::add);
+    copyStore.open(changes::add);
     return changes;
   }
 
   @Test
   void recordsAreReadAcrossEntries() throws IOException {
-    assertThat(journal.read("busy", 1, 3, 100)).isEqualTo(records("x", "y"));
-    assertThat(journal.read("busy", 2, 3, 100)).isEqualTo(records("y"));
+    assertThat(copyStore.read("busy", 1, 3, 100)).isEqualTo(records("x", "y"));
+    assertThat(copyStore.read("busy", 2, 3, 100)).isEqualTo(records("y"));
   }
 
   @Test
-  void journalKeepsOnlyWhatIsNotInSnapshots() throws IOException {
-    journal.write(List.of(trim("idle", 2), trim("busy", 2)));
+  void copyStoreKeepsOnlyWhatIsNotInSnapshots() throws IOException {
+    copyStore.write(List.of(trim("idle", 2), trim("busy", 2)));
     assertThat(store.firstIndex()).as("the entry with y").isEqualTo(5);
     assertThat(reopened())
         .containsExactly(trim("idle", 2), trim("busy", 2), append("busy", 2, "y"));
-    assertThat(journal.read("busy", 2, 3, 100)).isEqualTo(records("y"));
+    assertThat(copyStore.read("busy", 2, 3, 100)).isEqualTo(records("y"));
   }
 
   /** A partition without new records must not keep the records of the others on the disk. */
   @Test
   void idleSegmentDoesNotKeepOldEntries() throws IOException {
-    journal.write(List.of(trim("idle", 2), trim("busy", 3)));
+    copyStore.write(List.of(trim("idle", 2), trim("busy", 3)));
     long before = store.firstIndex();
-    journal.write(List.of(append("busy", 3, "z"), trim("idle", 2), trim("busy", 4)));
+    copyStore.write(List.of(append("busy", 3, "z"), trim("idle", 2), trim("busy", 4)));
     assertThat(store.firstIndex()).isGreaterThan(before);
   }
 }
