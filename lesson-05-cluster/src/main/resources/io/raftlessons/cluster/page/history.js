@@ -96,12 +96,12 @@ function faults(x, start, end, bottom) {
       const at = x(event.at_ms);
       const text = event.short || event.node;
       const half = text.length * 3.6;
-      const place = Math.min(Math.max(at, half), x(end) - half);
-      const fits = place - half >= free;
-      if (fits) free = place + half + 4;
+      const centre = Math.min(Math.max(at, half), x(end) - half);
+      const fits = centre - half >= free;
+      if (fits) free = centre + half + 4;
       return h('g', {},
         h('line', { class: 'fault', x1: at, x2: at, y1: 14, y2: bottom }),
-        fits ? h('text', { class: 'fault-name', x: place, y: 11, 'text-anchor': 'middle' }, text) : null);
+        fits ? h('text', { class: 'fault-name', x: centre, y: 11, 'text-anchor': 'middle' }, text) : null);
     });
 }
 
