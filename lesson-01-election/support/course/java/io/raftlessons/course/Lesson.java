@@ -113,7 +113,7 @@ public record Lesson(Path directory) {
       for (Path root : lesson.existing(PRODUCT_ROOTS)) {
         Path source = root.resolve("io/raftlessons").resolve(bug.file());
         if (lesson.name().compareTo(name()) <= 0 && Files.isRegularFile(source)) {
-          return Files.readString(source).replace("\r\n", "\n");
+          return TextFile.readString(source);
         }
       }
     }

@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record Command(String file, int line, String text, String name, List<String> args) {
   static Command parse(String file, int line, String text) {
-    List<String> words = List.of(text.strip().split(" +"));
+    List<String> words = List.of(text.strip().split("[ \t]+"));
     return new Command(
         file, line, text.strip(), words.get(0), List.copyOf(words.subList(1, words.size())));
   }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A parsed script. Lines that start with {@code #} are prose, and the first of them is the title.
  * The blocks follow: commands, a line {@code ----}, and the trace that the commands must produce.
- * An empty line ends a block.
+ * An empty line ends a block. Blanks at the end of a line are ignored.
  *
  * @param file the file's name, for error messages
  * @param prose describes the scenario and cites the paper; an empty line separates paragraphs
@@ -30,7 +30,7 @@ public record Script(String file, String title, List<String> prose, List<Block> 
    *     the line
    */
   public static Script parse(String file, String text) {
-    return new Parser(file, text.lines().toList()).script();
+    return new Parser(file, text.lines().map(String::stripTrailing).toList()).script();
   }
 
   /** Returns the text of this script with other traces, one for each block. */
@@ -62,6 +62,7 @@ public record Script(String file, String title, List<String> prose, List<Block> 
     }
 
     Script script() {
+      skipEmpty();
       List<String> head = prose();
       if (head.size() < 2 || head.get(0).isEmpty()) {
         throw error("a script starts with a title and a description, on lines with #");
@@ -94,7 +95,7 @@ public record Script(String file, String title, List<String> prose, List<Block> 
       int line = ++at + 1;
       List<String> expected = new ArrayList<>();
       for (; at < lines.size() && !lines.get(at).isBlank(); at++) {
-        expected.add(lines.get(at).stripTrailing());
+        expected.add(lines.get(at));
       }
       return new Block(prose, List.copyOf(commands), List.copyOf(expected), line);
     }

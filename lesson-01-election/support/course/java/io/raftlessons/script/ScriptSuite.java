@@ -3,6 +3,7 @@ package io.raftlessons.script;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.trace.LessonTraces;
 import io.raftlessons.course.trace.Recording;
 import io.raftlessons.course.trace.RunRecorder;
@@ -53,7 +54,7 @@ public abstract class ScriptSuite {
   @Test
   void tracesShowEveryFieldOfTheReference() throws IOException {
     for (Path file : scripts(lesson())) {
-      Script script = Script.parse(String.valueOf(file.getFileName()), Files.readString(file));
+      Script script = Script.parse(String.valueOf(file.getFileName()), TextFile.readString(file));
       if (!Boolean.getBoolean("scripts.update")) {
         assertThat(play(script))
             .as("%s has other traces. To update the file, use -Dscripts.update=true", script.file())
@@ -70,9 +71,10 @@ public abstract class ScriptSuite {
   protected final void replay(String script) throws IOException {
     String name = script + ".script";
     Path file = directory(lesson()).resolve(name);
-    Script parsed = Script.parse(name, Files.readString(file));
+    Script parsed = Script.parse(name, TextFile.readString(file));
     if (Boolean.getBoolean("scripts.update") && isOwnLesson()) {
-      Files.writeString(file, parsed.with(play(parsed)));
+      TextFile saved = TextFile.read(file);
+      saved.write(file, parsed.with(play(parsed)).replace("\n", TextFile.lineEnd(saved.text())));
       return;
     }
     ScriptRun run = play(parsed, new Stage(servers(), wording()));
@@ -144,7 +146,7 @@ public abstract class ScriptSuite {
   /** Plays a script of this lesson and returns its recording for a page or a figure. */
   public final LessonTraces.Shown show(String script) throws IOException {
     String name = script + ".script";
-    Script parsed = Script.parse(name, Files.readString(directory(lesson()).resolve(name)));
+    Script parsed = Script.parse(name, TextFile.readString(directory(lesson()).resolve(name)));
     return new LessonTraces.Shown(parsed.title(), record(parsed).recording());
   }
 

@@ -40,6 +40,21 @@ class ScriptTest {
   }
 
   @Test
+  void blanksAtLineEndsAndEmptyLinesBeforeTheTitleAreIgnored() {
+    String text = HEAD + "cluster a b\n----\na: x\n\nheal\n----\n";
+    assertThat(Script.parse("x.script", text.replace("\n", " \t\r\n")))
+        .isEqualTo(Script.parse("x.script", text));
+    Command first =
+        Script.parse("x.script", "\n" + text.replace("a b", "a\tb"))
+            .blocks()
+            .get(0)
+            .commands()
+            .get(0);
+    assertThat(first.args()).containsExactly("a", "b");
+    assertThat(first.line()).isEqualTo(5);
+  }
+
+  @Test
   void failedScriptIsRecordedUpToItsError() {
     Script script =
         Script.parse("x.script", HEAD + "cluster a b\ntimeout a\ndeliver b > a\n----\n");

@@ -1,6 +1,7 @@
 package io.raftlessons.docs;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.bugs.BugRun;
 import io.raftlessons.course.bugs.MutantCompiler;
@@ -99,7 +100,7 @@ final class Transcript implements AutoCloseable {
     if (!Files.isRegularFile(file)) {
       throw new DocsException("no script " + name);
     }
-    Script script = Script.parse(name, Files.readString(file));
+    Script script = Script.parse(name, TextFile.readString(file));
     int[] range = range(directive.values().getOrDefault("blocks", ""), script.blocks().size());
     List<String> lines = new ArrayList<>();
     for (Script.Block block : script.blocks().subList(range[0] - 1, range[1])) {

@@ -1,11 +1,11 @@
 package io.raftlessons.guards;
 
 import io.raftlessons.cluster.log.script.PartitionCommands;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.membership.script.MembershipCommands;
 import io.raftlessons.script.Script;
 import io.raftlessons.script.ScriptSuite;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class ScenarioPage {
       page.append("\n## ").append(lesson).append("\n\n");
       for (Path file : ScriptSuite.scripts(lesson)) {
         String name = file.getFileName().toString();
-        String title = Script.parse(name, Files.readString(file)).title();
+        String title = Script.parse(name, TextFile.readString(file)).title();
         page.append(
             String.format(
                 "* [%s](../%s/src/test/scripts/%s): %s.\n",

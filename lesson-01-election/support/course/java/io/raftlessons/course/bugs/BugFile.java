@@ -1,9 +1,9 @@
 package io.raftlessons.course.bugs;
 
 import io.raftlessons.course.Fields;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.Bug.Edit;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class BugFile {
 
   private BugFile(Path path) throws IOException {
     this.path = path;
-    fields = new Fields(Files.readAllLines(path), 1, this::broken);
+    fields = new Fields(TextFile.readLines(path), 1, this::broken);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.raftlessons.course.exercise;
 
 import io.raftlessons.course.Fields;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ public record Assignment(
 
   private static List<String> lines(Lesson lesson) throws IOException {
     Path file = lesson.directory().resolve(FILE);
-    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    return Files.exists(file) ? TextFile.readLines(file) : List.of();
   }
 
   /**

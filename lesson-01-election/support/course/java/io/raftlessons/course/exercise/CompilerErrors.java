@@ -3,6 +3,7 @@ package io.raftlessons.course.exercise;
 import com.sun.source.util.JavacTask;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.MutantCompiler;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
@@ -45,9 +48,9 @@ public final class CompilerErrors extends RuntimeException {
 
   /** Returns the errors as javac prints them; empty if the files compile. */
   static List<String> of(Lesson lesson) throws IOException {
-    List<Path> files = new ArrayList<>();
+    List<JavaFileObject> files = new ArrayList<>();
     for (Path file : StudentImplementation.files(lesson)) {
-      files.add(shortened(file));
+      files.add(source(file));
     }
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter output = new StringWriter();
@@ -60,17 +63,25 @@ public final class CompilerErrors extends RuntimeException {
               Integer.toString(MAX_ERRORS),
               "-cp",
               MutantCompiler.classPath());
-      ((JavacTask)
-              compiler.getTask(
-                  output,
-                  manager,
-                  null,
-                  options,
-                  null,
-                  manager.getJavaFileObjects(files.toArray(Path[]::new))))
-          .analyze();
+      ((JavacTask) compiler.getTask(output, manager, null, options, null, files)).analyze();
     }
     return output.toString().lines().filter(line -> !line.contains("-Xmaxerrs")).toList();
+  }
+
+  /** Decodes a file for javac, which accepts only one encoding and no byte order mark. */
+  private static JavaFileObject source(Path file) throws IOException {
+    String text = TextFile.readString(file);
+    return new SimpleJavaFileObject(file.toUri(), JavaFileObject.Kind.SOURCE) {
+      @Override
+      public String getName() {
+        return shortened(file).toString();
+      }
+
+      @Override
+      public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+        return text;
+      }
+    };
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.raftlessons.course.exercise;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,7 +78,7 @@ public record ExerciseMethod(StudentPart part, String name) {
 
   /** Returns the lines of the method in a file, with its Javadoc and its annotations. */
   private List<String> lines(Path file) throws IOException {
-    List<String> all = Files.readAllLines(file);
+    List<String> all = TextFile.readLines(file);
     int at = 0;
     while (at < all.size() && !isDeclaration(all.get(at))) {
       at++;

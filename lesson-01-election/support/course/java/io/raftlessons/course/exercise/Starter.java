@@ -4,8 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +44,7 @@ public final class Starter {
           throw new UsageException(whole(method));
         }
         if (!mine.methods().contains(method.name())) {
-          Files.writeString(file(method), mine.with(imports(method), body(method)));
+          saved(method).write(file(method), mine.with(imports(method), body(method)));
           changed.add("exercise %s: write %s".formatted(exercise.id(), method));
         }
       }
@@ -71,9 +73,15 @@ public final class Starter {
   }
 
   private static StudentFile mine(ExerciseMethod method) throws IOException {
+    return StudentFile.parse(method.part(), saved(method).text());
+  }
+
+  /** Returns the student's file, or the starter if the student has deleted the file. */
+  private static TextFile saved(ExerciseMethod method) throws IOException {
     Path file = file(method);
-    return StudentFile.parse(
-        method.part(), Files.exists(file) ? Files.readString(file) : of(method.part()));
+    return Files.exists(file)
+        ? TextFile.read(file)
+        : new TextFile(of(method.part()), StandardCharsets.UTF_8, false);
   }
 
   private static Path file(ExerciseMethod method) {
@@ -82,7 +90,7 @@ public final class Starter {
 
   /** Returns the class without any method. */
   public static String of(StudentPart part) throws IOException {
-    String source = Files.readString(part.reference());
+    String source = TextFile.readString(part.reference());
     String reference = part.solution().substring(part.solution().lastIndexOf('.') + 1);
     Matcher constructor =
         Pattern.compile("(?m)^  public " + reference + "\\(([^)]*)\\) \\{\n").matcher(source);
@@ -158,7 +166,7 @@ public final class Starter {
   /** Returns the imports of the reference for the types that a part of its code uses. */
   private static Set<String> imports(StudentPart part, String code) throws IOException {
     Set<String> imports = new TreeSet<>();
-    for (String line : Files.readAllLines(part.reference())) {
+    for (String line : TextFile.readLines(part.reference())) {
       Matcher type = IMPORT.matcher(line);
       if (type.matches() && Pattern.compile("\\b" + type.group(1) + "\\b").matcher(code).find()) {
         imports.add(line);

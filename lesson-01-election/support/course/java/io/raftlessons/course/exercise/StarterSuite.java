@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.bugs.MutantLoader;
 import io.raftlessons.course.submissions.Submission;
@@ -13,10 +14,13 @@ import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import io.raftlessons.course.testrun.TestRun;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,9 +47,27 @@ public abstract class StarterSuite {
   @Test
   void startersInTheRepositoryAreThoseOfLabStart() throws IOException {
     for (StudentPart part : StudentPart.of(lesson)) {
-      String file = Files.readString(part.starterFile());
+      String file = TextFile.readString(part.starterFile());
       if (!file.contains("@Override")) {
         assertThat(file).isEqualTo(Starter.of(part));
+      }
+    }
+  }
+
+  /**
+   * Students edit the starters in their clones, so a change of a starter would make their next
+   * {@code git pull} fail. {@link Starter} derives a starter from the constructor of the reference.
+   */
+  @Test
+  void startersAreThoseOfTheRelease() throws IOException {
+    Path zip = lesson.directory().resolve("src/test/resources/released/starters-1a5d2aca.zip");
+    Starter.write(lesson, directory, exercise -> false);
+    try (FileSystem released = FileSystems.newFileSystem(zip);
+        Stream<Path> entries = Files.walk(released.getPath("io"))) {
+      List<Path> starters = entries.filter(Files::isRegularFile).toList();
+      assertThat(starters).isNotEmpty();
+      for (Path starter : starters) {
+        assertThat(directory.resolve(starter.toString())).hasContent(Files.readString(starter));
       }
     }
   }

@@ -8,11 +8,11 @@ import static org.objectweb.asm.Opcodes.NEW;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.Todo;
 import io.raftlessons.course.bugs.MutantCompiler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +87,7 @@ public final class StudentCode {
       Path root = StudentImplementation.root(lesson);
       Map<String, String> texts = new TreeMap<>();
       for (Path file : StudentImplementation.files(lesson)) {
-        texts.put(root.relativize(file).toString().replace('\\', '/'), Files.readString(file));
+        texts.put(root.relativize(file).toString().replace('\\', '/'), TextFile.readString(file));
       }
       StudentCode code = new StudentCode(lesson);
       Predicate<ExerciseId> replaced = StudentImplementation.replaced();

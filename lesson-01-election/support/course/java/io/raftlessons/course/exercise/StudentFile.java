@@ -8,6 +8,7 @@ import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.Trees;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.bugs.MutantCompiler;
 import java.io.IOException;
@@ -65,24 +66,25 @@ record StudentFile(
   }
 
   /**
-   * Returns the file with more code.
+   * Returns the file with more code, in lines that end like those of the file.
    *
    * @param imports import lines, of which the file may already contain some
    * @param members lines that are added at the end of the class
    */
   String with(Set<String> imports, List<String> members) {
+    String lineEnd = TextFile.lineEnd(text);
     StringBuilder missing = new StringBuilder();
     imports.stream()
         .filter(line -> !text.contains(line))
-        .forEach(line -> missing.append('\n').append(line));
+        .forEach(line -> missing.append(lineEnd).append(line));
     boolean first = text.substring(0, importsEnd).stripTrailing().matches("(?s).*package [^;]*;");
     return text.substring(0, importsEnd)
-        + (first && missing.length() > 0 ? "\n" : "")
+        + (first && missing.length() > 0 ? lineEnd : "")
         + missing
         + text.substring(importsEnd, classEnd)
-        + "\n"
-        + String.join("\n", members)
-        + "\n"
+        + lineEnd
+        + String.join(lineEnd, members)
+        + lineEnd
         + text.substring(classEnd);
   }
 }

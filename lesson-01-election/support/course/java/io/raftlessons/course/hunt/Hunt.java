@@ -1,6 +1,7 @@
 package io.raftlessons.course.hunt;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.bugs.MutantLoader;
@@ -162,7 +163,8 @@ public final class Hunt {
         String name = exercises.relativize(file).toString().replace('\\', '/');
         try {
           Map<String, byte[]> compiled =
-              compiler.compile(Map.of(name, Files.readString(file)), IllegalArgumentException::new);
+              compiler.compile(
+                  Map.of(name, TextFile.readString(file)), IllegalArgumentException::new);
           refused(compiled)
               .ifPresentOrElse(
                   what -> problems.add(name + " uses " + what + ", which is not allowed"),

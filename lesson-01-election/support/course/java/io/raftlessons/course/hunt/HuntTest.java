@@ -74,7 +74,7 @@ class HuntTest {
     Files.createDirectories(file.resolveSibling(""));
     Files.writeString(
         file,
-        "package io.raftlessons.core;\n"
+        "\uFEFFpackage io.raftlessons.core;\r\n" // as an editor on Windows saves it
             + "import static org.assertj.core.api.Assertions.assertThat;\n"
             + "class MyQuorumTest {\n"
             + methods

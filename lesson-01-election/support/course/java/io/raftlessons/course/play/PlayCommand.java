@@ -1,6 +1,7 @@
 package io.raftlessons.course.play;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.trace.Scenarios;
 import io.raftlessons.script.Script;
@@ -80,6 +81,6 @@ public final class PlayCommand {
       throw new UsageException(
           name + " cannot be played by hand. './lab trace " + name + "' shows it step by step");
     }
-    return PlayStart.of(lesson, Script.parse(place.name() + ".script", Files.readString(file)));
+    return PlayStart.of(lesson, Script.parse(place.name() + ".script", TextFile.readString(file)));
   }
 }

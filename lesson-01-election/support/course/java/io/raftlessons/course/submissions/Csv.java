@@ -1,7 +1,7 @@
 package io.raftlessons.course.submissions;
 
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +34,7 @@ final class Csv {
    * by column.
    */
   static List<Map<String, String>> read(Path file) throws IOException {
-    String text = SubmittedFiles.decode(Files.readAllBytes(file));
+    String text = TextFile.read(file).text();
     String head = text.lines().findFirst().orElse("");
     List<List<String>> lines = parse(text, head.contains(";") && !head.contains(",") ? ';' : ',');
     List<Map<String, String>> rows = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.submissions.MethodTokens.Method;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class EqualCode {
   public EqualCode(Lesson lesson) throws IOException {
     List<String> solutions = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
-      solutions.add(Files.readString(part.reference()));
+      solutions.add(TextFile.readString(part.reference()));
     }
     reference = written(solutions);
   }

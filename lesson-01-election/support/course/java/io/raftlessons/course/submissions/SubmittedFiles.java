@@ -1,10 +1,8 @@
 package io.raftlessons.course.submissions;
 
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -152,34 +150,12 @@ final class SubmittedFiles {
       throw new IOException(name + " is larger than " + MAX_BYTES + " bytes");
     }
     String key = java.group(1) + ".java";
-    String text = decode(bytes);
+    String text = TextFile.decode(bytes).normalized();
     String first = texts.put(key, text);
     String origin = origins.put(key, path);
     if (first != null && !first.equals(text)) {
       throw new IOException(
           String.format("two versions of %s were handed in: %s and %s", key, origin, path));
     }
-  }
-
-  /**
-   * Decodes a text in UTF-8, or in UTF-16 with a byte order mark. Any other text is decoded as
-   * Latin-1.
-   */
-  static String decode(byte[] bytes) {
-    String mark = new String(bytes, 0, Math.min(2, bytes.length), StandardCharsets.ISO_8859_1);
-    if (mark.equals("\u00FE\u00FF") || mark.equals("\u00FF\u00FE")) {
-      return new String(bytes, StandardCharsets.UTF_16);
-    }
-    String text;
-    try {
-      text = decode(bytes, StandardCharsets.UTF_8);
-    } catch (CharacterCodingException e) {
-      text = new String(bytes, StandardCharsets.ISO_8859_1);
-    }
-    return text.startsWith("\uFEFF") ? text.substring(1) : text;
-  }
-
-  private static String decode(byte[] bytes, Charset charset) throws CharacterCodingException {
-    return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
   }
 }

@@ -53,7 +53,7 @@ class SubmittedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16", "ISO-8859-1"})
+  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "x-UTF-16LE-BOM", "ISO-8859-1"})
   void umlautsAreReadInEveryCharacterSet(String charset) throws IOException {
     assertThat(read("MyElection.java", TEXT.getBytes(Charset.forName(charset))).texts())
         .containsValue(TEXT);

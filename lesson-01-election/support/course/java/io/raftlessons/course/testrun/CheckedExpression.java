@@ -1,6 +1,7 @@
 package io.raftlessons.course.testrun;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ final class CheckedExpression {
     try {
       for (Path root : Lesson.current().sourceRoots()) {
         if (Files.isRegularFile(root.resolve(file))) {
-          return at(stack[0].getLineNumber(), Files.readAllLines(root.resolve(file)));
+          return at(stack[0].getLineNumber(), TextFile.readLines(root.resolve(file)));
         }
       }
       return Optional.empty();

@@ -1,0 +1,104 @@
+package io.raftlessons.course.exercise;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests a student's file in the encodings and with the line ends that editors save. */
+class StudentFileEncodingTest {
+  private static final String COMMENT = "// J\u00FCrgen\u2019s solution\n";
+
+  @TempDir Path directory;
+  private final Lesson lesson = Lesson.current();
+  private Assignment exercise;
+  private Path file;
+  private String starter;
+
+  record Format(String charset, String mark, String lineEnd) {
+    byte[] encode(String text) {
+      return (mark + text.replace("\n", lineEnd)).getBytes(Charset.forName(charset));
+    }
+  }
+
+  static Stream<Format> formats() {
+    return Stream.of(
+        new Format("UTF-8", "\uFEFF", "\n"),
+        new Format("UTF-8", "", "\r\n"),
+        new Format("UTF-8", "", "\r"),
+        new Format("windows-1252", "", "\r\n"),
+        new Format("UTF-16LE", "\uFEFF", "\r\n"),
+        new Format("UTF-16BE", "\uFEFF", "\n"),
+        new Format("UTF-16LE", "", "\n"),
+        new Format("UTF-16BE", "", "\n"));
+  }
+
+  @BeforeEach
+  void writeStarters() throws IOException {
+    Starter.write(lesson, directory, id -> false);
+    exercise = Assignment.find(Assignment.of(lesson), "1.3");
+    file = directory.resolve(exercise.methods().get(0).part().file());
+    starter = COMMENT + Files.readString(file);
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void startKeepsTheEncodingAndTheLineEnds(Format format) throws IOException {
+    Files.writeString(file, starter);
+    asStudent(() -> Starter.add(List.of(exercise)));
+    String started = Files.readString(file);
+    Files.write(file, format.encode(starter));
+    assertThat(asStudent(() -> Starter.add(List.of(exercise)))).isNotEmpty();
+    assertThat(file).hasBinaryContent(format.encode(started));
+    assertThat(asStudent(() -> StudentCode.compile(lesson)).classes()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void compilerReportsOnlyTheMistakeWithItsLine(Format format) throws IOException {
+    Files.write(file, format.encode(starter + "class Other { Missing field; }\n"));
+    List<String> errors = asStudent(() -> CompilerErrors.of(lesson));
+    assertThat(errors.get(0))
+        .endsWith(file + ":" + (starter.lines().count() + 1) + ": error: cannot find symbol");
+    assertThat(errors).filteredOn(line -> line.contains("error:")).hasSize(1);
+  }
+
+  /** The first bytes are a comment in GBK, with a byte that Windows-1252 does not define. */
+  @Test
+  void startKeepsMixedLineEndsAndBytesOfAnUnknownEncoding() throws IOException {
+    byte[] comment = {'/', '/', (byte) 0x81, (byte) 0xE1, '\r', '\n'};
+    byte[] code = starter.getBytes(UTF_8);
+    Files.write(file, comment);
+    Files.write(file, code, StandardOpenOption.APPEND);
+    asStudent(() -> Starter.add(List.of(exercise)));
+    byte[] started = Files.readAllBytes(file);
+    assertThat(started).startsWith(comment).containsSequence(COMMENT.getBytes(UTF_8));
+    assertThat(new String(started, UTF_8)).contains("@Override").containsOnlyOnce("\r");
+  }
+
+  private <T> T asStudent(Callable<T> command) {
+    return StudentImplementation.whileTesting(
+        directory,
+        () -> {
+          try {
+            return command.call();
+          } catch (Exception e) {
+            throw new AssertionError(e);
+          }
+        });
+  }
+}
