@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.admin;
 
-import io.raftlessons.cluster.http.DurationText;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.ChangeService;
+import io.raftlessons.cluster.text.DurationText;
 import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 

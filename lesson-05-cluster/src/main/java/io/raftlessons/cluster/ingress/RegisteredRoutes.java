@@ -1,6 +1,5 @@
 package io.raftlessons.cluster.ingress;
 
-import io.raftlessons.cluster.http.DurationText;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.InvocationIds;
@@ -10,6 +9,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.InvokeHeader;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.cluster.text.DurationText;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;

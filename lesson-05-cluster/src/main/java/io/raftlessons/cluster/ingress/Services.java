@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.ingress;
 
 import io.raftlessons.cluster.config.Reads;
-import io.raftlessons.cluster.http.DurationText;
 import io.raftlessons.cluster.router.Router;
+import io.raftlessons.cluster.text.DurationText;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Reply.Status;

@@ -44,6 +44,10 @@ final class PemFiles {
               .generateCertificates(new ByteArrayInputStream(content));
     } catch (CertificateException e) {
       throw new ConfigException(file + " is not a PEM file with certificates: " + e.getMessage());
+    } catch (StackOverflowError e) {
+      // The JDK's parser calls itself for each level of nesting in the file, without a limit.
+      throw new ConfigException(
+          file + " is not a PEM file with certificates: it is nested too deeply");
     }
     if (found.isEmpty()) {
       throw new ConfigException(file + " contains no certificate");

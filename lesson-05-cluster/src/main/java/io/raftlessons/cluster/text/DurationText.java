@@ -1,4 +1,4 @@
-package io.raftlessons.cluster.http;
+package io.raftlessons.cluster.text;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -7,11 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a duration of a request, such as {@code 10s}, {@code 1 day}, {@code 1m30s} or {@code
- * PT10S}.
+ * Reads a duration of a request or a setting, such as {@code 10s}, {@code 1 day}, {@code 1m30s} or
+ * {@code PT10S}.
  */
 public final class DurationText {
-  private static final String NUMBER = "\\s*(?:([0-9]{1,9})\\s*";
+  // The blanks are possessive. Otherwise the matcher would try every way to divide a run of blanks
+  // among the optional parts, which takes hours for a few hundred of them.
+  private static final String NUMBER = "\\s*+(?:([0-9]{1,9})\\s*+";
   private static final Pattern SHORT =
       Pattern.compile(
           (NUMBER + "d(?:ays?)?)?")
@@ -19,7 +21,7 @@ public final class DurationText {
               + (NUMBER + "m(?:in(?:ute)?s?)?)?")
               + (NUMBER + "s(?:ec(?:ond)?s?)?)?")
               + (NUMBER + "m(?:illi)?s(?:ec(?:ond)?s?)?)?")
-              + "\\s*");
+              + "\\s*+");
 
   private DurationText() {}
 
