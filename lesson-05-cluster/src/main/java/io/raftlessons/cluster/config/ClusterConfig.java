@@ -15,11 +15,13 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 /** The checked values of all settings. Immutable. Created by {@link ConfigLoader}. */
 public final class ClusterConfig {
   private final Map<String, String> values;
+  private final List<String> warnings;
 
   /**
    * @throws ConfigException if settings contradict each other
    */
-  ClusterConfig(Map<String, String> values) {
+  ClusterConfig(Map<String, String> values, List<String> warnings) {
+    this.warnings = List.copyOf(warnings);
     this.values = new TreeMap<>(values);
     long third = get(Settings.ELECTION_TIMEOUT).toMillis() / 3;
     if (third < get(Settings.HEARTBEAT_INTERVAL).toMillis()) {
@@ -38,6 +40,11 @@ public final class ClusterConfig {
   /** Returns the value of a setting. Settings that depend on others have methods of their own. */
   public <T> T get(Setting<T> setting) {
     return setting.type().parse().apply(text(setting));
+  }
+
+  /** Returns a sentence for each setting that is valid, but may not mean what the user intends. */
+  public List<String> warnings() {
+    return warnings;
   }
 
   public String clusterName() {
@@ -127,7 +134,7 @@ public final class ClusterConfig {
   public ClusterConfig withoutSnapshotsInS3() {
     Map<String, String> changed = new TreeMap<>(values);
     changed.put(Settings.SNAPSHOT_DESTINATION.name(), SnapshotDestination.NONE);
-    return new ClusterConfig(changed);
+    return new ClusterConfig(changed, warnings);
   }
 
   /** Returns whether the launcher runs the S3 server for the snapshots. */

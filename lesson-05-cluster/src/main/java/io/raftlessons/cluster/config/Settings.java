@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +40,9 @@ public final class Settings {
     }
   }
 
-  private static final ValueType<String> PATH = ValueType.text(".+", "a path");
+  private static final ValueType<String> PATH = ValueType.PATH;
   private static final ValueType<Boolean> SWITCH =
-      ValueType.text("true|false", "true or false", Boolean::valueOf);
+      ValueType.text("true|false", "true or false", Boolean::valueOf).inAnyCase();
 
   private static final ValueType<String> ADDRESS =
       ValueType.text("[A-Za-z0-9.:_-]{1,255}", "a host name or an IP address");
@@ -197,9 +199,10 @@ public final class Settings {
           "allowed-origins",
           "",
           ValueType.text(
-              "\\*|https?://[^\\s,/*]+(,https?://[^\\s,/*]+)*",
-              "* or origins such as https://shop.example, separated by commas",
-              origins -> origins.isEmpty() ? List.of() : List.of(origins.split(","))),
+                  "\\*|https?://[^\\s,/*]++(?:,https?://[^\\s,/*]++)*+",
+                  "* or origins such as https://shop.example, separated by commas",
+                  origins -> origins.isEmpty() ? List.<String>of() : List.of(origins.split(",")))
+              .withBlanksAtCommas(),
           "The web pages that may call services from a browser; `*` allows all. By default, none may.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
@@ -223,9 +226,10 @@ public final class Settings {
           "jvm-options",
           "",
           ValueType.text(
-              "-\\S{1,200}( -\\S{1,200}){0,20}",
-              "options that begin with a dash, separated by blanks",
-              options -> options.isEmpty() ? List.of() : List.of(options.split(" "))),
+                  "-\\S{1,200}( -\\S{1,200}){0,20}",
+                  "options that begin with a dash, separated by blanks",
+                  options -> options.isEmpty() ? List.<String>of() : List.of(options.split(" ")))
+              .respelled(options -> SettingsFile.BLANKS.collapseFrom(options, ' ')),
           "Further options for the JVM of a node, for example -XX:+UseG1GC for a heap of several"
               + " gigabytes. With fewer than 4 processors, 'cluster up' sets -XX:TieredStopAtLevel=1:"
               + " nodes start faster and answer faster in the first minutes."
@@ -271,7 +275,8 @@ public final class Settings {
       add(
           "auto-provision",
           "false",
-          ValueType.text("true|false|node-[1-" + MAX_NODES + "]", "true, false or a node's name"),
+          ValueType.text("true|false|node-[1-" + MAX_NODES + "]", "true, false or a node's name")
+              .inAnyCase(),
           "Lets `cluster node` create a new cluster if it has no data and finds no cluster at"
               + " `metadata-client.addresses`. Set it to `true` on exactly one node, or to the name of"
               + " one node on all of them.");
@@ -298,8 +303,9 @@ public final class Settings {
       add(
           "admin",
           "",
-          ValueType.text(
-              URL + "(?:," + URL + "){0,8}", "up to 9 http(s) URLs, separated by commas"),
+          ValueType.text(URL + "(?:," + URL + "){0,8}", "up to 9 http(s) URLs, separated by commas")
+              .and(Settings::areUris)
+              .withBlanksAtCommas(),
           "The URL of a node's admin port, for commands that manage a cluster on other machines. With several URLs, a command uses the first one that answers.");
 
   public static final Setting<String> CA_FILE =
@@ -397,7 +403,7 @@ public final class Settings {
       add(
           "worker.snapshots.aws-endpoint-url",
           "",
-          ValueType.text(URL, "an http(s) URL"),
+          ValueType.text(URL, "an http(s) URL").and(Settings::areUris),
           "The URL of the S3 store. If it is not set, `cluster up` runs one.");
 
   public static final Setting<String> S3_REGION =
@@ -485,6 +491,17 @@ public final class Settings {
   private static <T> Setting<T> add(Setting<T> setting) {
     DEFINED.add(setting);
     return setting;
+  }
+
+  private static boolean areUris(String list) {
+    try {
+      for (String url : list.split(",", -1)) {
+        new URI(url);
+      }
+      return true;
+    } catch (URISyntaxException e) {
+      return false;
+    }
   }
 
   private static String variable(String name) {

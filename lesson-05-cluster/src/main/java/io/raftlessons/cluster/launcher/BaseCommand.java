@@ -61,8 +61,9 @@ abstract class BaseCommand {
     return ConfigLoader.load(SettingFlags.given(subcommand), environment);
   }
 
-  /** Warns the user who starts nodes of settings that have no effect. */
+  /** Warns the user who starts nodes of settings that have no effect, or perhaps another one. */
   final void warnOfForeignVariables() {
+    config().warnings().forEach(warning -> out().println("warning: " + warning));
     ConfigLoader.foreignVariables(environment)
         .forEach(variable -> out().println("warning: " + variable));
     out().flush();

@@ -87,14 +87,14 @@ class ConfigLoaderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "UTF-16, is UTF-16",
+    "UTF-32, is UTF-32",
     "UTF-16LE, is UTF-16",
     "ISO-8859-1, 'is not UTF-8, but perhaps Latin-1'"
   })
   void fileThatIsNotUtf8IsRefusedWithItsEncoding(String encoding, String message)
       throws IOException {
     Path file = file("");
-    Files.writeString(file, "# f\u00fcr alle\ncluster-name = a\n", Charset.forName(encoding));
+    Files.writeString(file, "data = /f\u00fcr alle\n", Charset.forName(encoding));
     assertThatThrownBy(this::load)
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("configuration file " + file + " " + message)

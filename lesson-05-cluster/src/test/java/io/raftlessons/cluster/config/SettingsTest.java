@@ -23,10 +23,10 @@ class SettingsTest {
 
   @Test
   void suggestionIsTheNameWithTheFewestEdits() {
-    assertThat(ConfigLoader.distance("kitten", "sitting")).isEqualTo(3);
-    assertThat(ConfigLoader.distance("", "abc")).isEqualTo(3);
-    assertThat(ConfigLoader.distance("same", "same")).isZero();
-    assertThat(ConfigLoader.nearest("headp")).isEqualTo("heap");
-    assertThat(ConfigLoader.nearest("node2-admn-port")).isEqualTo("node2-admin-port");
+    assertThat(SettingsFile.distance("kitten", "sitting")).isEqualTo(3);
+    assertThat(SettingsFile.distance("", "abc")).isEqualTo(3);
+    assertThat(SettingsFile.distance("same", "same")).isZero();
+    assertThat(SettingsFile.nearest("headp")).isEqualTo("heap");
+    assertThat(SettingsFile.nearest("node2-admn-port")).isEqualTo("node2-admin-port");
   }
 }

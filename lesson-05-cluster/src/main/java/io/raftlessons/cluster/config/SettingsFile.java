@@ -1,0 +1,222 @@
+package io.raftlessons.cluster.config;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import io.raftlessons.cluster.text.Utf8Text;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads a configuration file: Java properties whose values may have quotes and comments. */
+final class SettingsFile {
+  /** Blanks, including no-break spaces. A user could not see them around a value in a message. */
+  static final CharMatcher BLANKS = CharMatcher.whitespace();
+
+  private static final int MAX_BYTES = 1 << 20;
+
+  /** Number of characters of an unknown key that are shown and compared with the known keys. */
+  private static final int MAX_KEY = 100;
+
+  private static final Pattern COMMENT = Pattern.compile("[\\s\\h]#");
+  private static final Pattern QUOTED_WITH_COMMENT =
+      Pattern.compile("(\"[^\"]*+\"|'[^']*+')[\\s\\h]*+#");
+
+  private final Path path;
+  private final TypedPaths paths;
+  private final Consumer<String> warnings;
+
+  SettingsFile(Path path, TypedPaths paths, Consumer<String> warnings) {
+    this.path = path;
+    this.paths = paths;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Returns the values without quotes and comments. They may still be invalid.
+   *
+   * @throws ConfigException if the file cannot be read or has an unknown key
+   */
+  Map<Setting<?>, String> read() {
+    Map<Setting<?>, String> values = new LinkedHashMap<>();
+    entries()
+        .forEach(
+            (key, written) -> {
+              String last = written.get(written.size() - 1);
+              Setting<?> setting = find(key, last);
+              String value = value(setting, BLANKS.trimFrom(last));
+              if (written.size() > 1) {
+                warnings.accept(
+                    "file %s: %s is set %d times, and the last value counts%s. Remove the other lines"
+                        .formatted(
+                            path,
+                            key,
+                            written.size(),
+                            setting.secret() ? "" : ": '" + value + "'"));
+              }
+              values.put(setting, value);
+            });
+    return values;
+  }
+
+  /** Returns all values of each key, in the order of their lines. */
+  private Map<String, List<String>> entries() {
+    Map<String, List<String>> entries = new TreeMap<>();
+    Properties collector =
+        new Properties() {
+          @Override
+          public synchronized Object put(Object key, Object value) {
+            entries.computeIfAbsent((String) key, first -> new ArrayList<>()).add((String) value);
+            return value;
+          }
+        };
+    try {
+      if (Files.size(path) > MAX_BYTES) {
+        throw new ConfigException("configuration file " + path + " is larger than 1 MiB");
+      }
+      collector.load(new StringReader(decode(Files.readAllBytes(path))));
+    } catch (CharConversionException e) {
+      throw new ConfigException(
+          "configuration file %s %s: save it as UTF-8".formatted(path, e.getMessage()));
+    } catch (IOException e) {
+      String reason = e instanceof NoSuchFileException ? "no such file" : e.toString();
+      throw new ConfigException("cannot read configuration file " + path + ": " + reason);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("configuration file " + path + ": " + e.getMessage());
+    }
+    return entries;
+  }
+
+  /**
+   * Decodes UTF-8, and UTF-16 with a byte-order mark. An 8-bit encoding cannot be recognized, so
+   * such a file is accepted only if everything but its comments is ASCII.
+   */
+  static String decode(byte[] bytes) throws CharConversionException {
+    String raw = new String(bytes, StandardCharsets.ISO_8859_1);
+    boolean utf32 = raw.startsWith("\u00ff\u00fe\0\0");
+    if (!utf32 && (raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff"))) {
+      return new String(bytes, StandardCharsets.UTF_16);
+    }
+    try {
+      return Utf8Text.decode(bytes);
+    } catch (CharConversionException notUtf8) {
+      if (raw.contains("\0") || !raw.lines().allMatch(SettingsFile::isAsciiBeforeItsComment)) {
+        throw notUtf8;
+      }
+      return new String(bytes, Charset.forName("windows-1252"));
+    }
+  }
+
+  private static boolean isAsciiBeforeItsComment(String line) {
+    String text = line.strip();
+    return text.startsWith("#")
+        || text.startsWith("!")
+        || CharMatcher.ascii().matchesAllOf(withoutComment(text));
+  }
+
+  private String value(Setting<?> setting, String written) {
+    String whole = unquoted(setting, written);
+    if (!setting.type().isPath()) {
+      return setting.type().accepts().test(whole)
+          ? whole
+          : unquoted(setting, withoutComment(written));
+    }
+    String cut = written.startsWith("#") ? "" : unquoted(setting, withoutComment(written));
+    if (cut.equals(whole) || !paths.exists(whole)) {
+      return cut;
+    }
+    warnings.accept(
+        "file %s: the path '%s' exists, so its # does not begin a comment. Put the value of %s in quotes to confirm that"
+            .formatted(path, whole, setting.name()));
+    return whole;
+  }
+
+  /** Removes a comment, which begins with a blank and {@code #} outside of quotes. */
+  private static String withoutComment(String written) {
+    Matcher quoted = QUOTED_WITH_COMMENT.matcher(written);
+    if (quoted.lookingAt()) {
+      return quoted.group(1);
+    }
+    Matcher comment = COMMENT.matcher(written);
+    return !isQuoted(written) && comment.find()
+        ? BLANKS.trimTrailingFrom(written.substring(0, comment.start()))
+        : written;
+  }
+
+  /** Removes the quotes around a value, unless they can be part of a password. */
+  private static String unquoted(Setting<?> setting, String value) {
+    return isQuoted(value) && !setting.secret()
+        ? value.substring(1, value.length() - 1).strip()
+        : value;
+  }
+
+  private static boolean isQuoted(String value) {
+    return value.length() >= 2
+        && (value.charAt(0) == '"' || value.charAt(0) == '\'')
+        && value.charAt(value.length() - 1) == value.charAt(0);
+  }
+
+  private Setting<?> find(String key, String value) {
+    // In the line "export RAFT_HEAP=1g" of a shell script, the variable is part of the value.
+    String name = key.equals("export") ? value.split("=", 2)[0] : key;
+    for (Setting<?> setting : keys()) {
+      if (setting.name().equals(key)) {
+        return setting;
+      }
+      if (List.of(setting.variable(), setting.flag(), setting.name()).stream()
+          .anyMatch(name::equalsIgnoreCase)) {
+        throw new ConfigException(
+            "file %s: there is no setting '%s'; in this file, the key is '%s'"
+                .formatted(path, name, setting.name()));
+      }
+    }
+    String shown = Ascii.truncate(key, MAX_KEY, "...");
+    throw new ConfigException(
+        "file %s: there is no setting '%s' (did you mean '%s'?)"
+            .formatted(path, shown, nearest(shown)));
+  }
+
+  private static List<Setting<?>> keys() {
+    return Settings.ALL.stream().filter(setting -> !setting.equals(Settings.CONFIG_FILE)).toList();
+  }
+
+  /** Returns the name of the setting with the smallest edit distance to a misspelled one. */
+  static String nearest(String key) {
+    return keys().stream()
+        .map(Setting::name)
+        .min(Comparator.comparingInt(name -> distance(key, name)))
+        .orElseThrow();
+  }
+
+  /** Returns the Levenshtein distance of two strings. */
+  static int distance(String a, String b) {
+    int[] row = new int[b.length() + 1];
+    for (int j = 0; j <= b.length(); j++) {
+      row[j] = j;
+    }
+    for (int i = 1; i <= a.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j <= b.length(); j++) {
+        int substituted = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(substituted, 1 + Math.min(row[j], row[j - 1]));
+      }
+    }
+    return row[b.length()];
+  }
+}
