@@ -26,6 +26,7 @@ import java.util.TreeMap;
  *       src/exercise/exercises.txt}.
  *   <li>{@code <!-- table points 1 -->}: how many points the exercises of lesson 1 are worth.
  *   <li>{@code <!-- table settings -->}: the settings of the cluster.
+ *   <li>{@code <!-- table ports -->}: the settings for the ports of the nodes.
  * </ul>
  */
 final class Tables {
@@ -48,6 +49,7 @@ final class Tables {
       case "exercises" -> exercises(directive.word(1, "the lesson"), up);
       case "points" -> points(directive.word(1, "the lesson"));
       case "settings" -> settings();
+      case "ports" -> ports();
       case "rules" -> rules(directive.words().subList(1, directive.words().size()), up);
       default -> throw new DocsException("no table " + directive.words());
     };
@@ -58,6 +60,9 @@ final class Tables {
     rows.add("| name and flag | environment variable | default | value | meaning |");
     rows.add("|---|---|---|---|---|");
     for (Setting<?> setting : Settings.ALL) {
+      if (setting.name().matches("node[0-9]-.*-port")) {
+        continue; // The table of the ports shows these settings.
+      }
       rows.add(
           String.format(
               "| %s | `%s` | %s | %s | %s |",
@@ -66,6 +71,27 @@ final class Tables {
               setting.defaultValue().isEmpty() ? "" : "`" + setting.defaultValue() + "`",
               setting.type().describe(),
               setting.description()));
+    }
+    return rows;
+  }
+
+  private static List<String> ports() {
+    List<String> rows = new ArrayList<>();
+    rows.add(
+        "| flag for node N | environment variable | node 1 | node 2 | node 3 | nodes 4 to 9 |");
+    rows.add("|---|---|---|---|---|---|");
+    for (Settings.Listener listener : Settings.Listener.values()) {
+      Setting<?> first = Settings.port(1, listener);
+      rows.add(
+          String.format(
+              "| `%s` | `%s` | %s | %s | %s | %s to %s |",
+              first.flag().replace("1", "<N>"),
+              first.variable().replace("1", "<N>"),
+              first.defaultValue(),
+              Settings.port(2, listener).defaultValue(),
+              Settings.port(3, listener).defaultValue(),
+              Settings.port(Settings.FIRST_NODES + 1, listener).defaultValue(),
+              Settings.port(Settings.MAX_NODES, listener).defaultValue()));
     }
     return rows;
   }

@@ -7,15 +7,18 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminJson;
+import io.raftlessons.cluster.http.BodyBuffer;
 import io.raftlessons.cluster.http.ErrorJson;
 import io.raftlessons.cluster.http.HttpConnector;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.IdleTimeoutGuard;
 import io.raftlessons.cluster.http.JettyErrors;
+import io.raftlessons.cluster.http.SlowClientMonitor;
 import io.raftlessons.cluster.services.ServiceCallException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +32,8 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.QoSHandler;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
@@ -39,12 +44,18 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Serves the admin API of a node over HTTP. {@code GET /health}, {@code GET /cluster} and {@code
  * GET /metrics} show the state of the node. {@link AdminRoutes} adds further routes. {@code GET
- * /health?ready} answers 503 unless the node knows a leader. Error answers have the form {@code
+ * /health?ready} answers 503 unless the node can serve clients. Error answers have the form {@code
  * {"code", "message", "source"}}.
  */
 public final class AdminServer implements AutoCloseable {
-  private static final int MAX_CONNECTIONS = 64;
-  private static final int MAX_THREADS = 24;
+  private static final int MAX_CONNECTIONS = 256;
+  private static final int ACCEPT_QUEUE = 1024;
+
+  /** Number of requests that run at the same time, besides those for {@code /health}. */
+  private static final int MAX_RUNNING = 20;
+
+  /** The threads that {@link #MAX_RUNNING} leaves free read requests and answer {@code /health}. */
+  private static final int MAX_THREADS = MAX_RUNNING + 12;
 
   /** Idle time during a request, and while the maximum number of connections is open. */
   private static final long IDLE_MILLIS = TimeUnit.SECONDS.toMillis(30);
@@ -64,6 +75,7 @@ public final class AdminServer implements AutoCloseable {
       HttpSecurity security,
       NodeView node,
       NodeMetrics metrics,
+      Duration arrival,
       List<AdminRoutes> routes) {
     this.node = node;
     this.metrics = metrics;
@@ -74,8 +86,18 @@ public final class AdminServer implements AutoCloseable {
         Javalin.create(
             config -> {
               config.jetty.addConnector(
-                  (jetty, http) ->
-                      HttpConnector.create(jetty, http, address, port, security.server()));
+                  (jetty, http) -> {
+                    ServerConnector connector =
+                        HttpConnector.create(
+                            jetty,
+                            SlowClientMonitor.makingRoom(
+                                http, Listener.ADMIN.label(), arrival, MAX_CONNECTIONS),
+                            address,
+                            port,
+                            security.server());
+                    connector.setAcceptQueueSize(ACCEPT_QUEUE);
+                    return connector;
+                  });
               configure(config, security.guard(Listener.ADMIN.label(), open));
               routes.forEach(part -> part.configure(config));
             });
@@ -97,7 +119,22 @@ public final class AdminServer implements AutoCloseable {
       NodeView node,
       NodeMetrics metrics,
       AdminRoutes... routes) {
-    AdminServer admin = new AdminServer(address, port, security, node, metrics, List.of(routes));
+    return start(
+        address, port, security, node, metrics, SlowClientMonitor.ARRIVAL, List.of(routes));
+  }
+
+  /**
+   * @param arrival maximum time for the head of a request to arrive, and again for its body
+   */
+  static AdminServer start(
+      String address,
+      int port,
+      HttpSecurity security,
+      NodeView node,
+      NodeMetrics metrics,
+      Duration arrival,
+      List<AdminRoutes> routes) {
+    AdminServer admin = new AdminServer(address, port, security, node, metrics, arrival, routes);
     try {
       admin.server.start();
     } catch (RuntimeException e) {
@@ -123,6 +160,9 @@ public final class AdminServer implements AutoCloseable {
           NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, jetty);
           limit.setEndPointIdleTimeout(IDLE_MILLIS);
           jetty.addBean(limit);
+          // A request passes these handlers from the last to the first.
+          jetty.insertHandler(queue());
+          jetty.insertHandler(new BodyBuffer(MAX_REQUEST_BYTES, Listener.ADMIN.label()));
           jetty.insertHandler(guard);
           jetty.insertHandler(new RestateTool.VersionedPaths());
           jetty.insertHandler(new IdleTimeoutGuard());
@@ -133,8 +173,7 @@ public final class AdminServer implements AutoCloseable {
         context -> {
           context.setErrorHandler(errors);
           // Jetty would initialize the servlet during the first request, and a second request at
-          // the
-          // same time could find it half initialized and get an empty 500.
+          // the same time could find it half initialized and get an empty 500.
           for (ServletHolder servlet : context.getServletHandler().getServlets()) {
             servlet.setInitOrder(0);
           }
@@ -153,6 +192,19 @@ public final class AdminServer implements AutoCloseable {
         ServiceCallException.class,
         (e, request) -> error(request, e.httpStatus(), String.valueOf(e.getMessage())));
     config.routes.exception(Exception.class, this::failed);
+  }
+
+  /**
+   * Returns a handler in which requests wait for their turn without a thread. It answers 503 before
+   * they occupy all connections, so that {@code /health} always finds a connection and a thread.
+   */
+  private static QoSHandler queue() {
+    QoSHandler queue = new QoSHandler();
+    queue.setMaxRequestCount(MAX_RUNNING);
+    queue.setMaxSuspendedRequestCount(MAX_CONNECTIONS / 2);
+    queue.setMaxSuspend(Duration.ofMillis(IDLE_MILLIS));
+    queue.excludePath("/health");
+    return queue;
   }
 
   /** Answers a request that has no handler, or that the HTTP server has refused. */

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -31,16 +30,18 @@ public final class HttpConnector {
   private HttpConnector() {}
 
   /**
+   * @param plain creates the connections
    * @param host the address to bind to
    * @param port 0 for any free port
    * @param tls the certificate of the server; empty for a connector without TLS
    */
   public static ServerConnector create(
       Server server,
-      HttpConfiguration http,
+      SlowClientMonitor plain,
       String host,
       int port,
       Optional<SslContextFactory.Server> tls) {
+    HttpConfiguration http = plain.getHttpConfiguration();
     // Without a pool, direct buffers would be expensive to allocate.
     http.setUseInputDirectByteBuffers(false);
     http.setUseOutputDirectByteBuffers(false);
@@ -49,7 +50,6 @@ public final class HttpConnector {
       // balancer. Only the client has to check the name.
       http.addCustomizer(new SecureRequestCustomizer(false));
     }
-    HttpConnectionFactory plain = new HttpConnectionFactory(http);
     ServerConnector connector =
         new ServerConnector(
             server,

@@ -54,8 +54,8 @@ final class BodyReader {
 
   /**
    * @param longest the longest body that a request may declare, in bytes
-   * @param maxTime maximum time for a body to arrive. For a large body that had to wait, the time
-   *     starts again when it gets its slot
+   * @param maxTime time in which the rest of a body, or {@value #SLOW_BYTES} more bytes, must
+   *     arrive. For a large body that had to wait, the time starts again when it gets its slot
    */
   BodyReader(int longest, Duration maxTime) {
     this.longest = longest;
@@ -159,7 +159,7 @@ final class BodyReader {
         Content.Chunk chunk = request.read();
         if (chunk == null) {
           if (timer == null) {
-            timer = schedule(this::timeIsUp, maxTime);
+            startTimer();
           }
           request.demand(this::read);
           return;
@@ -230,6 +230,20 @@ final class BodyReader {
 
     private Scheduler.Task schedule(Runnable task, Duration delay) {
       return components.getScheduler().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void startTimer() {
+      long before = received.get();
+      timer =
+          schedule(
+              () -> {
+                if (received.get() - before < SLOW_BYTES) {
+                  timeIsUp();
+                } else if (!ended.get()) {
+                  startTimer();
+                }
+              },
+              maxTime);
     }
 
     private void stopTimer() {

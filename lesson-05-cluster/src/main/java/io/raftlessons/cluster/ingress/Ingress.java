@@ -6,6 +6,7 @@ import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.http.HttpConnector;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.JettyErrors;
+import io.raftlessons.cluster.http.SlowClientMonitor;
 import io.raftlessons.cluster.ingress.Exchange.AnswerWriter;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCallException;
@@ -68,8 +69,6 @@ public final class Ingress implements AutoCloseable {
   private static final Duration STOP = Duration.ofSeconds(5);
   private static final Duration STOP_CALLS = Duration.ofSeconds(4);
 
-  private static final Duration BODY = Duration.ofSeconds(10);
-
   /** How long a client may take to read its answer. */
   private static final Duration READ_ANSWER = Duration.ofSeconds(60);
 
@@ -117,6 +116,7 @@ public final class Ingress implements AutoCloseable {
       new AnswerWriter(READ_ANSWER, Runtime.getRuntime().maxMemory() / 8, System::nanoTime);
   private final Server server = new Server(threads);
   private final ServerConnector connector;
+  private final StallDetector stalls;
   private final EventLoop loop;
   private final int port;
 
@@ -136,13 +136,14 @@ public final class Ingress implements AutoCloseable {
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services) {
-    this(options, client, loop, registry, services, HttpConnector.IDLE, BODY);
+    this(options, client, loop, registry, services, HttpConnector.IDLE, SlowClientMonitor.ARRIVAL);
   }
 
   /**
    * @param idle time after which an idle connection without a call in progress is closed
-   * @param body maximum time for a body to arrive; also the idle time while the maximum number of
-   *     connections is open
+   * @param arrival maximum time for a head or a small body to arrive; also the idle time while the
+   *     maximum number of connections is open. Threads that hang for half of it make the node not
+   *     ready
    */
   Ingress(
       Options options,
@@ -151,7 +152,7 @@ public final class Ingress implements AutoCloseable {
       MeterRegistry registry,
       Optional<ServiceCalls> services,
       Duration idle,
-      Duration body) {
+      Duration arrival) {
     this.options = options;
     this.loop = loop;
     this.client = client;
@@ -159,13 +160,15 @@ public final class Ingress implements AutoCloseable {
     threads.setName("ingress");
     builtIn = new Services(client, options);
     registered = services.map(calls -> new RegisteredRoutes(calls, threads, options));
-    connector = connector(idle, body);
+    connector = connector(idle, arrival);
+    stalls = new StallDetector(connector, arrival.dividedBy(2));
     // No handler blocks, so the thread that reads a request may also serve it.
     server.setDynamic(false);
-    server.setHandler(handler(body));
+    server.setHandler(handler(arrival));
     server.setErrorHandler(new JettyErrors(HttpError.INGRESS));
     server.setStopTimeout(STOP.toMillis());
     start();
+    stalls.start();
     port = connector.getLocalPort();
   }
 
@@ -183,6 +186,13 @@ public final class Ingress implements AutoCloseable {
   /** Returns the port that is bound. */
   public int port() {
     return port;
+  }
+
+  /** Returns why the ingress cannot answer clients; empty if it can, even if it is busy. */
+  public Optional<String> notReady() {
+    return stalls.isStalled()
+        ? Optional.of("the ingress does not answer, because its threads hang: restart this node")
+        : Optional.empty();
   }
 
   /** Stops accepting calls, waits up to 4 s for the calls in progress, then stops. Idempotent. */
@@ -203,19 +213,23 @@ public final class Ingress implements AutoCloseable {
     }
   }
 
-  private ServerConnector connector(Duration idle, Duration crowded) {
+  private ServerConnector connector(Duration idle, Duration arrival) {
     HttpConfiguration http = new HttpConfiguration();
     http.setRequestHeaderSize(MAX_HEAD_BYTES);
     http.setSendServerVersion(false);
     http.setUriCompliance(UriCompliance.UNSAFE); // keys may contain escaped slashes
     ServerConnector connector =
         HttpConnector.create(
-            server, http, options.host(), options.port(), options.security().server());
+            server,
+            SlowClientMonitor.ofHeads(http, HttpError.INGRESS, arrival),
+            options.host(),
+            options.port(),
+            options.security().server());
     connector.setAcceptQueueSize(ACCEPT_QUEUE);
     connector.setIdleTimeout(idle.toMillis());
     server.addConnector(connector);
     NetworkConnectionLimit limit = new NetworkConnectionLimit(options.maxConnections(), connector);
-    limit.setEndPointIdleTimeout(crowded.toMillis());
+    limit.setEndPointIdleTimeout(arrival.toMillis());
     server.addBean(limit);
     return connector;
   }
@@ -256,6 +270,7 @@ public final class Ingress implements AutoCloseable {
   }
 
   private void serve(Exchange exchange, Callback callback) {
+    stalls.progress();
     long begin = System.nanoTime();
     CompletableFuture<?> answered;
     try {

@@ -63,6 +63,9 @@ final class NodeProcess implements AutoCloseable {
   private final JettyServiceClient serviceClient;
   private final Node node;
 
+  /** The port for clients; null until it is open, which is after the admin port. */
+  private volatile @Nullable Ingress ingress;
+
   /** Why the node must stop although its Raft server works; null if it need not. */
   private volatile @Nullable Throwable failure;
 
@@ -228,7 +231,8 @@ final class NodeProcess implements AutoCloseable {
             movedFrom,
             network.grpc,
             network.versions,
-            DiskSpace.of(host.loop("space"), config.dataDirectory()));
+            DiskSpace.of(host.loop("space"), config.dataDirectory()),
+            this::ingressNotReady);
     node.monitor().start();
     NodeMetrics metrics = open.add(new NodeMetrics(view));
     ServiceAdmin admin =
@@ -255,13 +259,19 @@ final class NodeProcess implements AutoCloseable {
             new OldCommandRoutes(network.calls, network.addresses::contains),
             page));
     open.add(page); // closed before the server, which waits for its requests
-    open.add(
-        new Ingress(
-            options.ingress(),
-            node.client(),
-            host.loop("router"),
-            metrics.registry(),
-            Optional.of(node.services())));
+    ingress =
+        open.add(
+            new Ingress(
+                options.ingress(),
+                node.client(),
+                host.loop("router"),
+                metrics.registry(),
+                Optional.of(node.services())));
+  }
+
+  private Optional<String> ingressNotReady() {
+    Ingress started = ingress;
+    return started == null ? Optional.of("the ingress has not started yet") : started.notReady();
   }
 
   /**

@@ -31,12 +31,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Provides the state of a node to the admin API.
  *
  * @param version the version of the program
  * @param movedFrom this node's old address, if the configuration had another one at the start
+ * @param ingressNotReady returns why the ingress cannot answer clients; empty if it can
  */
 record RaftView(
     ClusterConfig config,
@@ -48,7 +50,8 @@ record RaftView(
     Optional<String> movedFrom,
     GrpcTransport transport,
     MemberVersions versions,
-    DiskSpace space)
+    DiskSpace space,
+    Supplier<Optional<String>> ingressNotReady)
     implements NodeView {
   private Raft raft() {
     return node.raft();
@@ -135,7 +138,8 @@ record RaftView(
     return node.partitions().status().stream()
         .filter(partition -> partition.leader().isEmpty())
         .findFirst()
-        .map(partition -> "partition %d has no leader yet".formatted(partition.id()));
+        .map(partition -> "partition %d has no leader yet".formatted(partition.id()))
+        .or(ingressNotReady);
   }
 
   private List<String> problems() {

@@ -15,7 +15,11 @@ class HttpConnectorTest {
 
   private static ServerConnector connector() {
     return HttpConnector.create(
-        new Server(), new HttpConfiguration(), "127.0.0.1", 0, Optional.empty());
+        new Server(),
+        SlowClientMonitor.ofHeads(new HttpConfiguration(), "test", SlowClientMonitor.ARRIVAL),
+        "127.0.0.1",
+        0,
+        Optional.empty());
   }
 
   @Test

@@ -56,7 +56,7 @@ class HttpSecurityTest {
     ServerConnector connector =
         HttpConnector.create(
             server,
-            new HttpConfiguration(),
+            SlowClientMonitor.ofHeads(new HttpConfiguration(), "test", SlowClientMonitor.ARRIVAL),
             "127.0.0.1",
             0,
             Optional.of(authority.read("node-1", identity).httpServer()));

@@ -83,18 +83,21 @@ final class IngressFixture implements AutoCloseable {
 
   IngressFixture(
       int maxConnections, int maxConcurrent, Duration deadline, Duration idle, Duration body) {
+    this(maxConnections, maxConcurrent, deadline, idle, body, HttpSecurity.NONE);
+  }
+
+  IngressFixture(
+      int maxConnections,
+      int maxConcurrent,
+      Duration deadline,
+      Duration idle,
+      Duration body,
+      HttpSecurity security) {
     services = null;
     ingress =
         new Ingress(
             new Ingress.Options(
-                "127.0.0.1",
-                0,
-                "n1",
-                maxConnections,
-                deadline,
-                Reads.LEADER,
-                HttpSecurity.NONE,
-                List.of()),
+                "127.0.0.1", 0, "n1", maxConnections, deadline, Reads.LEADER, security, List.of()),
             router(maxConcurrent),
             loop,
             registry,

@@ -1,0 +1,102 @@
+package io.raftlessons.cluster.http;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Passes a request on only when its body has arrived. Servlets read with a blocking call, so a slow
+ * client would otherwise occupy a thread.
+ */
+public final class BodyBuffer extends Handler.Wrapper {
+  private final long maxBytes;
+  private final String source;
+
+  /**
+   * @param maxBytes the longest body that the next handler accepts. A longer body is cut somewhere
+   *     behind this limit, so the next handler must refuse or ignore it
+   * @param source the component that error answers name in {@code source}
+   */
+  public BodyBuffer(long maxBytes, String source) {
+    this.maxBytes = maxBytes;
+    this.source = source;
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) {
+    new Buffered(request, response, callback).fill();
+    return true;
+  }
+
+  private final class Buffered extends Request.Wrapper {
+    private final Response response;
+    private final Callback callback;
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    /** Whether the next handler has read the body. */
+    private boolean taken;
+
+    Buffered(Request request, Response response, Callback callback) {
+      super(request);
+      this.response = response;
+      this.callback = callback;
+    }
+
+    void fill() {
+      boolean last = getLength() > maxBytes;
+      while (!last && body.size() <= maxBytes) {
+        Content.Chunk chunk = getWrapped().read();
+        if (chunk == null) {
+          getWrapped().demand(this::fill);
+          return;
+        }
+        if (Content.Chunk.isFailure(chunk)) {
+          refuse(chunk.getFailure() instanceof TimeoutException);
+          return;
+        }
+        byte[] bytes = new byte[chunk.remaining()];
+        chunk.getByteBuffer().get(bytes);
+        body.writeBytes(bytes);
+        last = chunk.isLast();
+        chunk.release();
+      }
+      passOn();
+    }
+
+    private void refuse(boolean slow) {
+      response.setStatus(slow ? HttpStatus.REQUEST_TIMEOUT_408 : HttpStatus.BAD_REQUEST_400);
+      response.getHeaders().put(HttpHeader.CONNECTION, "close");
+      JettyErrors.write(
+          response,
+          callback,
+          slow ? "the body arrived too slowly" : "the body ended early",
+          source);
+    }
+
+    private void passOn() {
+      try {
+        if (!BodyBuffer.super.handle(this, response, callback)) {
+          Response.writeError(this, response, callback, HttpStatus.NOT_FOUND_404);
+        }
+      } catch (Throwable e) {
+        callback.failed(e);
+      }
+    }
+
+    @Override
+    public Content.Chunk read() {
+      if (taken) {
+        return Content.Chunk.EOF;
+      }
+      taken = true;
+      return Content.Chunk.from(ByteBuffer.wrap(body.toByteArray()), true);
+    }
+  }
+}
