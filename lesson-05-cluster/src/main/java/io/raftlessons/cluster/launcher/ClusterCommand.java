@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlException;
+import io.raftlessons.cluster.text.TerminalText;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -52,6 +53,7 @@ public final class ClusterCommand {
         });
     cluster.setOut(out);
     cluster.setErr(err);
+    cluster.setExecutionStrategy(ClusterCommand::execute);
     cluster.setParameterExceptionHandler(ClusterCommand::usage);
     cluster.setExecutionExceptionHandler(ClusterCommand::failed);
     if (args.length == 0) {
@@ -59,6 +61,18 @@ public final class ClusterCommand {
       return CommandLine.ExitCode.USAGE;
     }
     return cluster.execute(args);
+  }
+
+  /** Runs a subcommand with escaped output. Only the help may use escape codes, for its colours. */
+  private static int execute(CommandLine.ParseResult parsed) {
+    Integer afterHelp = CommandLine.executeHelpRequest(parsed);
+    if (afterHelp != null) {
+      return afterHelp;
+    }
+    CommandLine cluster = parsed.commandSpec().commandLine();
+    cluster.setOut(new EscapingWriter(cluster.getOut()));
+    cluster.setErr(new EscapingWriter(cluster.getErr()));
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   /**
@@ -119,7 +133,7 @@ public final class ClusterCommand {
 
   private static int usage(CommandLine.ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
-    command.getErr().println("error: " + e.getMessage());
+    command.getErr().println(TerminalText.line("error: " + e.getMessage()));
     command.getErr().println("see '" + command.getCommandSpec().qualifiedName() + " --help'");
     return CommandLine.ExitCode.USAGE;
   }

@@ -7,6 +7,7 @@ import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
+import io.raftlessons.cluster.text.TerminalText;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -192,7 +193,7 @@ final class DataCommands extends BaseCommand {
     }
     String path = "/state?" + query("service", service) + query("key", key);
     if (clear) {
-      report(cluster().send("DELETE", path));
+      change("DELETE", path);
       return;
     }
     JsonNode answer = cluster().send("GET", path);
@@ -286,7 +287,7 @@ final class DataCommands extends BaseCommand {
             + query("status", status)
             + query("deployment", deployment);
     if (action != null) {
-      report(cluster().send("PATCH", path));
+      change("PATCH", path);
       return;
     }
     JsonNode answer = cluster().send("GET", path);
@@ -298,6 +299,11 @@ final class DataCommands extends BaseCommand {
     } else {
       show(answer);
     }
+  }
+
+  /** Changes calls or state, and prints the node's message, which may contain a user's text. */
+  private void change(String method, String path) {
+    out().println(TerminalText.line(cluster().send(method, path).path("message").asString("done")));
   }
 
   private static String query(String name, @Nullable String value) {
@@ -324,7 +330,8 @@ final class DataCommands extends BaseCommand {
         .forEach(
             field -> {
               if (!field.getValue().isArray()) {
-                out().printf("%-16s %s%n", field.getKey(), field.getValue().asString(""));
+                String value = TerminalText.line(field.getValue().asString(""));
+                out().printf("%-16s %s%n", field.getKey(), value);
               }
             });
     Table table = new Table("JOURNAL", "BYTES", "TIME", "NAME OR ERROR");

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.admin.ClusterView.Member;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
+import io.raftlessons.cluster.text.TerminalText;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,7 +94,7 @@ final class RemoteStatus {
                   .failure()
                   .map(RequestFailure::reason)
                   .orElse("this node has not joined its cluster yet");
-          reasons.add("%s (%s)".formatted(admin, reason));
+          reasons.add("%s (%s)".formatted(admin, TerminalText.line(reason)));
           reply
               .failure()
               .flatMap(failure -> Diagnosis.advice(failure.kind()))

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.http.AdminHttp.AnswerException;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.launcher.PatientClient.Reply;
 import io.raftlessons.cluster.operator.OperatorClient;
+import io.raftlessons.cluster.text.TerminalText;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
@@ -204,7 +205,7 @@ final class RunningCluster {
         try {
           return request.apply(node.getValue()).join();
         } catch (CompletionException e) {
-          last = AdminHttp.reason(e);
+          last = TerminalText.line(AdminHttp.reason(e));
           Throwable cause = e.getCause();
           if (last.endsWith(OperatorClient.PERHAPS_MADE)) {
             last = last.replace(OperatorClient.PERHAPS_MADE, "");
@@ -257,7 +258,7 @@ final class RunningCluster {
       return Optional.of(http.send("GET", node.resolve(path), LIMIT, type).join());
     } catch (CompletionException e) {
       if (e.getCause() instanceof AnswerException) {
-        throw new CommandException(AdminHttp.reason(e), e);
+        throw new CommandException(TerminalText.line(AdminHttp.reason(e)), e);
       }
       LoggerFactory.getLogger(RunningCluster.class).debug("{} does not answer", node, e);
       return Optional.empty();

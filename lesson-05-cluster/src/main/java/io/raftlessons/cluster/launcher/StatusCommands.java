@@ -5,6 +5,7 @@ import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.launcher.PatientClient.Reply;
+import io.raftlessons.cluster.text.TerminalText;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +84,7 @@ final class StatusCommands extends BaseCommand {
               "all is well: %d nodes answer, %s leads%n",
               answers.size(), survey.status().leader().orElse("-"));
     }
-    problems.forEach(problem -> out().println("* " + problem + "."));
+    problems.forEach(problem -> out().println("* " + TerminalText.line(problem) + "."));
     return problems.isEmpty() ? 0 : CommandLine.ExitCode.SOFTWARE;
   }
 

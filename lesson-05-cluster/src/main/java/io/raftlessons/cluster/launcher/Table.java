@@ -1,12 +1,13 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.cluster.text.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Formats text in columns. */
+/** Formats text in columns. Each cell is escaped, so it cannot forge a row. */
 final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 
@@ -23,12 +24,13 @@ final class Table {
                     cell instanceof Optional<?> value
                         ? value.map(String::valueOf).orElse("-")
                         : String.valueOf(cell))
+            .map(TerminalText::line)
             .toList());
   }
 
   /** Adds a row with these fields of a JSON object, and "-" for missing ones. */
   void row(JsonNode object, String... fields) {
-    rows.add(Stream.of(fields).map(field -> object.path(field).asString("-")).toList());
+    row(Stream.of(fields).map(field -> object.path(field).asString("-")).toArray());
   }
 
   boolean isEmpty() {

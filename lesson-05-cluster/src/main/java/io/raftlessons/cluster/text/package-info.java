@@ -1,4 +1,4 @@
-/** Decodes text that users have written, in requests and in files. */
+/** Decodes text that users have written, in requests and in files, and makes it safe to print. */
 @NullMarked
 package io.raftlessons.cluster.text;
 
