@@ -4,6 +4,8 @@ import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.PutDeployment;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
@@ -15,12 +17,14 @@ import tools.jackson.databind.JsonNode;
  * @param force whether to replace a deployment at the same address
  * @param breaking whether services may change their type and lose handlers
  * @param dryRun whether to answer what would be registered, and register nothing
+ * @param warnings one sentence for each field that was ignored
  */
-record Registration(Deployment address, boolean force, boolean breaking, boolean dryRun) {
+record Registration(
+    Deployment address, boolean force, boolean breaking, boolean dryRun, List<String> warnings) {
   /**
    * Reads a body such as {@code {"uri":"http://localhost:9080","force":true}}.
    *
-   * @throws ServiceCallException if the body is invalid or has a field that this server ignores
+   * @throws ServiceCallException if the body is invalid
    */
   static Registration read(JsonNode body) {
     if (!body.path("uri").isString()) {
@@ -28,6 +32,7 @@ record Registration(Deployment address, boolean force, boolean breaking, boolean
     }
     Deployment.Builder address = Deployment.newBuilder();
     Map<String, Boolean> options = new TreeMap<>();
+    List<String> warnings = new ArrayList<>();
     for (String name : body.propertyNames()) {
       JsonNode value = body.path(name);
       switch (name) {
@@ -42,7 +47,7 @@ record Registration(Deployment address, boolean force, boolean breaking, boolean
         }
         default -> {
           if (!value.isNull()) {
-            throw refused(name + " is not supported");
+            warnings.add("the field " + name + " is unknown and was ignored");
           }
         }
       }
@@ -52,7 +57,8 @@ record Registration(Deployment address, boolean force, boolean breaking, boolean
         address.setHttp11(options.getOrDefault("use_http_11", false)).build(),
         force,
         force || options.getOrDefault("breaking", false),
-        options.getOrDefault("dry_run", false));
+        options.getOrDefault("dry_run", false),
+        warnings);
   }
 
   private static Map<String, String> texts(String name, JsonNode json) {

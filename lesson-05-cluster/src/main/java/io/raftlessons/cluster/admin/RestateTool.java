@@ -5,12 +5,14 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
-import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Invocation;
+import io.raftlessons.cluster.services.machine.ServiceMachine;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -18,6 +20,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Answers what the command-line tool {@code restate} asks besides the routes of {@link
@@ -26,18 +29,10 @@ import tools.jackson.databind.node.ArrayNode;
  * <ul>
  *   <li>{@code GET /version}
  *   <li>{@code POST /query} with the SQL by which the tool selects the calls to cancel, kill, pause
- *       or resume, and counts those of a deployment that it removes. All other SQL is refused
+ *       or resume, and counts those of a deployment that it removes. See {@link CallQuery}
  * </ul>
  */
 final class RestateTool {
-  private static final Pattern SELECTION =
-      Pattern.compile(
-          "SELECT id, target FROM sys_invocation_status WHERE (?:id = '([^']*)'|target LIKE '([^']*?)/?%').*",
-          Pattern.DOTALL);
-
-  private static final Pattern COUNT =
-      Pattern.compile(".*COUNT\\(1\\).* pinned_deployment_id = '([^']*)'.*", Pattern.DOTALL);
-
   /** The server whose API this one follows, and the versions of this API. */
   private static final String VERSION =
       "{\"version\":\"1.7.0\",\"min_admin_api_version\":2,\"max_admin_api_version\":3,"
@@ -55,56 +50,56 @@ final class RestateTool {
   }
 
   private void query(Context ctx) {
-    String sql = ServiceAdmin.body(ctx).path("query").asString("");
-    Matcher selection = SELECTION.matcher(sql);
-    Matcher count = COUNT.matcher(sql);
-    ArrayNode rows;
-    if (selection.matches()) {
-      boolean ended = sql.contains("status = 'completed'");
-      String wanted = selection.group(1) == null ? selection.group(2) : selection.group(1);
-      rows = selected(select(ended), wanted);
-    } else if (count.matches()) {
-      rows = counted(select(false), count.group(1));
-    } else {
-      throw new ServiceCallException(
-          501,
-          "this server does not understand SQL; 'cluster invocations' and GET /invocations show the"
-              + " calls");
-    }
-    AdminServer.json(ctx, JsonMapper.shared().createObjectNode().set("rows", rows));
+    CallQuery query = CallQuery.parse(ServiceAdmin.body(ctx).path("query").asString(""));
+    Stream<Invocation> found = select(query.condition());
+    ObjectNode answer = JsonMapper.shared().createObjectNode();
+    ArrayNode rows = answer.putArray("rows");
+    (query.counts() ? counted(found) : listed(found))
+        .limit(query.limit())
+        .forEachOrdered(rows::add);
+    AdminServer.json(ctx, answer);
   }
 
-  private static ArrayNode selected(List<Invocation> invocations, String wanted) {
-    ArrayNode rows = JsonMapper.shared().createArrayNode();
-    for (Invocation call : invocations) {
-      if (call.id().equals(wanted) || (call.target() + "/").startsWith(wanted + "/")) {
-        rows.addObject().put("id", call.id()).put("target", call.target());
-      }
-    }
-    return rows;
+  private Stream<Invocation> select(CallQuery.Condition condition) {
+    Function<ServiceMachine, List<Invocation>> candidates =
+        machine -> {
+          List<Invocation> all = new ArrayList<>(machine.invocations(Integer.MAX_VALUE));
+          if (condition.allowsEnded()) {
+            all.addAll(machine.endedInvocations());
+          }
+          return all;
+        };
+    return ServiceAdmin.await(calls.readAll(candidates)).complete().stream()
+        .filter(condition.matches());
   }
 
-  private static ArrayNode counted(List<Invocation> invocations, String deployment) {
-    ArrayNode rows = JsonMapper.shared().createArrayNode();
-    invocations.stream()
+  /** Returns a row for each call. The oldest calls come first, so a limit selects those. */
+  private static Stream<ObjectNode> listed(Stream<Invocation> invocations) {
+    return invocations
+        .sorted(
+            Comparator.comparingLong((Invocation call) -> call.state().getCreated())
+                .thenComparing(Invocation::id))
+        .map(
+            call ->
+                JsonMapper.shared()
+                    .createObjectNode()
+                    .put("id", call.id())
+                    .put("target", call.target()));
+  }
+
+  private static Stream<ObjectNode> counted(Stream<Invocation> invocations) {
+    return invocations
         .map(Invocation::state)
-        .filter(call -> call.getDeployment().equals(deployment))
         .collect(groupingBy(call -> List.of(call.getService(), call.getHandler()), counting()))
-        .forEach(
-            (handler, number) ->
-                rows.addObject()
-                    .put("service", handler.get(0))
-                    .put("handler", handler.get(1))
-                    .put("inv_count", number));
-    return rows;
-  }
-
-  private List<Invocation> select(boolean ended) {
-    return ServiceAdmin.await(
-            calls.readAll(
-                machine ->
-                    ended ? machine.endedInvocations() : machine.invocations(Integer.MAX_VALUE)))
-        .complete();
+        .entrySet()
+        .stream()
+        .map(
+            handler ->
+                JsonMapper.shared()
+                    .createObjectNode()
+                    .put("service", handler.getKey().get(0))
+                    .put("handler", handler.getKey().get(1))
+                    .put("inv_count", handler.getValue()));
   }
 
   /** Removes the version of the API, with which the tool begins each path: {@code /v3/services}. */

@@ -14,6 +14,7 @@ import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.RemoveDeployment;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The part of the admin API that registers services and shows invocations. Thread-safe.
@@ -110,7 +112,7 @@ public final class ServiceAdmin implements AdminRoutes {
   private void register(Context ctx) {
     checkOrigin(ctx);
     Registration request = Registration.read(body(ctx));
-    checkVersions();
+    checkVersions(request.address());
     PutDeployment put = request.command(discover(request.address()));
     ServiceReply reply =
         request.dryRun()
@@ -123,7 +125,9 @@ public final class ServiceAdmin implements AdminRoutes {
         stored.getUri(),
         stored.getId(),
         stored.getServicesList().stream().map(service -> service.getName()).toList());
-    AdminServer.json(ctx.status(reply.getCreated() ? 201 : 200), ServiceJson.deployment(stored));
+    ObjectNode answer = ServiceJson.deployment(stored);
+    request.warnings().forEach(warning -> answer.withArrayProperty("warnings").add(warning));
+    AdminServer.json(ctx.status(reply.getCreated() ? 201 : 200), answer);
   }
 
   /** Asks a service what it offers. A known address keeps its id, which may have an older form. */
@@ -138,10 +142,15 @@ public final class ServiceAdmin implements AdminRoutes {
 
   /**
    * Refuses the first registration until all nodes support it. After that, the nodes refuse those
-   * that do not, so a registration works even if a node is down.
+   * that do not, so a registration works even if a node is down. The exception is the first host
+   * with an underscore, because nodes of version 0.4 cannot call it.
    */
-  private void checkVersions() {
-    if (await(calls.readDeployments(ServiceMachine::isEmpty))) {
+  private void checkVersions(Deployment address) {
+    Collection<Deployment> known = await(calls.latestDirectory()).deployments().values();
+    boolean firstUnderscore =
+        Discovery.hasUnderscoreInHost(address)
+            && known.stream().noneMatch(Discovery::hasUnderscoreInHost);
+    if (firstUnderscore || await(calls.readDeployments(ServiceMachine::isEmpty))) {
       obstacle
           .get()
           .ifPresent(

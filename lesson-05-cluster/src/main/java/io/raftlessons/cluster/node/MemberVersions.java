@@ -48,7 +48,7 @@ final class MemberVersions {
    * @param members the names of all members
    */
   Optional<String> obstacle(Collection<String> members) {
-    return otherVersion(members).map(why -> why + " before you register the first service");
+    return otherVersion(members).map(why -> why + " before you register this service");
   }
 
   /** Names a member that has an earlier version or may have one, and says what to do. */

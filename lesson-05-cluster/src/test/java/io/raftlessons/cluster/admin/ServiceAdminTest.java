@@ -3,6 +3,7 @@ package io.raftlessons.cluster.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.services.invoker.CannedService;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
@@ -18,14 +19,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Tests which requests may change the registered services. No service is running. */
+/** Tests which requests may change the registered services. */
 class ServiceAdminTest {
+  private static final String SELECT = "SELECT id, target FROM sys_invocation_status WHERE ";
+
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final LocalPartitions partitions = new LocalPartitions(3);
@@ -166,12 +174,9 @@ class ServiceAdminTest {
         "{'uri': 'http://x', 'dry_run': 'yes'}          | dry_run must be true or false",
         "{'uri': 'http://x', 'metadata': {'a': 1}}      | metadata must be like",
         "{'uri': 'http://x', 'additional_headers': 'a'} | additional_headers must be like",
-        "{'uri': 'http://x', 'arn': 'arn:aws'}          | arn is not supported",
-        "{'uri': 'http://x', 'forse': true}             | forse is not supported",
         "{'uri': 'http://127.0.0.1', 'additional_headers': {'a b': 'c'}} | invalid header: a b"
       })
-  void registrationWithAnOptionThatHasNoEffectIsRefused(String body, String message)
-      throws Exception {
+  void registrationWithAnInvalidOptionIsRefused(String body, String message) throws Exception {
     String json = body.replace('\'', '"');
     HttpResponse<String> refused =
         send("POST", "/deployments", json, "content-type", "application/json");
@@ -193,26 +198,130 @@ class ServiceAdminTest {
     assertThat(partitions.commands()).isZero();
   }
 
-  /** The queries are those of the tool's version 1.7.12. */
+  @Test
+  void unknownFieldsOfARegistrationAreIgnoredWithAWarning() throws Exception {
+    try (CannedService service = new CannedService()) {
+      String body =
+          "{\"uri\":\"%s\",\"use_http_11\":true,\"forse\":true,\"arn\":null}"
+              .formatted(service.uri());
+      HttpResponse<String> answer =
+          send("POST", "/deployments", body, "content-type", "application/json");
+      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
+      assertThat(JsonMapper.shared().readTree(answer.body()).path("warnings"))
+          .singleElement()
+          .asString()
+          .contains("the field forse is unknown and was ignored");
+      assertThat(send("GET", "/services/Tally", "").statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void hostWithAnUnderscoreIsRefusedWhileANodeCannotCallIt() throws Exception {
+    callVisits();
+    obstacle = Optional.of("node-3 runs an old version");
+    String[] json = {"content-type", "application/json"};
+    // The scheme is invalid, so the second request ends before any connection is made.
+    assertThat(send("POST", "/deployments", "{\"uri\":\"ftp://a_b\"}", json).statusCode())
+        .isEqualTo(409);
+    assertThat(send("POST", "/deployments", "{\"uri\":\"ftp://a/b_c\"}", json).statusCode())
+        .isEqualTo(400);
+  }
+
+  private HttpResponse<String> query(String sql) throws Exception {
+    String body = JsonMapper.shared().createObjectNode().put("query", sql).toString();
+    return send("POST", "/v3/query", body, "content-type", "application/json");
+  }
+
+  private List<String> selectedTargets(String condition) throws Exception {
+    HttpResponse<String> answer = query(SELECT + condition);
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return JsonMapper.shared().readTree(answer.body()).findValuesAsString("target");
+  }
+
+  /** The conditions have the forms that version 1.7.12 of the tool sends. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       value = {
-        "SELECT id, target FROM sys_invocation_status WHERE target LIKE 'Visits/%' AND status != 'completed' LIMIT 500 | [{'id':'ID','target':'Visits/anna/add'}]",
-        "SELECT id, target FROM sys_invocation_status WHERE target LIKE 'ID/%' AND status != 'completed' LIMIT 500     | [{'id':'ID','target':'Visits/anna/add'}]",
-        "SELECT id, target FROM sys_invocation_status WHERE id = 'ID' AND status IN ('paused') LIMIT 500               | [{'id':'ID','target':'Visits/anna/add'}]",
-        "SELECT id, target FROM sys_invocation_status WHERE target LIKE 'Visit/%' AND status != 'completed' LIMIT 500  | []",
-        "SELECT id, target FROM sys_invocation_status WHERE target LIKE 'Visits/%' AND status = 'completed' LIMIT 500  | []",
-        "SELECT target_service_name as service, COUNT(1) AS inv_count WHERE pinned_deployment_id = 'dp_1' AND status   | [{'service':'Visits','handler':'add','inv_count':1}]",
-        "SELECT target_service_name as service, COUNT(1) AS inv_count WHERE pinned_deployment_id = 'dp_2' AND status   | []"
+        "target LIKE 'Visits/%' AND status != 'completed' LIMIT 500 | Visits/anna/add Visits/a_na/add Visits/anna/add",
+        "target LIKE 'Visit/%' AND status != 'completed' LIMIT 500 |",
+        "target LIKE 'ID/%' AND status != 'completed' LIMIT 500 | Visits/anna/add",
+        "id = 'ID' AND status IN ('paused', 'invoked', 'suspended') LIMIT 500 | Visits/anna/add",
+        "id = 'ID' AND status IN ('paused') LIMIT 500 |",
+        "target LIKE 'Visits/%' AND status = 'completed' LIMIT 500 | Visits/o'neil/add",
+        "target LIKE 'Visits/anna/add' AND status != 'completed' LIMIT 500 | Visits/anna/add Visits/anna/add",
+        "target LIKE 'Visits/anna/add' AND status IN ('invoked', 'suspended') LIMIT 500 | Visits/anna/add",
+        "target LIKE 'Visits/anna/ad' AND status != 'completed' LIMIT 500 |",
+        "target LIKE 'Visits/a_na/add' AND status != 'completed' LIMIT 500 | Visits/a_na/add",
+        "target LIKE 'Visits/%l/add' | Visits/o'neil/add",
+        "target = 'Visits/o''neil/add' | Visits/o'neil/add",
+        "((target = 'Orders/pay' AND target_service_ty = 'service') OR (target LIKE 'Orders/pay/%' AND target_service_ty != 'service')) AND status != 'completed' LIMIT 500 | Orders/pay",
+        "((target = 'Visits/a_na' AND target_service_ty = 'service') OR (target LIKE 'Visits/a_na/%' AND target_service_ty != 'service')) AND status != 'completed' LIMIT 500 | Visits/a_na/add"
       })
-  void restatesToolFindsCalls(String query, String rows) throws Exception {
+  void restatesToolFindsExactlyTheCallsThatItAsksFor(String condition, @Nullable String targets)
+      throws Exception {
     String id = callVisits();
-    String body = "{\"query\":\"" + query.replace("ID", id) + "\"}";
-    HttpResponse<String> answer =
-        send("POST", "/v3/query", body, "content-type", "application/json");
-    assertThat(answer.body().strip())
-        .isEqualTo("{\"rows\":" + rows.replace('\'', '"').replace("ID", id) + "}");
+    List.of("Visits/anna/add", "Visits/a_na/add", "Orders/pay", "Orders/payLater")
+        .forEach(target -> partitions.call(target, ""));
+    partitions.says(
+        partitions.call("Visits/o'neil/add", "kept"),
+        ServiceMessages.output(""),
+        ServiceMessages.END);
+    assertThat(selectedTargets(condition.replace("ID", id)))
+        .containsExactlyInAnyOrder(targets == null ? new String[0] : targets.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 1", "2, 2", "500, 3", "18446744073709551615, 3"})
+  void restatesToolGetsNoMoreCallsThanItsLimit(String limit, int found) throws Exception {
+    callVisits();
+    partitions.call("Visits/bert/add", "");
+    partitions.call("Visits/carl/add", "");
+    assertThat(selectedTargets("target LIKE 'Visits/%' AND status != 'completed' LIMIT " + limit))
+        .hasSize(found);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"dp_1 | [{'service':'Visits','handler':'add','inv_count':1}]", "dp_2 | []"})
+  void restatesToolCountsTheCallsOfADeployment(String deployment, String rows) throws Exception {
+    callVisits();
+    String sql =
+        """
+        SELECT target_service_name as service, target_handler_name as handler, COUNT(1) AS inv_count
+          FROM sys_invocation_status WHERE pinned_deployment_id = '%s' AND status != 'completed'
+          GROUP BY pinned_deployment_id, target_service_name, target_handler_name""";
+    assertThat(query(sql.formatted(deployment)).body().strip())
+        .isEqualTo("{\"rows\":" + rows.replace('\'', '"') + "}");
+  }
+
+  static Stream<String> partlyUnderstoodQueries() {
+    String visits = SELECT + "target LIKE 'Visits/%'";
+    return Stream.of(
+        visits + " AND created_at < '2020-01-01'",
+        visits + " AND retry_count = '3'",
+        visits + " AND NOT status = 'invoked'",
+        visits + " ORDER BY id DESC LIMIT 1",
+        visits + " LIMIT 1 OFFSET 1",
+        visits + " LIMIT -1",
+        visits + " LIMIT",
+        visits + " AND",
+        visits + "; SELECT 1",
+        visits + " AND (status = 'invoked'",
+        visits + " AND status = 'invoked",
+        visits + " AND " + "(".repeat(3_000),
+        SELECT + "target LIKE 'Visits/%'s/add' AND status != 'completed' LIMIT 500",
+        "SELECT COUNT(1) FROM sys_journal WHERE pinned_deployment_id = 'dp_1'");
+  }
+
+  @ParameterizedTest
+  @MethodSource("partlyUnderstoodQueries")
+  void sqlThatIsOnlyPartlyUnderstoodIsRefused(String sql) throws Exception {
+    callVisits();
+    HttpResponse<String> refused = query(sql);
+    assertThat(refused.statusCode()).as(refused.body()).isEqualTo(501);
   }
 
   @Test
@@ -252,7 +361,14 @@ class ServiceAdminTest {
             .setType(Service.Type.VIRTUAL_OBJECT)
             .addHandlers(Handler.newBuilder().setName("add"))
             .build();
-    Deployment deployment = Deployment.newBuilder().setId("dp_1").addServices(visits).build();
+    Service orders =
+        Service.newBuilder()
+            .setName("Orders")
+            .addHandlers(Handler.newBuilder().setName("pay"))
+            .addHandlers(Handler.newBuilder().setName("payLater"))
+            .build();
+    Deployment deployment =
+        Deployment.newBuilder().setId("dp_1").addServices(visits).addServices(orders).build();
     return partitions.register(deployment).call("Visits/anna/add", "");
   }
 

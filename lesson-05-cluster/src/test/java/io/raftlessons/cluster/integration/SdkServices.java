@@ -66,6 +66,7 @@ public final class SdkServices implements AutoCloseable {
     }
     results = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     results.createContext("/", asked::add);
+    results.createContext("/discover", HttpExchange::close); // A registration is no closure.
     results.start();
   }
 

@@ -10,8 +10,8 @@ import org.eclipse.jetty.util.SocketAddressResolver;
 
 /**
  * Resolves the hosts of services, and refuses forbidden addresses. The client connects to exactly
- * the addresses that were checked. The check at the registration is not enough, because a name can
- * get another address later.
+ * the addresses that were checked. Each connection is checked, because a name can get another
+ * address after its registration.
  */
 final class AllowedAddresses implements SocketAddressResolver {
   private final SocketAddressResolver resolver;
@@ -37,7 +37,7 @@ final class AllowedAddresses implements SocketAddressResolver {
         ServiceUri.checkAddress(address.getAddress());
       }
     } catch (ServiceCallException e) {
-      promise.failed(new IOException(e.getMessage()));
+      promise.failed(new IOException(e.getMessage(), e));
       return;
     }
     promise.succeeded(addresses);

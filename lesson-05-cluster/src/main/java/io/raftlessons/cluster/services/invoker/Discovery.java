@@ -1,9 +1,11 @@
 package io.raftlessons.cluster.services.invoker;
 
+import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -14,6 +16,7 @@ public final class Discovery {
           + " application/vnd.restate.endpointmanifest.v3+json";
 
   private static final long TIMEOUT_MILLIS = 10_000;
+  private static final long PROBE_MILLIS = 2_000;
   private static final int ID_BYTES = 8;
 
   private final JettyServiceClient client;
@@ -29,25 +32,15 @@ public final class Discovery {
    */
   public Deployment discover(Deployment address) {
     String uri = ServiceUri.normalize(address.getUri());
-    ServiceUri.checkHost(uri);
     checkHeaders(address.getHeadersMap());
     JettyServiceClient.Answer answer;
     try {
       answer = client.get(uri + "/discover", address, ACCEPT, TIMEOUT_MILLIS);
     } catch (IOException e) {
-      throw new ServiceCallException(
-          502,
-          "no service answers at %s: %s. Start it first%s"
-              .formatted(
-                  uri,
-                  e.getMessage(),
-                  address.getHttp11() || uri.startsWith("https:")
-                      ? ""
-                      : ". If it only speaks HTTP/1.1, register it with \"use_http_11\": true"));
+      throw explained(e, uri, address);
     }
     if (answer.status() != 200) {
-      throw new ServiceCallException(
-          502, uri + "/discover answered with HTTP status " + answer.status());
+      throw new ServiceCallException(502, describe(uri, answer.status()));
     }
     Deployment.Builder found = Manifest.read(answer.body());
     return found
@@ -59,6 +52,53 @@ public final class Discovery {
         .setHttp11(answer.http11())
         .setRequestResponse(answer.http11() || found.getRequestResponse())
         .build();
+  }
+
+  /** Returns whether the host of a deployment has an underscore, as containers' names often do. */
+  public static boolean hasUnderscoreInHost(Deployment deployment) {
+    return ServiceUri.host(deployment.getUri().strip()).contains("_");
+  }
+
+  private static String describe(String uri, int status) {
+    return "%s/discover answered with HTTP status %d. %s"
+        .formatted(uri, status, DiscoveryAdvice.forStatus(status));
+  }
+
+  /** Returns the error for a request that got no answer. */
+  private ServiceCallException explained(IOException failure, String uri, Deployment address) {
+    for (Throwable cause : Throwables.getCausalChain(failure)) {
+      if (cause instanceof ServiceCallException forbiddenAddress) {
+        return forbiddenAddress;
+      }
+      if (cause instanceof UnknownHostException) {
+        return new ServiceCallException(
+            400,
+            "the host %s is unknown to this node. Use a name or an address that all nodes can resolve"
+                .formatted(ServiceUri.host(uri)));
+      }
+    }
+    String advice =
+        DiscoveryAdvice.forFailure(failure).orElseGet(() -> tryOtherVersion(uri, address));
+    return new ServiceCallException(
+        502, "no service answers at %s: %s. %s".formatted(uri, failure.getMessage(), advice));
+  }
+
+  /** Asks a server that has accepted the connection with the other version of HTTP. */
+  private String tryOtherVersion(String uri, Deployment address) {
+    boolean http11 = !address.getHttp11();
+    Deployment other = address.toBuilder().setHttp11(http11).build();
+    int status;
+    try {
+      status = client.get(uri + "/discover", other, ACCEPT, PROBE_MILLIS).status();
+    } catch (IOException e) {
+      return "The server answers neither HTTP/2 nor HTTP/1.1. Check the port, and whether the uri must begin with "
+          + (uri.startsWith("https:") ? "http://" : "https://");
+    }
+    String advice =
+        http11
+            ? "The server speaks only HTTP/1.1, so register it with \"use_http_11\": true"
+            : "The server speaks only HTTP/2, so register it without \"use_http_11\"";
+    return status == 200 ? advice : advice + ". With that version, " + describe(uri, status);
   }
 
   private static void checkHeaders(Map<String, String> headers) {

@@ -17,9 +17,11 @@ import org.eclipse.jetty.client.ContentResponse;
 import org.eclipse.jetty.client.DuplexConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpClientTransport;
+import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response.CompleteListener;
 import org.eclipse.jetty.client.Result;
+import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.transport.HttpClientConnectionFactory;
 import org.eclipse.jetty.client.transport.HttpClientTransportDynamic;
 import org.eclipse.jetty.http.HttpVersion;
@@ -68,6 +70,10 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JettyServiceClient.class);
 
   private final long pingMillis;
+
+  /** Finds the addresses of hosts; null for the resolver of the system. */
+  private final @Nullable SocketAddressResolver resolver;
+
   private final AtomicBoolean isStarting = new AtomicBoolean();
 
   /** Jetty's client; null until a request or {@link #startSoon} has started it. */
@@ -85,6 +91,11 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
    *     was repeated after a timeout does not use the same connection
    */
   JettyServiceClient(long pingMillis) {
+    this(pingMillis, null);
+  }
+
+  JettyServiceClient(long pingMillis, @Nullable SocketAddressResolver resolver) {
+    this.resolver = resolver;
     this.pingMillis = pingMillis;
   }
 
@@ -142,7 +153,10 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     Scheduler timers = new ScheduledExecutorScheduler("services-timers", true);
     client.setScheduler(timers);
     client.setSocketAddressResolver(
-        new AllowedAddresses(new SocketAddressResolver.Async(threads, timers, CONNECT_MILLIS)));
+        new AllowedAddresses(
+            resolver != null
+                ? resolver
+                : new SocketAddressResolver.Async(threads, timers, CONNECT_MILLIS)));
     http2.addBean(new ServicePings(timers, pingMillis));
     // A handler may be silent for hours. Attempts have timeouts of their own.
     client.setIdleTimeout(0);
@@ -156,6 +170,9 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     } catch (Exception e) {
       throw new IllegalStateException("the HTTP client for services does not start", e);
     }
+    // These handlers turn the statuses 401 and 407 into failures that do not name the status.
+    client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
+    client.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
     return client;
   }
 
@@ -189,7 +206,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private Request request(Deployment deployment, String uri) {
     Request request =
         started()
-            .newRequest(uri)
+            .newRequest(ServiceUri.withoutUnderscores(uri))
+            .host(ServiceUri.host(uri))
             .headers(headers -> deployment.getHeadersMap().forEach(headers::put));
     return deployment.getHttp11() ? request.version(HttpVersion.HTTP_1_1) : request;
   }

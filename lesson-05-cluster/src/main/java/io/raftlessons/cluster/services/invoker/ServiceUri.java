@@ -4,8 +4,9 @@ import io.raftlessons.cluster.services.ServiceCallException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Checks the URIs under which users register services. */
 final class ServiceUri {
@@ -14,6 +15,9 @@ final class ServiceUri {
 
   /** The IPv6 address at which Amazon's machines get their credentials. It is not link-local. */
   private static final String CLOUD_CREDENTIALS = "fd00:ec2:0:0:0:0:0:254";
+
+  /** The scheme of a URI, and its host, which may be an IPv6 address in brackets. */
+  private static final Pattern HOST = Pattern.compile("[A-Za-z]++://(\\[[^\\]]*+\\]|[^:/?#]*+)");
 
   private ServiceUri() {}
 
@@ -29,7 +33,7 @@ final class ServiceUri {
     }
     URI uri;
     try {
-      uri = new URI(text.strip());
+      uri = new URI(withoutUnderscores(text.strip()));
     } catch (URISyntaxException e) {
       throw refused("the uri is invalid: " + e.getReason());
     }
@@ -48,23 +52,31 @@ final class ServiceUri {
     if (port < 1 || port > MAX_PORT) {
       throw refused("the port of the uri must be between 1 and " + MAX_PORT);
     }
-    return scheme + "://" + uri.getHost().toLowerCase(Locale.ROOT) + ":" + port + path;
+    String host = host(text.strip()).toLowerCase(Locale.ROOT);
+    if (scheme.equals("https") && host.contains("_")) {
+      throw refused(
+          "TLS does not allow the underscore in " + host + ". Give the host another name");
+    }
+    return scheme + "://" + host + ":" + port + path;
+  }
+
+  /** Returns the host of a URI without a user name, or "" if the text has no host. */
+  static String host(String uri) {
+    Matcher host = HOST.matcher(uri);
+    return host.lookingAt() ? host.group(1) : "";
   }
 
   /**
-   * Resolves the host of a normalized URI.
-   *
-   * @throws ServiceCallException if the host is unknown or has a forbidden address
+   * Returns the URI with a letter for each underscore of its host. Containers often have names with
+   * underscores, but {@link URI} finds no host in such a name.
    */
-  static void checkHost(String uri) {
-    String host = URI.create(uri).getHost();
-    try {
-      for (InetAddress address : InetAddress.getAllByName(host)) {
-        checkAddress(address);
-      }
-    } catch (UnknownHostException e) {
-      throw refused("the host " + host + " is unknown to this node");
-    }
+  static String withoutUnderscores(String uri) {
+    Matcher host = HOST.matcher(uri);
+    return host.lookingAt()
+        ? uri.substring(0, host.start(1))
+            + host.group(1).replace('_', 'x')
+            + uri.substring(host.end(1))
+        : uri;
   }
 
   /**

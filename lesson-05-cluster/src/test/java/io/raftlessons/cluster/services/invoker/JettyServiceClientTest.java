@@ -47,13 +47,13 @@ class JettyServiceClientTest {
     server.close();
   }
 
-  /** Answers one connection with this text, and closes it. */
-  private CompletableFuture<Void> answer(String text) {
+  /** Accepts one connection, and closes it without an answer. */
+  private CompletableFuture<Void> hangUp() {
     return CompletableFuture.runAsync(
         () -> {
           try (Socket socket = server.accept()) {
             assertThat(socket.getInputStream().read()).isNotNegative();
-            socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+            server.close(); // Otherwise a second attempt would wait for its timeout.
           } catch (IOException e) {
             throw new AssertionError(e);
           }
@@ -192,7 +192,7 @@ class JettyServiceClientTest {
   @Test
   void threadsStartWithTheFirstRequest() {
     assertThat(client.isStarted()).isFalse();
-    CompletableFuture<Void> answered = answer("");
+    CompletableFuture<Void> answered = hangUp();
     refusal();
     answered.join();
     assertThat(client.isStarted()).isTrue();
@@ -200,7 +200,7 @@ class JettyServiceClientTest {
 
   @Test
   void serverThatClosesTheConnectionIsDescribedInWords() {
-    CompletableFuture<Void> answered = answer("");
+    CompletableFuture<Void> answered = hangUp();
     assertThat(refusal().getMessage()).contains(": the service closed the connection. ");
     answered.join();
   }
@@ -238,15 +238,5 @@ class JettyServiceClientTest {
         .as("HTTP/1.1 has no streams in both directions")
         .isTrue();
     assertThat(found.getHeadersMap()).containsEntry("X-Api-Key", "k");
-  }
-
-  @Test
-  void serverThatSpeaksOnlyHttp1IsNamedWithWhatToDo() {
-    CompletableFuture<Void> answered =
-        answer("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
-    assertThat(refusal().getMessage())
-        .startsWith("no service answers at http://127.0.0.1:" + server.getLocalPort())
-        .endsWith("register it with \"use_http_11\": true");
-    answered.join();
   }
 }
