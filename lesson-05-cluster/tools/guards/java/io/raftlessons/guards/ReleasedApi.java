@@ -9,66 +9,72 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiField;
-import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
-import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.AttributeInfo;
-import javassist.bytecode.BootstrapMethodsAttribute;
-import javassist.bytecode.ClassFile;
-import javassist.bytecode.InnerClassesAttribute;
-import javassist.bytecode.MethodInfo;
 
 /**
- * The public classes of the last release, and their comparison with the compiled classes by <a
+ * The public classes of a release, and their comparison with the compiled classes by <a
  * href="https://siom79.github.io/japicmp/">japicmp</a>.
  *
- * <p>{@code released/api.jar} contains these classes without their code. The messages are among
- * them.
+ * <p>{@code released/api-VERSION.jar} contains these classes without their code. {@link
+ * ReleasedApiWriter} writes such a file.
  */
 final class ReleasedApi {
   static final String ROOT = "io.raftlessons.";
-  private static final Path JAR =
-      Repository.root().resolve("lesson-05-cluster/src/test/resources/released/api.jar");
+  private static final Path DIRECTORY =
+      Repository.root().resolve("lesson-05-cluster/src/test/resources/released");
 
   /** A new field of a message. Only generated classes implement the interface that shows it. */
   private static final String NEW_FIELD = ".*wire\\..*OrBuilder#.* METHOD_ADDED_TO_INTERFACE";
 
   private final JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
   private final JarArchiveComparator comparator;
+  private final Path jar;
 
-  ReleasedApi() {
+  ReleasedApi(String version) {
+    jar = file(version);
     List<String> today = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
     options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-    options.setOldClassPath(Stream.concat(Stream.of(JAR.toString()), today.stream()).toList());
+    options.setOldClassPath(Stream.concat(Stream.of(jar.toString()), today.stream()).toList());
     options.setNewClassPath(today);
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
     comparator = new JarArchiveComparator(options);
   }
 
+  static Path file(String version) {
+    return DIRECTORY.resolve("api-" + version + ".jar");
+  }
+
+  /** Returns the versions of all releases whose classes are kept. */
+  static List<String> versions() throws IOException {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.startsWith("api-"))
+          .map(name -> name.substring("api-".length(), name.length() - ".jar".length()))
+          .sorted()
+          .toList();
+    }
+  }
+
   /** Returns the names of the released classes, without {@link #ROOT}. */
-  static List<String> names() throws IOException {
-    try (JarFile jar = new JarFile(JAR.toFile())) {
-      return jar.stream()
+  List<String> names() throws IOException {
+    try (JarFile classes = new JarFile(jar.toFile())) {
+      return classes.stream()
           .map(entry -> entry.getName().replace('/', '.'))
           .map(name -> name.substring(ROOT.length(), name.length() - ".class".length()))
           .toList();
@@ -151,59 +157,5 @@ final class ReleasedApi {
         : Stream.of(type.getFields())
             .filter(field -> (field.getModifiers() & Modifier.ENUM) != 0)
             .count();
-  }
-
-  /**
-   * Replaces the released classes by the compiled ones.
-   *
-   * @param added names of new classes that programs may use. All classes that the API mentions are
-   *     added too
-   */
-  static void update(List<String> added) throws IOException, NotFoundException {
-    ClassPool today = new ClassPool(true);
-    Deque<String> waiting = new ArrayDeque<>(names());
-    waiting.addAll(added);
-    Map<String, ClassFile> classes = new TreeMap<>();
-    while (!waiting.isEmpty()) {
-      String name = waiting.remove();
-      if (!classes.containsKey(name)) {
-        CtClass type = today.get(ROOT + name);
-        ClassFile file = type.getClassFile();
-        file.getFields().removeIf(field -> !isVisible(field.getAccessFlags()));
-        file.getMethods().removeIf(method -> !isVisible(method.getAccessFlags()));
-        file.getMethods().forEach(MethodInfo::removeCodeAttribute);
-        file.removeAttribute(BootstrapMethodsAttribute.tag);
-        if (file.getAttribute(InnerClassesAttribute.tag) instanceof InnerClassesAttribute nested) {
-          // This table also lists the nested classes of others that only the code uses.
-          for (int i = nested.tableLength() - 1; i >= 0; i--) {
-            if (!nested.innerClass(i).startsWith(type.getName())) {
-              nested.remove(i);
-            }
-          }
-        }
-        file.compact();
-        classes.put(name, file);
-        for (String used : type.getRefClasses()) {
-          if (used.startsWith(ROOT)
-              && !type.getName().startsWith(used + "$")
-              && isVisible(today.get(used).getModifiers())) {
-            waiting.add(used.substring(ROOT.length()));
-          }
-        }
-      }
-    }
-    Files.delete(JAR); // Other tests still read the old file.
-    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(JAR))) {
-      for (Map.Entry<String, ClassFile> type : classes.entrySet()) {
-        JarEntry entry = new JarEntry((ROOT + type.getKey()).replace('.', '/') + ".class");
-        entry.setTime(0); // The same classes make the same file.
-        jar.putNextEntry(entry);
-        type.getValue().write(new DataOutputStream(jar));
-      }
-    }
-  }
-
-  private static boolean isVisible(int modifiers) {
-    return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 }

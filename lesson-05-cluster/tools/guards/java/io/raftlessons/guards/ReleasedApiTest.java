@@ -2,35 +2,54 @@ package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import javassist.CtClass;
 import javassist.CtField;
 import javassist.CtNewMethod;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that programs that were written against a release still compile and run.
  *
- * <p>To replace the released classes by those of a new release, run {@code ./mvnw -q -pl
- * lesson-05-cluster -am test -Dtest=ReleasedApiTest -Dapi.update=}. If the release has new classes
- * that no other class of the API mentions, name them: {@code
- * -Dapi.update=runtime.NewStore,core.NewPart}.
+ * <p>To add a release, build a clone of it, and run {@code ./mvnw -q -pl lesson-05-cluster -am test
+ * -Dtest=ReleasedApiTest -Dapi.add=/path/to/clone}.
  */
 class ReleasedApiTest {
-  private final ReleasedApi api = new ReleasedApi();
+  private final ReleasedApi api = new ReleasedApi("0.4.0");
 
-  @Test
-  void programsWrittenForTheReleaseStillWork() throws Exception {
-    assertThat(api.problems(ReleasedApi.names()))
+  @BeforeAll
+  static void addReleaseOnRequest() throws Exception {
+    String clone = System.getProperty("api.add");
+    if (clone != null) {
+      ReleasedApiWriter.write(Path.of(clone));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.guards.ReleasedApi#versions")
+  void programsWrittenForAReleaseStillWork(String version) throws Exception {
+    ReleasedApi release = new ReleasedApi(version);
+    assertThat(release.problems(release.names()))
         .as(
             """
-            Programs that were written against the release no longer work. Keep the old \
-            signature beside the new one, and give a new method of an interface a default body.""")
+            Programs that were written against version %s no longer work. Keep the old \
+            signature beside the new one, and give a new method of an interface a default body.""",
+            version)
         .isEmpty();
-    String added = System.getProperty("api.update");
-    if (added != null) {
-      ReleasedApi.update(added.isEmpty() ? List.of() : List.of(added.split(",")));
-    }
+  }
+
+  @Test
+  void simulatorsHelpersAndGeneratedClassesAreCompared() throws Exception {
+    assertThat(api.names())
+        .contains(
+            "sim.SimDisk",
+            "membership.sim.SimGroup",
+            "runtime.StoreLock$Query",
+            "wire.Entry$Builder");
   }
 
   @Test
