@@ -1,13 +1,9 @@
 package io.raftlessons.runtime;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Files below a root directory of this machine.
@@ -36,12 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class RealDisk implements Disk {
   private static final boolean DIRECTORIES_CAN_BE_SYNCED =
       !System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
-
-  /**
-   * The files that this process has locked. The map also keeps the garbage collector from closing
-   * the channels, which would release the locks.
-   */
-  private static final Map<Path, FileChannel> LOCKED = new TreeMap<>();
 
   private final Path root;
   private final boolean syncs;
@@ -158,63 +145,12 @@ public final class RealDisk implements Disk {
   }
 
   /**
-   * {@inheritDoc} The operating system holds the lock, so it is released however the process ends.
-   * No other code may open the locked file: on POSIX systems closing any channel of that file
-   * releases the lock.
+   * {@inheritDoc} The program may read or copy the locked file, but must not change, replace or
+   * delete it. A copy of the file is not locked.
    */
   @Override
   public Closeable lock(String name) throws IOException {
-    return lock(file(name));
-  }
-
-  static synchronized Closeable lock(Path path) throws IOException {
-    // Only the root directory has no parent.
-    Path directory = requireNonNull(path.toAbsolutePath().getParent()).toRealPath();
-    Path file = directory.resolve(path.getFileName());
-    // Do not open a file that this process has locked: closing it would release the lock.
-    if (LOCKED.containsKey(file)) {
-      throw new IOException(
-          "directory "
-              + directory
-              + " is in use by this process, which has locked "
-              + file
-              + ". Close the store that uses it first");
-    }
-    FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    FileLock lock;
-    try {
-      lock = tryLock(channel);
-    } catch (IOException e) {
-      channel.close();
-      throw e;
-    }
-    if (lock == null) {
-      channel.close();
-      throw new IOException(
-          "directory "
-              + directory
-              + " is in use by another process, which has locked "
-              + file
-              + " ('lsof' shows it). Wait until it has ended, or use another directory");
-    }
-    LOCKED.put(file, channel);
-    return () -> unlock(file, channel);
-  }
-
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock();
-    } catch (OverlappingFileLockException e) {
-      // A copy of this class that another class loader has loaded holds the lock.
-      return null;
-    }
-  }
-
-  private static synchronized void unlock(Path file, FileChannel channel) throws IOException {
-    if (LOCKED.remove(file, channel)) {
-      channel.close();
-    }
+    return ProcessLock.take(file(name));
   }
 
   /**

@@ -49,7 +49,7 @@ public final class StoreLock {
 
   /** Works like {@link #take(Disk, String)} for a file that is not on a {@link Disk}. */
   static StoreLock take(Path store) throws IOException {
-    return new StoreLock(store.toString(), RealDisk.lock(Path.of(store + ".lock")));
+    return new StoreLock(store.toString(), ProcessLock.take(Path.of(store + ".lock")));
   }
 
   /**
