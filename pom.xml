@@ -46,11 +46,11 @@
     <argLine/>
     <!-- The code that the tests run on: "reference", or "mine" for the student's classes. See io.raftlessons.course.StudentImplementation. -->
     <raft.impl>reference</raft.impl>
-    <!-- If this text contains names of lessons, tests run only in these lessons. See io.raftlessons.course.testrun.OnlySelected. -->
+    <!-- If this text contains names of lessons, tests run only in these lessons. See io.raftlessons.course.OnlySelected. -->
     <raft.selected/>
     <!-- A value for raft.selected: the modules that the option -pl names. With the word "of", Maven passes the list as text. -->
     <selected.modules>of ${session.request.selectedProjects}</selected.modules>
-    <!-- Time limit for a single test, in seconds. 0 means no limit. See io.raftlessons.course.testrun.TestTimeLimit. -->
+    <!-- Time limit for a single test, in seconds. 0 means no limit. See io.raftlessons.course.TestTimeLimit. -->
     <test.seconds>0</test.seconds>
     <!-- Log level for the messages that say how many runs a simulation or exploration had. -->
     <sim.log>INFO</sim.log>
@@ -61,6 +61,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <!-- Storage -->
     <mapdb.version>3.1.0</mapdb.version>
+    <lz4.version>1.14.1</lz4.version>
     <aws-sdk.version>2.56.0</aws-sdk.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- HTTP, JSON, command line, certificates, logs, metrics -->
@@ -105,6 +106,7 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.mapdb</groupId><artifactId>mapdb</artifactId><version>${mapdb.version}</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency>
         <!-- Only web sockets need the excluded library, which depends on CDI, JNDI and ASM. This project uses no web sockets. -->
         <groupId>io.javalin</groupId><artifactId>javalin</artifactId><version>${javalin.version}</version>
@@ -162,8 +164,11 @@
         <exclusion><groupId>org.jetbrains.kotlin</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.eclipse.collections</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>net.jpountz.lz4</groupId><artifactId>lz4</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- MapDB computes checksums with lz4, which is discontinued and has known vulnerabilities. This fork is maintained and has the same packages. -->
+    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId></dependency>
     <dependency><groupId>org.eclipse.collections</groupId><artifactId>eclipse-collections</artifactId></dependency>
     <dependency><groupId>org.eclipse.collections</groupId><artifactId>eclipse-collections-forkjoin</artifactId></dependency>
@@ -267,7 +272,7 @@
             <requireJavaVersion><version>[17,)</version></requireJavaVersion>
             <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
             <banDuplicatePomDependencyVersions/>
-            <bannedDependencies><excludes><exclude>commons-logging:commons-logging</exclude><exclude>log4j:log4j</exclude></excludes></bannedDependencies>
+            <bannedDependencies><excludes><exclude>commons-logging:commons-logging</exclude><exclude>log4j:log4j</exclude><exclude>net.jpountz.lz4:lz4</exclude><exclude>org.lz4:lz4-java</exclude></excludes></bannedDependencies>
           </rules></configuration></execution></executions>
       </plugin>
       <plugin>

@@ -10,6 +10,8 @@ import io.raftlessons.runtime.MapDbStableStore;
 import io.raftlessons.runtime.RepairAdvice;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +55,30 @@ class MapDbLogStoreTest implements LogStoreContract {
         store.write(10L * i + 1, entries(10L * i + 1, 10L * i + 10, 1));
         store.sync();
       }
+    }
+  }
+
+  /** Version 0.4.0 wrote the files, with the checksums of lz4 1.3.0. */
+  @Test
+  void filesOfAReleaseOpenAndCanBeChanged() throws IOException {
+    Path archive = Path.of("src/test/resources/released/mapdb-0.4.0.zip");
+    try (FileSystem released = FileSystems.newFileSystem(archive)) {
+      for (String name : List.of("log.mapdb", "vote.mapdb")) {
+        Files.copy(released.getPath(name), directory.resolve(name));
+      }
+    }
+    try (MapDbStableStore vote = new MapDbStableStore(directory.resolve("vote.mapdb"));
+        LogStore log = create()) {
+      assertThat(vote.load().getCurrentTerm()).isEqualTo(7);
+      assertThat(vote.load().getVotedFor()).isEqualTo("n2");
+      assertThat(all(log))
+          .hasSize(100)
+          .allMatch(entry -> entry.getData().toStringUtf8().equals("command " + entry.getIndex()));
+      log.write(101, entries(101, 110, 7));
+      log.sync();
+    }
+    try (LogStore log = create()) {
+      assertThat(all(log)).hasSize(110);
     }
   }
 
