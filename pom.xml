@@ -31,6 +31,8 @@
     <!-- JUnit tags. Tests with the tag "slow" run in .ci/run, and if -Dtest names them. The other tags are commands. Each runs only in the profile of the same name. -->
     <commands>zoo | matrix | mine | hint | bug | hunt | grade | gradescope</commands>
     <groups>!(slow | ${commands})</groups>
+    <!-- If true, a test class prints one dot, and only a failed test prints its output. See io.raftlessons.console.QuietTests. The profiles whose output is their result set it to false. .mvn/jvm.config hides the routine messages of plugins. -->
+    <test.quiet>true</test.quiet>
     <!-- Time limit for all tests of a module, in seconds. 0 means no limit. -->
     <surefire.timeout>1200</surefire.timeout>
     <!-- Without this line, -Dtest=NAME fails in each module that has no such test. -->
@@ -46,11 +48,11 @@
     <argLine/>
     <!-- The code that the tests run on: "reference", or "mine" for the student's classes. See io.raftlessons.course.StudentImplementation. -->
     <raft.impl>reference</raft.impl>
-    <!-- If this text contains names of lessons, tests run only in these lessons. See io.raftlessons.course.OnlySelected. -->
+    <!-- If this text contains names of lessons, tests run only in these lessons. See io.raftlessons.course.testrun.OnlySelected. -->
     <raft.selected/>
     <!-- A value for raft.selected: the modules that the option -pl names. With the word "of", Maven passes the list as text. -->
     <selected.modules>of ${session.request.selectedProjects}</selected.modules>
-    <!-- Time limit for a single test, in seconds. 0 means no limit. See io.raftlessons.course.TestTimeLimit. -->
+    <!-- Time limit for a single test, in seconds. 0 means no limit. See io.raftlessons.course.testrun.TestTimeLimit. -->
     <test.seconds>0</test.seconds>
     <!-- Log level for the messages that say how many runs a simulation or exploration had. -->
     <sim.log>INFO</sim.log>
@@ -221,6 +223,9 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
             <includes><include>${test.classes}</include></includes>
+            <statelessTestsetInfoReporter><disable>${test.quiet}</disable></statelessTestsetInfoReporter>
+            <!-- Not a system property, because that would also reach the tests that other tests run. -->
+            <properties><configurationParameters>raft.console.quiet = ${test.quiet}</configurationParameters></properties>
             <forkCount>${test.forks}</forkCount>
             <argLine>@{argLine} -Xmx${test.heap} -ea -Dfile.encoding=UTF-8 ${test.jit} ${test.jvmArgs}</argLine>
             <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
@@ -312,10 +317,10 @@
       </build>
     </profile>
     <profile>
-      <!-- The option -Dtest=NAME also runs slow tests. -->
+      <!-- The option -Dtest=NAME also runs slow tests, and shows their output. -->
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
-      <properties><groups>!(${commands})</groups></properties>
+      <properties><groups>!(${commands})</groups><test.quiet>false</test.quiet></properties>
     </profile>
     <profile>
       <!-- mvn -Pslow verify
@@ -397,6 +402,7 @@
            -Dzoo.bug=E01 selects one bug, -pl lesson-02-replication -am the bugs of lessons 1 and 2. -->
       <id>zoo</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>zoo</groups>
       </properties>
     </profile>
@@ -406,6 +412,7 @@
            -Dzoo.bug=R01 selects one bug. -->
       <id>matrix</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>matrix</groups>
         <raft.selected>${selected.modules}</raft.selected>
         <surefire.timeout>0</surefire.timeout>
@@ -417,6 +424,7 @@
            -Dex=2.3 grades one exercise. The reference's code then replaces the later ones. -->
       <id>mine</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>mine</groups>
         <raft.selected>${selected.modules}</raft.selected>
         <lint.failOnWarning>false</lint.failOnWarning>
@@ -436,6 +444,7 @@
            Prints the next of three hints for an exercise. -->
       <id>hint</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>hint</groups>
         <raft.selected>${selected.modules}</raft.selected>
         <lint.failOnWarning>false</lint.failOnWarning>
@@ -446,6 +455,7 @@
            Shows a known bug, and how the tests fail with it. -->
       <id>bug</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>bug</groups>
         <raft.selected>${selected.modules}</raft.selected>
         <lint.failOnWarning>false</lint.failOnWarning>
@@ -456,6 +466,7 @@
            Runs the student's tests (src/exercise/java, My...Test.java) with every known bug of the lesson. -->
       <id>hunt</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>hunt</groups>
         <raft.selected>${selected.modules}</raft.selected>
         <lint.failOnWarning>false</lint.failOnWarning>
@@ -466,6 +477,7 @@
            Grades all submissions in a directory. See docs/course/grading.md. -->
       <id>grade</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>grade</groups>
         <surefire.timeout>0</surefire.timeout>
         <raft.selected>${selected.modules}</raft.selected>
@@ -477,6 +489,7 @@
            Writes target/gradescope.zip, which Gradescope needs to grade the lesson. -->
       <id>gradescope</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <groups>gradescope</groups>
         <raft.selected>${selected.modules}</raft.selected>
         <lint.failOnWarning>false</lint.failOnWarning>
@@ -488,6 +501,7 @@
            -Dsim.seed=42 shows a run of the lesson's simulation instead. -->
       <id>trace</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.classes>**/*TraceCommand.java</test.classes>
         <raft.selected>${selected.modules}</raft.selected>
         <surefire.useFile>false</surefire.useFile>
@@ -498,6 +512,7 @@
            Writes docs/play.html, which contains the servers of all lessons as JavaScript. -->
       <id>page</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.classes>**/PlayPageCommand.java</test.classes>
         <test.heap>2g</test.heap>
         <test.jit/>
@@ -508,6 +523,7 @@
            Runs the benchmarks instead of the tests. ClusterBenchmark describes the options -Dbench.… -->
       <id>bench</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.classes>**/*Benchmark.java</test.classes>
         <surefire.timeout>0</surefire.timeout>
         <test.jit/>
@@ -518,6 +534,7 @@
            Kills processes while they write, and shows which log stores lose data. Kill9Experiment describes the options -Dkill9.… -->
       <id>kill9</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.classes>**/Kill9Experiment.java</test.classes>
         <surefire.timeout>0</surefire.timeout>
       </properties>
@@ -527,6 +544,7 @@
            For simulations that run for minutes or hours. See docs/simulation.md. -->
       <id>long</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <surefire.timeout>0</surefire.timeout>
         <test.jit/>
       </properties>
@@ -536,6 +554,7 @@
            Sends a snapshot of 1 GiB between servers that have less memory than that. -->
       <id>large</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.classes>**/LargeSnapshotTest.java</test.classes>
         <surefire.timeout>0</surefire.timeout>
         <test.heap>256m</test.heap>

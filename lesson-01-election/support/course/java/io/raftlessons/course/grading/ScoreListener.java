@@ -1,5 +1,6 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.console.QuietTests;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.exercise.StudentCode;
@@ -67,7 +68,10 @@ public final class ScoreListener extends GradeListener {
 
   @Override
   public void testPlanExecutionFinished(TestPlan plan) {
-    finished(grades());
+    // The score of the reference would only repeat that the tests have passed.
+    if (StudentImplementation.isChosen() || !QuietTests.isQuiet(plan)) {
+      finished(grades());
+    }
   }
 
   void finished(List<Grade> grades) {
