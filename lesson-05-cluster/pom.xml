@@ -117,19 +117,9 @@
             <outputPaths><tar>${project.build.directory}/raft-lessons-${project.version}-image.tar</tar></outputPaths>
             <containerizingMode>packaged</containerizingMode>
             <container>
-              <mainClass>io.raftlessons.cluster.Main</mainClass>
+              <!-- The script is in src/dist/image. It chooses the options of the JVM. -->
+              <entrypoint><arg>/usr/local/bin/cluster</arg></entrypoint>
               <args><arg>node</arg></args>
-              <!-- The options that the launcher gives a node (see NodeCommand), with two differences: the heap follows the memory limit of the container, and the JVM chooses the garbage collector. The other half of the memory is for network buffers, classes and threads. -->
-              <jvmFlags>
-                <jvmFlag>--enable-native-access=ALL-UNNAMED</jvmFlag>
-                <jvmFlag>-XX:MaxRAMPercentage=50</jvmFlag>
-                <jvmFlag>-XX:MetaspaceSize=64m</jvmFlag>
-                <jvmFlag>-XX:+ExitOnOutOfMemoryError</jvmFlag>
-                <jvmFlag>-XX:-UsePerfData</jvmFlag>
-                <jvmFlag>-XX:Tier3InvocationThreshold=16</jvmFlag>
-                <jvmFlag>-XX:Tier0InvokeNotifyFreqLog=4</jvmFlag>
-                <jvmFlag>-Dlogback.configurationFile=logback.xml</jvmFlag>
-              </jvmFlags>
               <!-- The user has no name in the image. Its group is root, because the directories of a new volume belong to root. -->
               <user>10001:0</user>
               <volumes><volume>/data</volume></volumes>

@@ -42,6 +42,11 @@ public final class ClusterConfig {
     return setting.type().parse().apply(text(setting));
   }
 
+  /** Returns whether a flag, a variable or the file gives the setting a value. */
+  public boolean isSet(Setting<?> setting) {
+    return values.containsKey(setting.name());
+  }
+
   /** Returns a sentence for each setting that is valid, but may not mean what the user intends. */
   public List<String> warnings() {
     return warnings;

@@ -70,6 +70,30 @@ final class NodeCommand {
 
   /** Returns the options for the JVM of a node. */
   static List<String> jvmOptions(ClusterConfig config) {
+    List<String> options = new ArrayList<>(List.of("-Xmx" + config.heap()));
+    if (config.get(Settings.JVM_OPTIONS).stream()
+        .noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
+      // It suits a small heap on a machine that three nodes share. The JVM accepts one collector.
+      options.add("-XX:+UseSerialGC");
+    }
+    options.addAll(commonOptions(config));
+    return options;
+  }
+
+  /**
+   * Returns the options for the JVM of a node that has a container to itself. The JVM chooses the
+   * garbage collector. Unless the heap is set, it is half of the container's memory. The other half
+   * is for network buffers, classes and threads.
+   */
+  static List<String> containerJvmOptions(ClusterConfig config) {
+    List<String> options = new ArrayList<>();
+    options.add(config.isSet(Settings.HEAP) ? "-Xmx" + config.heap() : "-XX:MaxRAMPercentage=50");
+    options.addAll(commonOptions(config));
+    return options;
+  }
+
+  /** Returns the options of every node. The user's options are the last ones, so that they win. */
+  private static List<String> commonOptions(ClusterConfig config) {
     // MetaspaceSize avoids a full collection while classes are loaded, which would happen during
     // the first election. After an OutOfMemoryError the JVM exits, because a hung node is worse
     // than a dead one. Perf data is off, because the JVM maps it to a file in /tmp, and a slow disk
@@ -79,7 +103,6 @@ final class NodeCommand {
     List<String> options =
         new ArrayList<>(
             List.of(
-                "-Xmx" + config.heap(),
                 "-XX:MetaspaceSize=64m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:-UsePerfData",
@@ -87,11 +110,6 @@ final class NodeCommand {
                 "-XX:Tier0InvokeNotifyFreqLog=4",
                 "-Dsun.net.inetaddr.ttl=3",
                 "-Dlogback.configurationFile=logback.xml"));
-    if (config.get(Settings.JVM_OPTIONS).stream()
-        .noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
-      // It suits a small heap on a machine that three nodes share. The JVM accepts one collector.
-      options.add("-XX:+UseSerialGC");
-    }
     if (hasHugePagesOnRequest()) {
       // In a virtual machine, translating the addresses of small pages slows down every call.
       options.add("-XX:+UseTransparentHugePages");

@@ -9,6 +9,7 @@ import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -34,11 +35,18 @@ final class RunNodeCommand extends BaseCommand {
               hidden = true,
               description =
                   "Only prints the options with which the script 'cluster' starts the JVM.")
-          boolean printJvmOptions)
+          boolean printJvmOptions,
+      @Option(
+              names = "--container",
+              hidden = true,
+              description = "Prints the options for a node that has a container to itself.")
+          boolean container)
       throws InterruptedException {
     ClusterConfig config = config();
     if (printJvmOptions) {
-      out().println(String.join(" ", NodeCommand.jvmOptions(config)));
+      List<String> options =
+          container ? NodeCommand.containerJvmOptions(config) : NodeCommand.jvmOptions(config);
+      out().println(String.join(" ", options));
       return 0;
     }
     warnOfForeignVariables();
