@@ -257,8 +257,8 @@ public abstract class AbstractLogServer implements LogServer {
     copies.forEach(
         (segment, copy) -> {
           if (copy.begin().getPartition() == partition) {
-            // Also if no record is deleted: the copy store can then drop older entries about the
-            // copy.
+            // Write this even if no record is deleted, so that the copy store can drop its older
+            // entries about the copy.
             TrimCopy trim = copy.trim(firstToKeep(copy, lsn));
             step.write(CopyChange.newBuilder().setSegment(segment).setTrim(trim).build());
           }

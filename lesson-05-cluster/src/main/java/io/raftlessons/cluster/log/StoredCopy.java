@@ -102,7 +102,10 @@ final class StoredCopy {
     }
   }
 
-  /** Notes whether the writer may still add records. Those of other segments leave the memory. */
+  /**
+   * Notes whether the writer may still add records. If the segment is not open, the copy drops its
+   * records from memory.
+   */
   void isOpenSegment(boolean open) {
     if (!open) {
       recentLimit = 0;

@@ -92,7 +92,9 @@ public final class CertificateDirectory {
     return HexFormat.of().formatHex(token) + "\n";
   }
 
-  /** Returns when the authority's certificate expires. Those of nodes expire no later. */
+  /**
+   * Returns when the authority's certificate expires. No node's certificate is valid for longer.
+   */
   public Instant validUntil() {
     return authority.own().certificate().getNotAfter().toInstant();
   }

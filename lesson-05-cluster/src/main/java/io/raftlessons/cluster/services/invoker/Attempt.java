@@ -38,7 +38,7 @@ final class Attempt {
 
   private static final long SUSPENDS_WITHIN_NANOS = 1_000_000_000;
 
-  /** Time after which a command is appended again that is certainly not in the log. */
+  /** The pause before a refused command, which is certainly not in the log, is appended again. */
   private static final long AGAIN_NANOS = 50_000_000;
 
   private final EventLoop loop;
@@ -63,7 +63,7 @@ final class Attempt {
   private EventLoop.@Nullable Timer patience;
   private final EventLoop.Timer hint;
 
-  /** Whether a command is not applied yet. */
+  /** Whether this attempt has appended a command that is not applied yet. */
   private boolean appending;
 
   /** When the last message was sent or received, by the clock of the loop. */
@@ -207,7 +207,7 @@ final class Attempt {
     }
   }
 
-  /** The invocation has ended. Cuts the stream if the service is still working on it. */
+  /** Notes that the invocation has ended, and cuts the stream if the service still works on it. */
   void invocationEnded() {
     if (!finished) {
       abort();
@@ -447,8 +447,8 @@ final class Attempt {
       reported = true;
       endRequest();
       if (!streamEnded) {
-        // The service should end its half, too. An open stream would occupy the slot of another
-        // attempt.
+        // The service should end its half of the stream, too. While the stream is open, it
+        // occupies a slot that another attempt may need.
         patience = loop.schedule(options.silence().toNanos(), stream::abort);
       }
       over.accept(this);
@@ -457,7 +457,8 @@ final class Attempt {
 
   /**
    * Asks the service to suspend if no message has passed for this time, because another invocation
-   * needs the slot. A service that may be about to start is left alone.
+   * needs the slot. A service that has not answered yet is not asked, because it may still be
+   * starting.
    *
    * @return whether the service has been asked within the last second, so that it may still do so
    */
@@ -483,7 +484,7 @@ final class Attempt {
     return answered || start.journalSize() > 1;
   }
 
-  /** Begins to wait again, because a message has passed in one direction. */
+  /** Restarts the inactivity timer, because a message has passed in one direction. */
   private void active() {
     lastMessage = loop.now();
     waitFor(options.inactivity(), () -> askToSuspend(options.abort()));

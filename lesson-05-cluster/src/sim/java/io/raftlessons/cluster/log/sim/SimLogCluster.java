@@ -29,7 +29,7 @@ final class SimLogCluster implements Check {
   /**
    * The settings of a run.
    *
-   * @param copy storeFileBytes the size of a file of the copy store; only whole files are deleted
+   * @param copyStoreFileBytes the size of a file of the copy store; only whole files are deleted
    */
   record Settings(int nodes, int partitions, LogConfig log, int copyStoreFileBytes) {}
 
