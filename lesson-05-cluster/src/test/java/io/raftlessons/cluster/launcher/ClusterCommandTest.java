@@ -132,6 +132,14 @@ class ClusterCommandTest {
   }
 
   @Test
+  void nodeWarnsOfARepeatedKeyBeforeItStarts() throws IOException {
+    Path file = Files.writeString(temporary.resolve("cluster.properties"), "heap = 1g\nheap = 2G");
+    Result result = cluster.run("node", "--config", file.toString());
+    assertThat(result.out()).startsWith("warning: ").contains("the last value counts: '2G'");
+    assertFails(result, "does not know which node it runs");
+  }
+
+  @Test
   void scriptLeavesDataDirectoryToTheConfigurationFile() throws Exception {
     Map<String, String> environment =
         runPackagedNode("env").stream()
