@@ -42,7 +42,7 @@ public final class QuietTests implements TestExecutionListener {
    */
   private static final class CurrentErrorsHandler extends ConsoleHandler {
     @Override
-    public void publish(LogRecord record) {
+    public synchronized void publish(LogRecord record) {
       if (isLoggable(record)) {
         System.err.print(getFormatter().format(record));
       }
