@@ -130,7 +130,7 @@ public final class ClusterConfig {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port(node, listener);
   }
 
-  /** Returns where in S3 snapshots are copied to; empty if they stay on the nodes. */
+  /** Returns where in S3 snapshots are uploaded to; empty if they stay on the nodes. */
   public Optional<SnapshotDestination> snapshotDestination() {
     return SnapshotDestination.parse(get(Settings.SNAPSHOT_DESTINATION));
   }

@@ -357,7 +357,7 @@ public final class Settings {
           "worker.snapshots.destination",
           "s3://raft/snapshots",
           SnapshotDestination.TYPE,
-          "The place to which snapshots are copied, in addition to the nodes' own directories. A cluster that "
+          "The bucket to which snapshots are uploaded, in addition to the nodes' own directories. A cluster that "
               + "loses all its nodes can be restored from there.");
 
   public static final Setting<Integer> SNAPSHOT_INTERVAL =
@@ -367,12 +367,12 @@ public final class Settings {
           ValueType.number("a number", 1, 1_000_000_000),
           "The number of records after which a node takes a snapshot.");
 
-  public static final Setting<Duration> SNAPSHOT_COPY_INTERVAL =
+  public static final Setting<Duration> SNAPSHOT_UPLOAD_INTERVAL =
       add(
           "worker.snapshots.snapshot-interval",
           "1m",
           ValueType.time("0m", "1440m"),
-          "The minimum time between two copies to the destination, for each 16 MiB of the snapshot,"
+          "The minimum time between two uploads to the destination, for each 16 MiB of the snapshot,"
               + " because stores bill requests and traffic. `cluster snapshot` does not wait for it.");
 
   public static final Setting<Integer> SNAPSHOTS_RETAINED =

@@ -69,18 +69,17 @@ final class Exchange {
     return path == null ? "" : path;
   }
 
-  /** Returns the decoded segments of the path. */
-  List<String> segments() {
-    return segments(path());
+  /** Returns the decoded parts of the path. */
+  List<String> pathParts() {
+    return pathParts(path());
   }
 
   /**
-   * Returns the decoded segments of a path, at least one. A key may contain a slash, written as
-   * %2F. Clients may begin the path with several slashes and end it with one. {@code
-   * /restate/call/...} and {@code /restate/send/...} are other forms of {@code /...} and {@code
-   * /.../send}.
+   * Returns the decoded parts of a path, at least one. A key may contain a slash, written as %2F.
+   * Clients may begin the path with several slashes and end it with one. {@code /restate/call/...}
+   * and {@code /restate/send/...} are other forms of {@code /...} and {@code /.../send}.
    */
-  static List<String> segments(String path) {
+  static List<String> pathParts(String path) {
     int begin = 0;
     while (path.startsWith("/", begin)) {
       begin++;
@@ -91,14 +90,14 @@ final class Exchange {
       plain =
           plain.replaceFirst("^restate/call/", "").replaceFirst("^restate/send/(.*)", "$1/send");
     }
-    List<String> segments = Arrays.asList(plain.split("/", -1));
-    segments.replaceAll(segment -> segment.contains("%") ? decode(segment) : segment);
-    return segments;
+    List<String> parts = Arrays.asList(plain.split("/", -1));
+    parts.replaceAll(part -> part.contains("%") ? decode(part) : part);
+    return parts;
   }
 
-  private static String decode(String segment) {
+  private static String decode(String part) {
     try {
-      return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
+      return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw HttpError.badRequest("a % in the path must be followed by two hexadecimal digits");
     }

@@ -275,7 +275,7 @@ public final class Ingress implements AutoCloseable {
     CompletableFuture<?> answered;
     try {
       answered =
-          registered.isPresent() && registered.get().serves(exchange.segments().get(0))
+          registered.isPresent() && registered.get().serves(exchange.pathParts().get(0))
               ? registered.get().serve(exchange)
               : builtIn.serve(exchange);
     } catch (Throwable e) {

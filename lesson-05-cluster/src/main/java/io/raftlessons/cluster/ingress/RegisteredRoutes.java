@@ -46,23 +46,23 @@ final class RegisteredRoutes {
     /**
      * Finds the handler of a path.
      *
-     * @param segments the decoded segments of the path
+     * @param parts the decoded parts of the path
      * @throws HttpError if the service is not registered or has no such handler
      */
-    static Target find(ServiceDirectory directory, List<String> segments) {
-      String service = segments.get(0);
+    static Target find(ServiceDirectory directory, List<String> parts) {
+      String service = parts.get(0);
       ServiceDirectory.Entry entry = directory.services().get(service);
       if (entry == null) {
         throw notFound("there is no service " + service);
       }
       int expected = directory.isKeyed(service) ? 3 : 2;
-      boolean send = segments.size() == expected + 1 && segments.get(expected).equals("send");
-      if (segments.size() != (send ? expected + 1 : expected)) {
+      boolean send = parts.size() == expected + 1 && parts.get(expected).equals("send");
+      if (parts.size() != (send ? expected + 1 : expected)) {
         throw notFound(
             "the path must be /%s/%s, and /send may follow"
                 .formatted(service, expected == 3 ? "KEY/HANDLER" : "HANDLER"));
       }
-      String name = segments.get(expected - 1);
+      String name = parts.get(expected - 1);
       Handler handler =
           directory
               .handler(service, name)
@@ -71,7 +71,7 @@ final class RegisteredRoutes {
                       notFound(
                           "service %s has the handlers %s"
                               .formatted(service, String.join(", ", handlers(entry)))));
-      return new Target(service, expected == 3 ? segments.get(1) : "", handler, send);
+      return new Target(service, expected == 3 ? parts.get(1) : "", handler, send);
     }
 
     private static List<String> handlers(ServiceDirectory.Entry entry) {
@@ -120,7 +120,7 @@ final class RegisteredRoutes {
     if (!METHODS.contains(exchange.method())) {
       throw HttpError.wrongMethod(METHODS);
     }
-    List<String> path = exchange.segments();
+    List<String> path = exchange.pathParts();
     if (path.get(0).equals(RestateRoutes.PREFIX)) {
       return restate.serve(exchange);
     }

@@ -40,7 +40,7 @@ final class RestateRoutes {
 
   /** Starts to serve a request. */
   CompletableFuture<?> serve(Exchange exchange) {
-    List<String> path = exchange.segments();
+    List<String> path = exchange.pathParts();
     String last = path.get(path.size() - 1);
     return switch (path.size() < 2 ? "" : path.get(1)) {
       case "health" -> health(exchange);

@@ -136,7 +136,7 @@ final class Services {
 
   /** Starts the call. The future completes when the answer is known; no thread waits for it. */
   CompletableFuture<?> serve(Exchange exchange) {
-    List<String> path = exchange.segments();
+    List<String> path = exchange.pathParts();
     Handler handler = find(path);
     String key = handler.keyed() ? key(path.get(1)) : "";
     if (!handler.methods().contains(exchange.method())) {

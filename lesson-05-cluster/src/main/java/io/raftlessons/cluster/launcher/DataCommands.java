@@ -379,16 +379,16 @@ final class DataCommands extends BaseCommand {
   }
 
   private void check(ClusterConfig config) {
-    String place =
+    String destination =
         config.snapshotDestination().map(found -> found + " at " + config.s3Endpoint()).orElse("");
     try {
       BucketAccess.during(
           config,
           directory(),
           () -> S3SnapshotStore.test(config, passed -> out().println("ok: " + passed)));
-      out().printf("%s can store the snapshots%n", place);
+      out().printf("%s can store the snapshots%n", destination);
     } catch (IOException e) {
-      throw new CommandException(place + " cannot store snapshots: " + e.getMessage(), e);
+      throw new CommandException(destination + " cannot store snapshots: " + e.getMessage(), e);
     }
   }
 

@@ -146,7 +146,7 @@ final class NodeProcess implements AutoCloseable {
             new Archive(
                 host.loop("archive"),
                 destination,
-                Archive.Options.every(config.get(Settings.SNAPSHOT_COPY_INTERVAL)),
+                Archive.Options.every(config.get(Settings.SNAPSHOT_UPLOAD_INTERVAL)),
                 directory.resolve(Node.LOG),
                 config.get(Settings.SNAPSHOT_MAX_LOG_SIZE)));
   }

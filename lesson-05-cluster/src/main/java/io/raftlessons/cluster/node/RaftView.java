@@ -9,6 +9,7 @@ import io.raftlessons.cluster.admin.ClusterView.Sending;
 import io.raftlessons.cluster.admin.Health;
 import io.raftlessons.cluster.admin.NodeView;
 import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
@@ -155,7 +156,7 @@ record RaftView(
     node.capacity().keyWarning().ifPresent(problems::add);
     node.version().warning().ifPresent(problems::add);
     problems.addAll(calls().problems());
-    archive.flatMap(copies -> copies.status().warning()).ifPresent(problems::add);
+    archive.map(Archive::status).flatMap(ArchiveStatus::warning).ifPresent(problems::add);
     tls.flatMap(own -> own.problem(Instant.now())).ifPresent(problems::add);
     return problems;
   }
@@ -164,11 +165,11 @@ record RaftView(
    * Returns one sentence for each problem.
    *
    * @param refused members whose disks this leader refuses, with the reason
-   * @param copies second processes that use a member's name, with the address where they listen
+   * @param clones second processes that use a member's name, with the address where they listen
    * @param refusals nodes that refuse connections from this node, with the reason
    */
   static List<String> problems(
-      Map<String, String> refused, Map<String, String> copies, Map<String, String> refusals) {
+      Map<String, String> refused, Map<String, String> clones, Map<String, String> refusals) {
     List<String> problems = new ArrayList<>();
     refused.forEach(
         (name, why) -> {
@@ -177,10 +178,10 @@ record RaftView(
               "this leader ignores the votes and acknowledgements of %s: %s. Replace the node: 'cluster remove %d', then 'cluster add %d'"
                   .formatted(name, why, number, number));
         });
-    copies.forEach(
+    clones.forEach(
         (name, address) ->
             problems.add(
-                "a second process at %s uses the name %s and is refused. It probably runs on a copy of the data of %s: stop it"
+                "a second process at %s uses the name %s and is refused. It probably runs on a clone of the data of %s: stop it"
                     .formatted(address, name, name)));
     refusals.forEach((name, why) -> problems.add("%s refuses this node: %s".formatted(name, why)));
     return problems;

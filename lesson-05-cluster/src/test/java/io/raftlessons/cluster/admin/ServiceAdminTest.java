@@ -2,6 +2,7 @@ package io.raftlessons.cluster.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.services.invoker.CannedService;
 import io.raftlessons.cluster.services.invoker.Discovery;
@@ -327,7 +328,7 @@ class ServiceAdminTest {
   @Test
   void listsNameThePartitionThatDidNotAnswerAndChangesAreRefused() throws Exception {
     String id = callVisits();
-    partitions.silent.add(2);
+    partitions.silent.add(Place.of(1));
     int commands = partitions.commands();
 
     assertThat(send("GET", "/invocations", "").body())

@@ -23,7 +23,7 @@ class OddRequestTextTest {
   @Test
   void anyPathIsReadOrRefusedQuickly() {
     OddTexts.check(
-        HEAD, HttpError.class, Exchange::segments, "/restate/send/Bank/a%2Fb/add", "//Bank/add/");
+        HEAD, HttpError.class, Exchange::pathParts, "/restate/send/Bank/a%2Fb/add", "//Bank/add/");
   }
 
   @Test

@@ -51,7 +51,7 @@ class RegisteredCallTest {
   })
   void pathNamesServiceKeyAndHandler(
       String path, String service, String key, String handler, boolean send) {
-    Target call = Target.find(DIRECTORY, Exchange.segments(path));
+    Target call = Target.find(DIRECTORY, Exchange.pathParts(path));
     assertThat(call.service()).isEqualTo(service);
     assertThat(call.key()).isEqualTo(key);
     assertThat(call.handler().getName()).isEqualTo(handler);
@@ -73,7 +73,7 @@ class RegisteredCallTest {
       })
   void unknownPathIsAnsweredWith404AndTheRightForm(String path, String message) {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> Target.find(DIRECTORY, Exchange.segments(path)))
+        .isThrownBy(() -> Target.find(DIRECTORY, Exchange.pathParts(path)))
         .satisfies(e -> assertThat(e.getMessage()).startsWith(message))
         .satisfies(e -> assertThat(e.code()).isEqualTo(404));
   }
@@ -82,7 +82,7 @@ class RegisteredCallTest {
   @CsvSource({"/Counter/100%/get", "/Counter/%zz/get", "/%G/get"})
   void incompletePercentSignIsABadRequest(String path) {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> Target.find(DIRECTORY, Exchange.segments(path)))
+        .isThrownBy(() -> Target.find(DIRECTORY, Exchange.pathParts(path)))
         .withMessage("a % in the path must be followed by two hexadecimal digits")
         .satisfies(e -> assertThat(e.code()).isEqualTo(400));
   }

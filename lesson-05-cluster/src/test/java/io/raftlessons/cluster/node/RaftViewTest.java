@@ -18,7 +18,7 @@ class RaftViewTest {
             "this leader ignores the votes and acknowledgements of node-2: its disk was restored."
                 + " Replace the node: 'cluster remove 2', then 'cluster add 2'",
             "a second process at 10.0.0.9:5122 uses the name node-3 and is refused. It probably runs"
-                + " on a copy of the data of node-3: stop it",
+                + " on a clone of the data of node-3: stop it",
             "node-4 refuses this node: UNAVAILABLE: busy");
   }
 

@@ -23,10 +23,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -43,8 +43,8 @@ public final class LocalPartitions {
   /** All commands, in the order in which this node has applied them. */
   final List<Logged> log = new ArrayList<>();
 
-  /** The numbers of the places that answer no reads. */
-  public final Set<Integer> silent = new TreeSet<>();
+  /** The places that answer no reads. */
+  public final Set<Place> silent = new HashSet<>();
 
   private final int partitions;
   long time = 1_000;
@@ -96,7 +96,7 @@ public final class LocalPartitions {
 
   private synchronized <T extends @Nullable Object> CompletableFuture<T> read(
       Place place, Function<ServiceMachine, T> query) {
-    return silent.contains(place.number())
+    return silent.contains(place)
         ? CompletableFuture.failedFuture(new IllegalStateException("no leader is known"))
         : CompletableFuture.completedFuture(query.apply(machines.at(place)));
   }
