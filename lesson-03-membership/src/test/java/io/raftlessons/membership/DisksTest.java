@@ -371,7 +371,7 @@ class DisksTest {
 
   /**
    * Until a leader has recorded the disks, no server notices that a member has another disk.
-   * docs/members.md describes this limit.
+   * docs/architecture.md describes this limit.
    */
   @Test
   void emptiedDiskIsNotDetectedBeforeDisksAreRecorded() {
