@@ -12,6 +12,7 @@ import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeRun;
+import io.raftlessons.course.lab.launcher.Launcher;
 import io.raftlessons.script.ScriptException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,8 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the commands of the script {@code lab} that need the classes of a lesson. The script starts
- * this class in the directory of the lesson, and has already checked the number of arguments.
+ * Runs the commands of the script {@code lab} that need the classes of a lesson. {@link Launcher}
+ * starts this class in the directory of the lesson, and has already checked the number of
+ * arguments.
  *
  * <p>The exit code is 0 if nothing failed, 1 if a test failed or the student's files do not
  * compile, 2 if an argument is wrong, and 3 if {@code watch} needs a new JVM.
@@ -30,16 +32,19 @@ import java.util.List;
 public final class Lab {
   private static final int FAILED = 1;
   private static final int WRONG_ARGUMENT = 2;
-  private static final int START_AGAIN = 3;
+
+  /** The start of the line in which a trace command prints the path of its page. */
+  private static final String TRACE = "trace: ";
 
   private Lab() {}
 
   public static void main(String[] args) throws IOException, InterruptedException {
+    Launcher.resolveClassPath();
     int status;
     try {
       if (args.length > 0 && args[0].equals("watch")) {
         watch(List.of(args).subList(1, args.length));
-        status = START_AGAIN;
+        status = Launcher.START_AGAIN;
       } else {
         status = run(List.of(args)) ? 0 : FAILED;
       }
@@ -70,8 +75,7 @@ public final class Lab {
       case "hunt":
         return LabTests.tagged("BugsTest", "hunt");
       case "trace":
-        System.setProperty(args.get(1).matches("\\d+") ? "sim.seed" : "scenario", args.get(1));
-        return LabTests.named(List.of("\\w+TraceCommand"));
+        return trace(args.get(1));
       case "play":
         LabPlay.run(args.subList(1, args.size()));
         return true;
@@ -85,9 +89,9 @@ public final class Lab {
   }
 
   /**
-   * Runs all graded tests on a complete solution, without a score. The script lets Java archive the
-   * classes that this run loads. The student's files would load too few, because the tests of an
-   * exercise only run when it is written.
+   * Runs all graded tests on a complete solution, without a score. The launcher lets Java archive
+   * the classes that this run loads. The student's files would load too few, because the tests of
+   * an exercise only run when it is written.
    */
   private static boolean rehearse() throws IOException {
     Path solution = Path.of("target/lab/rehearsal");
@@ -95,6 +99,29 @@ public final class Lab {
     System.setProperty("raft.exercises", solution.toString());
     System.setProperty("grade.seeds", "4");
     return gradeOnce(List.of("*"), System.out);
+  }
+
+  /** Writes the page of a scenario or a seed, and opens it. Prints the output only on a failure. */
+  private static boolean trace(String name) {
+    System.setProperty(name.matches("\\d+") ? "sim.seed" : "scenario", name);
+    PrintStream out = System.out;
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(output, true, UTF_8));
+    boolean written = false;
+    try {
+      written = LabTests.named(List.of("\\w+TraceCommand"));
+    } finally {
+      System.setOut(out);
+      if (!written) {
+        out.print(output.toString(UTF_8));
+      }
+    }
+    for (String line : output.toString(UTF_8).lines().toList()) {
+      if (written && line.startsWith(TRACE)) {
+        Browser.open(Path.of(line.substring(TRACE.length())).toUri().toString());
+      }
+    }
+    return written;
   }
 
   /** Adds the methods of an exercise, or of all exercises, to the student's files. */

@@ -35,7 +35,7 @@ final class LabPlay {
   /** Serves the page until the JVM ends. */
   static void run(List<String> args) throws IOException, InterruptedException {
     Supplier<String> page = start(args);
-    System.out.println("play: " + page.get()); // lab.sh opens this address
+    Browser.open(page.get());
     System.out.println("Press Ctrl-C to stop.");
     new CountDownLatch(1).await();
   }

@@ -3,40 +3,53 @@ package io.raftlessons.course.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.bugs.MutantCompiler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the script {@code lab} in a repository without classes. Two scripts replace Maven and Java:
- * the first one succeeds, and the second one prints its arguments.
+ * Runs the script {@code lab} with the real launcher in a repository without classes. A script
+ * replaces Maven, and a class that prints its arguments replaces {@link Lab}.
  */
+@Tag("slow")
+@DisabledOnOs(OS.WINDOWS)
 class LabScriptTest {
-  private static final String SCRIPT = "lesson-01-election/support/course/lab/lab.sh";
+  private static final String COURSE = "lesson-01-election/support/course/";
+  private static final String LAUNCHER = "io/raftlessons/course/lab/launcher";
   private static final String MAVEN =
       """
       #!/bin/sh
       [ "$1" != -v ] || exit 0
-      for lesson in lesson-0[12]*; do
-        echo "[INFO] Building $lesson 0.1.0 [2/5]"
-        mkdir -p $lesson/target/lab $lesson/target/test-classes
-        echo /a.jar > $lesson/target/lab/dependencies
-      done
+      echo "[INFO] Building $5 0.1.0 [2/5]"
+      mkdir -p $5/target/test-classes
+      echo "$PWD/compiled" > $5/target/lab/dependencies
       """;
-  private static final String JAVA =
+  private static final String LAB =
       """
-      #!/bin/sh
-      echo "java in ${PWD##*/}:${*#*.Lab}"
+      package io.raftlessons.course.lab;
+      import java.io.File;
+      public class Lab {
+        public static void main(String[] args) throws Exception {
+          long parent = ProcessHandle.current().parent().get().pid();
+          System.out.println(new File("").getAbsoluteFile().getName() + ": " + String.join("|", args)
+              + " x=" + System.getProperty("x") + (parent == Long.getLong("test") ? "" : " in a second JVM"));
+          boolean again = args[0].equals("watch") && new File("src/Saved.java").createNewFile();
+          System.exit(again ? 3 : 1);
+        }
+      }
       """;
 
   @TempDir Path directory;
@@ -48,111 +61,84 @@ class LabScriptTest {
   void makeRepository() throws IOException {
     root = directory.resolve("my lessons");
     Path original = Lesson.current().directory().resolveSibling("");
-    for (Lesson lesson : Lesson.in(original)) {
-      Path copy = root.resolve(lesson.name());
-      for (String sources : List.of("src/main", "src/test/java/some", "src/exercise/java")) {
-        Files.createDirectories(copy.resolve(sources));
-      }
-      write(copy.resolve("pom.xml"), "");
+    for (String file :
+        List.of(COURSE + "lab", COURSE + "java/" + LAUNCHER, "lesson-01-election/lab")) {
+      copy(original.resolve(file), root.resolve(file));
     }
-    for (String file : List.of(SCRIPT, "lesson-01-election/lab", "lesson-02-replication/lab")) {
-      Files.createDirectories(root.resolve(file).resolveSibling(""));
-      Files.copy(original.resolve(file), root.resolve(file));
+    copy(Path.of("target/test-classes", LAUNCHER), root.resolve("compiled/" + LAUNCHER));
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      Files.write(
+          root.resolve("compiled/io/raftlessons/course/lab/Lab.class"),
+          compiler
+              .compile(Map.of("Lab.java", LAB), IllegalStateException::new)
+              .get(Lab.class.getName()));
     }
-    write(root.resolve("pom.xml"), "");
-    write(root.resolve("lesson-01-election/src/exercise/exercises.txt"), "id: 1.3\n");
-    write(root.resolve("lesson-02-replication/src/exercise/exercises.txt"), "id: 2.3\n");
-    write(root.resolve("mvnw"), MAVEN);
-    write(root.resolve("jdk/bin/java"), JAVA);
-    write(root.resolve("lesson-02-replication/src/test/bugs/R01.bug"), "");
-    write(root.resolve("lesson-02-replication/src/test/scripts/figure8.script"), "");
-    write(root.resolve("lesson-02-replication/src/test/java/some/CommitTest.java"), "");
+    write("lesson-01-election/pom.xml", "");
+    write("lesson-02-replication/pom.xml", "");
+    write("lesson-01-election/src/exercise/exercises.txt", "id: 1.3\n");
+    write("lesson-02-replication/src/exercise/exercises.txt", "id: 2.3\n");
+    write("mvnw", MAVEN);
   }
 
-  private static void write(Path file, String text) throws IOException {
+  private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to.resolveSibling(""));
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+
+  private void write(String path, String text) throws IOException {
+    Path file = root.resolve(path);
     Files.createDirectories(file.resolveSibling(""));
     Files.writeString(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private Run lab(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("./lab"));
+    List<String> command = new ArrayList<>(List.of("lesson-01-election/lab"));
+    command.add("-Dtest=" + ProcessHandle.current().pid());
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(root.resolve("lesson-01-election").toFile())
-            .redirectErrorStream(true);
-    builder.environment().put("JAVA_HOME", root.resolve("jdk").toString());
-    builder.environment().keySet().removeAll(List.of("DISPLAY", "WAYLAND_DISPLAY"));
+        new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Run(process.waitFor(), output);
   }
 
   @Test
-  void mavenRunsOnlyWhenFilesOutsideOfTheExercisesChange() throws Exception {
-    Path lesson = root.resolve("lesson-01-election");
-    assertThat(lab().output()).startsWith("First call").contains("  lesson-01-election\n");
-    assertThat(lab()).isEqualTo(new Run(0, "java in lesson-01-election:\n"));
-    write(lesson.resolve("src/exercise/java/My.java"), "class My {}");
-    assertThat(lab().output()).startsWith("java in");
-    write(lesson.resolve("src/main/Added.java"), "");
-    Files.setLastModifiedTime(lesson.resolve("src/main/Added.java"), FileTime.fromMillis(0));
-    assertThat(lab().output()).startsWith("Files outside of src/exercise have changed");
-    assertThat(lab().output()).startsWith("java in");
+  void mavenAndASecondJvmRunOnlyIfNecessary() throws Exception {
+    assertThat(lab("1.3").output()).startsWith("First call").contains("  lesson-01-election\n");
+    write("lesson-01-election/src/exercise/java/My.java", "class My {}");
+    assertThat(lab("1.3", "-Dx=a b", "c d"))
+        .isEqualTo(new Run(1, "lesson-01-election: 1.3|c d x=a b\n"));
+
+    assertThat(lab("2.3", "-Dx=a b").output())
+        .startsWith("lab: running this in lesson-02-replication\nFirst call")
+        .endsWith("lesson-02-replication: 2.3 x=a b in a second JVM\n");
+
+    Run watch = lab("watch");
+    assertThat(watch.output()).containsSubsequence(": watch", "have changed", ": watch");
+    assertThat(watch.status()).isEqualTo(1);
+
+    root = Files.move(root, directory.resolve("moved"));
+    assertThat(lab("1.3").output()).startsWith("Files outside of src/exercise have changed");
+    assertThat(lab("1.3")).isEqualTo(new Run(1, "lesson-01-election: 1.3 x=null\n"));
   }
 
   @Test
-  void addressOfAPlayIsPrintedIfThereIsNoBrowser() throws Exception {
-    write(
-        root.resolve("jdk/bin/java"),
-        "#!/bin/sh\necho 'play: http://127.0.0.1:9/?token=1'\nexit 2");
-    Run run = lab("play");
-    assertThat(run.status()).isEqualTo(2);
-    assertThat(run.output()).endsWith("in a browser: http://127.0.0.1:9/?token=1\n");
-  }
-
-  @Test
-  void failedBuildPrintsItsErrorsAndIsRepeated() throws Exception {
-    write(root.resolve("mvnw"), "#!/bin/sh\n[ \"$1\" = -v ] || { echo '[ERROR] no pom'; exit 1; }");
+  void launcherWorksWithoutABuildAndFollowsItsSources() throws Exception {
+    write("mvnw", "#!/bin/sh\n[ \"$1\" = -v ] || { echo '[ERROR] no pom'; exit 1; }");
+    assertThat(lab("hint")).isEqualTo(new Run(2, "lab: name an exercise: ./lab hint 1.3\n"));
     for (int call = 0; call < 2; call++) {
       Run run = lab();
       assertThat(run.status()).isEqualTo(2);
-      assertThat(run.output()).contains("[ERROR] no pom\nlab: Maven failed").doesNotContain("java");
+      assertThat(run.output()).contains("[ERROR] no pom\nlab: Maven failed");
     }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "1.3, lesson-01-election: 1.3",
-    "2.3, lesson-02-replication: 2.3",
-    "hint 2.3, lesson-02-replication: hint 2.3",
-    "bug R01, lesson-02-replication: bug R01",
-    "bug E99, lesson-01-election: bug E99",
-    "reference CommitTest#some, lesson-02-replication: reference CommitTest#some",
-    "1.3 duplicateVotesCountOnce, lesson-01-election: 1.3" + " duplicateVotesCountOnce",
-    "hunt, lesson-01-election: hunt",
-    "play, lesson-01-election: play",
-    "play 42 --mine, lesson-01-election: play 42 --mine",
-    "play --port 8000 figure8, lesson-02-replication: play --port 8000 figure8",
-    "play --bug R01, lesson-02-replication: play --bug R01",
-  })
-  void commandRunsInTheLessonOfItsArgument(String arguments, String java) throws Exception {
-    Run run = lab(arguments.split(" "));
-    assertThat(run.output()).endsWith("java in " + java + "\n");
-    assertThat(run.status()).isZero();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "hint, name an exercise",
-    "bug, name a bug",
-    "trace, name a scenario",
-    "reference, name a test",
-  })
-  void wrongCommandIsExplainedWithoutABuild(String arguments, String message) throws Exception {
-    Run run = lab(arguments.split(" "));
-    assertThat(run.status()).isEqualTo(2);
-    assertThat(run.output()).startsWith("lab: " + message).hasLineCount(1);
+    Path source = root.resolve(COURSE + "java/" + LAUNCHER + "/Launcher.java");
+    Files.writeString(source, Files.readString(source).replace("Usage:", "Updated usage:"));
+    assertThat(lab("help").output()).startsWith("Updated usage: ./lab").contains("./lab hint 1.3");
   }
 }

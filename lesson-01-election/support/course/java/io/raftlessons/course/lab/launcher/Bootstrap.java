@@ -1,0 +1,83 @@
+package io.raftlessons.course.lab.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.spi.ToolProvider;
+
+/**
+ * Compiles the launcher for the lesson in the working directory, and writes the options with which
+ * Java starts the launcher. Java runs this file as source code, which takes a second. So the file
+ * runs only in a lesson that has no launcher or an outdated one, and it uses no other class.
+ */
+final class Bootstrap {
+  /** The directory of the launcher's sources, relative to any lesson. */
+  static final String SOURCES =
+      "../lesson-01-election/support/course/java/io/raftlessons/course/lab/launcher";
+
+  /** The directory of the launcher's files, relative to the lesson. */
+  static final String STATE = "target/lab";
+
+  /** The file with the options for Java, relative to the lesson. The scripts contain this name. */
+  static final String OPTIONS = STATE + "/java.args";
+
+  /** System property with the {@link #version()} of the sources of the running launcher. */
+  static final String VERSION = "lab.launcher";
+
+  /** The start of the names of the directories in {@link #STATE} that contain classes. */
+  static final String CLASSES = "classes-";
+
+  private Bootstrap() {}
+
+  public static void main(String[] args) throws IOException {
+    String version = version();
+    Path classes = Files.createTempDirectory(Files.createDirectories(Path.of(STATE)), CLASSES);
+    List<String> javac =
+        new ArrayList<>(List.of("--release", "17", "-proc:none", "-d", classes.toString()));
+    for (File source : sources()) {
+      javac.add(source.getPath());
+    }
+    ToolProvider compiler = ToolProvider.findFirst("javac").orElseThrow();
+    if (compiler.run(System.err, System.err, javac.toArray(new String[0])) != 0) {
+      System.exit(2);
+    }
+    Path options = classes.resolve("java.args");
+    Files.write(
+        options,
+        List.of("-D" + VERSION + "=" + version, "-cp", STATE + "/" + classes.getFileName()));
+    Files.move(options, Path.of(OPTIONS), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Returns a text that changes whenever a source file of the launcher changes. */
+  static String version() throws IOException {
+    long hash = 0;
+    for (File source : sources()) {
+      hash += Arrays.hashCode(Files.readAllBytes(source.toPath()));
+    }
+    return Long.toHexString(hash);
+  }
+
+  private static List<File> sources() throws IOException {
+    File[] files = new File(SOURCES).listFiles();
+    if (files == null) {
+      throw new IOException("cannot list " + new File(SOURCES).getAbsolutePath());
+    }
+    List<File> sources = new ArrayList<>();
+    for (File file : files) {
+      String name = file.getName();
+      // The hyphen excludes package-info.java, and the dot the temporary files of editors.
+      if (name.endsWith(".java")
+          && !name.endsWith("Test.java")
+          && !name.contains("-")
+          && !name.startsWith(".")) {
+        sources.add(file);
+      }
+    }
+    return sources;
+  }
+}

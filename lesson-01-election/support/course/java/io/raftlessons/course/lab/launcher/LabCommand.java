@@ -1,0 +1,169 @@
+package io.raftlessons.course.lab.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The arguments of {@code ./lab}, and the lesson in which the command runs. Exercises, bugs,
+ * scenarios and tests belong to a lesson. If the script's own lesson does not have the one that the
+ * arguments name, the command runs in the lesson that has it.
+ *
+ * @param options the arguments that begin with {@code -D}
+ * @param words all other arguments
+ */
+record LabCommand(Path lesson, List<String> options, List<String> words) {
+  private static final String LESSON = "lesson-0";
+
+  /** Lists the scenarios whose names differ from those of their scripts. */
+  private static final String SCENARIOS =
+      "lesson-01-election/support/course/resources/io/raftlessons/course/trace/scenarios.txt";
+
+  /**
+   * Parses the arguments of the script in a lesson.
+   *
+   * @throws LaunchException if an argument is missing, or if there is no such exercise
+   */
+  static LabCommand parse(Path here, List<String> args) throws IOException {
+    List<String> options = new ArrayList<>();
+    List<String> words = new ArrayList<>();
+    for (String arg : args) {
+      (arg.startsWith("-D") && !arg.equals("-D") && !arg.startsWith("-D=") ? options : words)
+          .add(arg);
+    }
+    return new LabCommand(new LabCommand(here, options, words).owner(), options, words);
+  }
+
+  /** Returns the first word, or "" if there is none. */
+  String name() {
+    return word(0);
+  }
+
+  private String word(int index) {
+    return index < words.size() ? words.get(index) : "";
+  }
+
+  /** Returns the number of a lesson, such as {@code 1}. */
+  static String number(Path lesson) {
+    return String.valueOf(lesson.getFileName()).substring(LESSON.length(), LESSON.length() + 1);
+  }
+
+  /** Returns the directories of a lesson and of all other lessons, in their order. */
+  static List<Path> allLessons(Path lesson) throws IOException {
+    try (Stream<Path> files = Files.list(lesson.resolveSibling(""))) {
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).startsWith(LESSON))
+          .filter(file -> Files.exists(file.resolve("pom.xml")))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private Path owner() throws IOException {
+    switch (name()) {
+      case "hint", "start", "solution":
+        require(
+            words.size() >= 2, "name an exercise: ./lab %s %s.3".formatted(name(), number(lesson)));
+        return word(1).equals("--all") ? lesson : ofExercise(word(1));
+      case "bug":
+        require(words.size() == 2, "name a bug: ./lab bug E10. docs/bug-zoo.md lists them");
+        return ofBug(word(1));
+      case "trace":
+        require(words.size() == 2, "name a scenario or a seed: ./lab trace figure8");
+        return ofScenario(word(1));
+      case "play":
+        return ofPlay();
+      case "reference":
+        require(words.size() >= 2, "name a test: ./lab reference VotingTest");
+        return ofTest(word(1).replaceFirst("[#$].*", "") + ".java");
+      default:
+        String first = word(name().equals("watch") ? 1 : 0);
+        return first.matches("[1-9]\\..*") ? ofExercise(first) : lesson;
+    }
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new LaunchException(message);
+    }
+  }
+
+  /** Fails at once if there is no such exercise, so that the user does not wait for a build. */
+  private Path ofExercise(String id) throws IOException {
+    List<String> known = new ArrayList<>();
+    for (Path each : allLessons(lesson)) {
+      for (String line : lines(each.resolve("src/exercise/exercises.txt"))) {
+        if (line.startsWith("id: ")) {
+          known.add(line.substring("id: ".length()).strip());
+        }
+      }
+      if (known.contains(id)) {
+        return each;
+      }
+    }
+    throw new LaunchException(
+        "there is no exercise '" + id + "'. The exercises are " + String.join(" ", known));
+  }
+
+  private Path ofBug(String id) throws IOException {
+    return withFile("src/test/bugs/" + id + ".bug");
+  }
+
+  private Path ofScenario(String name) throws IOException {
+    String script = name;
+    for (String line : lines(lesson.resolveSibling(SCENARIOS))) {
+      if (line.startsWith(name + " ")) {
+        script = line.substring(line.lastIndexOf(' ') + 1);
+      }
+    }
+    return withFile("src/test/scripts/" + script + ".script");
+  }
+
+  /** Returns the lesson of the scenario, or that of the bug if no scenario is named. */
+  private Path ofPlay() throws IOException {
+    Path ofBug = lesson;
+    for (int i = 1; i < words.size(); i++) {
+      if (word(i - 1).equals("--bug")) {
+        ofBug = ofBug(word(i));
+      } else if (!word(i - 1).equals("--port") && !word(i).startsWith("-")) {
+        return ofScenario(word(i));
+      }
+    }
+    return ofBug;
+  }
+
+  private Path ofTest(String file) throws IOException {
+    return first(
+        each ->
+            Stream.of("src/test/java", "support/runtime/test", "support/simulator/test")
+                .anyMatch(root -> contains(each.resolve(root).toFile(), file)));
+  }
+
+  private static boolean contains(File directory, String name) {
+    File[] files = directory.listFiles();
+    return files != null
+        && Stream.of(files).anyMatch(file -> file.getName().equals(name) || contains(file, name));
+  }
+
+  /** Uses {@link File}, because on Windows a {@link Path} rejects characters that users type. */
+  private Path withFile(String path) throws IOException {
+    return first(each -> new File(each.toFile(), path).exists());
+  }
+
+  private Path first(Predicate<Path> matches) throws IOException {
+    return Stream.concat(Stream.of(lesson), allLessons(lesson).stream())
+        .filter(matches)
+        .findFirst()
+        .orElse(lesson);
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+  }
+}

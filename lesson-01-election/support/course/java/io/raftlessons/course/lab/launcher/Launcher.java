@@ -1,0 +1,167 @@
+package io.raftlessons.course.lab.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The main class of the scripts {@code lab} and {@code lab.cmd}, which start Java in the directory
+ * of their lesson with the options in {@link Bootstrap#OPTIONS}.
+ *
+ * <p>After a build these options contain the lesson's whole class path. So if no source file has
+ * changed, the command runs in this JVM. In all other cases the launcher builds the lesson if
+ * necessary, and runs the command in a second JVM.
+ */
+public final class Launcher {
+  /** The exit code with which {@code watch} asks for a new JVM. */
+  public static final int START_AGAIN = 3;
+
+  /** System property that forbids a build, because the JVM is itself a step of a build. */
+  static final String REHEARSAL = "lab.rehearsal";
+
+  private static final String LAB = "io.raftlessons.course.lab.Lab";
+  private static final String USAGE =
+      """
+      Usage: ./lab [COMMAND]
+
+        ./lab                  grades all exercises of this lesson
+        ./lab #.3              says which method to write in exercise $n.3, and then grades it
+        ./lab start #.3        puts this method into your file. start --all adds those of all exercises
+        ./lab solution #.3     prints the reference's method when yours passes, or with --now
+        ./lab watch [#.3]      grades again whenever you save a file, until you press Ctrl-C
+        ./lab debug [#.3]      waits for a debugger before it grades
+        ./lab duplicateVotesCountOnce
+                               runs only this graded test, and shows all that your code printed
+        ./lab hint #.3         prints the next of three hints
+        ./lab bug E10          puts a known bug into the reference and runs the tests that detect it
+        ./lab hunt             runs your own tests (My...Test.java) against all bugs of this lesson
+        ./lab trace figure8    makes a page that shows a scenario step by step, and opens it
+        ./lab play             opens a page on which you steer the servers by hand, and explains it
+        ./lab play figure8     plays a scenario, and you continue it. A number plays random steps
+        ./lab play --mine      plays with your servers, and --bug E10 with servers that have this bug
+        ./lab reference VotingTest
+                               runs a test on the reference
+        ./lab help             prints this text
+
+      You write the files in src/exercise/java. The exit code is 0 if nothing failed, 1 if a test failed
+      or your files do not compile, and 2 if the command is wrong.
+      """;
+  private static final String DEBUG =
+      """
+      Set a breakpoint in your file, then attach a debugger to port %s of this machine:
+        IntelliJ IDEA  run the configuration "Attach to lab debug"
+        VS Code        the same, under Run and Debug
+      Java waits until the debugger is attached. LAB_PORT=5006 ./lab debug uses another port.
+      """;
+
+  private final Path here = Path.of("").toAbsolutePath();
+
+  private Launcher() {}
+
+  public static void main(String[] args) throws Throwable {
+    try {
+      System.exit(new Launcher().run(List.of(args)));
+    } catch (LaunchException e) {
+      System.err.println("lab: " + e.getMessage());
+      System.exit(2);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  private int run(List<String> args)
+      throws IOException, InterruptedException, ReflectiveOperationException {
+    if (!Bootstrap.version().equals(System.getProperty(Bootstrap.VERSION))
+        && !Boolean.getBoolean(REHEARSAL)) {
+      return runWithNewLauncher(args);
+    }
+    LabCommand command = LabCommand.parse(here, args);
+    if (List.of("help", "-h", "--help").contains(command.name())) {
+      System.out.print(USAGE.replace("#", LabCommand.number(here)));
+      return 0;
+    }
+    if (!command.lesson().equals(here)) {
+      System.err.println("lab: running this in " + command.lesson().getFileName());
+    }
+    LessonBuild build = new LessonBuild(command.lesson());
+    switch (command.name()) {
+      case "watch":
+        return watch(command, build);
+      case "debug":
+        return debug(command, build);
+      default:
+        return command.lesson().equals(here)
+                && (build.isInThisJvm() || Boolean.getBoolean(REHEARSAL))
+            ? runInThisJvm(command)
+            : runInNewJvm(build, command.options(), command.words());
+    }
+  }
+
+  /** An outdated launcher may not know how to build the lessons after an update. */
+  private int runWithNewLauncher(List<String> args) throws IOException, InterruptedException {
+    if (Processes.run(Processes.java(here, List.of(Bootstrap.SOURCES + "/Bootstrap.java"))) != 0) {
+      throw new LaunchException("the launcher in " + Bootstrap.SOURCES + " does not compile");
+    }
+    return runMain(here, List.of(), Launcher.class.getName(), args);
+  }
+
+  private static int watch(LabCommand command, LessonBuild build)
+      throws IOException, InterruptedException {
+    int status;
+    do {
+      status = runInNewJvm(build, command.options(), command.words());
+    } while (status == START_AGAIN);
+    return status;
+  }
+
+  private static int debug(LabCommand command, LessonBuild build)
+      throws IOException, InterruptedException {
+    String chosen = System.getenv("LAB_PORT");
+    String port = chosen == null || chosen.isEmpty() ? "5005" : chosen;
+    System.out.print(DEBUG.formatted(port));
+    List<String> options = new ArrayList<>(command.options());
+    options.add("-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + port);
+    return runInNewJvm(build, options, command.words().subList(1, command.words().size()));
+  }
+
+  /** Calls {@code Lab} by reflection, because the launcher is compiled without that class. */
+  private static int runInThisJvm(LabCommand command) throws ReflectiveOperationException {
+    for (String option : command.options()) {
+      String[] setting = option.substring("-D".length()).split("=", 2);
+      System.setProperty(setting[0], setting.length == 2 ? setting[1] : "");
+    }
+    Object args = command.words().toArray(new String[0]);
+    Class.forName(LAB).getMethod("main", String[].class).invoke(null, args);
+    return 0;
+  }
+
+  private static int runInNewJvm(LessonBuild build, List<String> options, List<String> args)
+      throws IOException, InterruptedException {
+    build.update();
+    return runMain(build.lesson(), options, LAB, args);
+  }
+
+  private static int runMain(Path lesson, List<String> options, String main, List<String> args)
+      throws IOException, InterruptedException {
+    List<String> all = new ArrayList<>(List.of("@" + Bootstrap.OPTIONS));
+    all.addAll(options);
+    all.add(main);
+    all.addAll(args);
+    return Processes.run(Processes.java(lesson, all));
+  }
+
+  /**
+   * Makes the property {@code java.class.path} absolute, because tests pass it to JVMs in other
+   * directories. {@link LessonBuild} writes relative paths, so that a clone can be moved.
+   */
+  public static void resolveClassPath() {
+    List<String> entries = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      entries.add(new File(entry).getAbsolutePath());
+    }
+    System.setProperty("java.class.path", String.join(File.pathSeparator, entries));
+  }
+}

@@ -1,0 +1,166 @@
+package io.raftlessons.course.lab.launcher;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the compiled classes of a lesson up to date, and writes the options with which Java runs
+ * them. The options are in a file, because Windows limits the length of a command line. Each build
+ * writes its jars into a new directory, because Windows cannot replace a file that a JVM uses.
+ *
+ * @param lesson the absolute path of the lesson
+ */
+record LessonBuild(Path lesson) {
+  /** System property with the {@link SourceFingerprint} of the build that a JVM runs. */
+  private static final String FINGERPRINT = "lab.sources";
+
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xlog:disable",
+          "-ea",
+          "-Xmx768m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages",
+          "-Dfile.encoding=UTF-8",
+          "-Dline.separator=\n", // reports and traces are equal on all systems
+          "-Dtest.seconds=12",
+          "-Dsim.log=WARN");
+
+  /** Returns whether this JVM has the classes of the lesson's present sources. */
+  boolean isInThisJvm() throws IOException {
+    return SourceFingerprint.of(lesson).equals(System.getProperty(FINGERPRINT)) && hasTests();
+  }
+
+  private boolean hasTests() {
+    return Files.isDirectory(lesson.resolve("target/test-classes"));
+  }
+
+  /** Builds the lesson unless its last build has the present sources. */
+  void update() throws IOException, InterruptedException {
+    Path state = Files.createDirectories(lesson.resolve(Bootstrap.STATE));
+    try (FileChannel lock = FileChannel.open(state.resolve("lock"), CREATE, WRITE)) {
+      if (lock.tryLock() == null) {
+        System.err.println("Another ./lab is compiling this lesson: waiting for it ...");
+        lock.lock();
+      }
+      // A file that changes during the build changes the fingerprint, and is compiled again.
+      String sources = "-D" + FINGERPRINT + "=" + SourceFingerprint.of(lesson);
+      Path options = lesson.resolve(Bootstrap.OPTIONS);
+      if (!hasTests()
+          || !Files.exists(options)
+          || !new String(Files.readAllBytes(options), Maven.NATIVE).contains(quoted(sources))) {
+        build(state, sources);
+      }
+    }
+  }
+
+  private void build(Path state, String sources) throws IOException, InterruptedException {
+    Path rehearsalLog = state.resolve("rehearsal.log");
+    System.err.println(
+        Files.exists(rehearsalLog)
+            ? "Files outside of src/exercise have changed: compiling with Maven ..."
+            : "First call: compiling with Maven. This takes a minute, and longer if Maven has to download.");
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
+    options.add(sources);
+    options.add("-D" + Bootstrap.VERSION + "=" + Bootstrap.version());
+    List<Path> classPath = new Maven(lesson).compile();
+    Path directory = Files.createTempDirectory(state, Bootstrap.CLASSES);
+    options.addAll(List.of("-cp", pack(classPath, directory)));
+
+    // Java archives the classes that a grading loads, so that later calls need not verify them.
+    // Without an archive Java is only slower, so the result of this run does not matter.
+    String archive = relative(directory.resolve("classes.jsa"));
+    Path file = directory.resolve("java.args");
+    write(file, options, "-XX:ArchiveClassesAtExit=" + archive);
+    List<String> rehearse =
+        List.of(
+            "@" + relative(file),
+            "-D" + Launcher.REHEARSAL + "=true",
+            Launcher.class.getName(),
+            "rehearse");
+    Processes.run(
+        Processes.java(lesson, rehearse)
+            .redirectErrorStream(true)
+            .redirectOutput(rehearsalLog.toFile()));
+
+    write(file, options, "-XX:SharedArchiveFile=" + archive);
+    Files.move(file, lesson.resolve(Bootstrap.OPTIONS), StandardCopyOption.ATOMIC_MOVE);
+    deleteOtherBuilds(state, directory);
+  }
+
+  /** Replaces the directories of a class path by jars, because Java archives only from jars. */
+  private String pack(List<Path> classPath, Path directory) {
+    ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
+    List<String> entries = new ArrayList<>();
+    for (Path entry : classPath) {
+      if (Files.isDirectory(entry)) {
+        String name = lesson.resolveSibling("").relativize(entry).toString();
+        Path jar = directory.resolve(name.replace(File.separatorChar, '-') + ".jar");
+        String[] args = {
+          "--create", "--no-compress", "--file", jar.toString(), "-C", entry.toString(), "."
+        };
+        if (tool.run(System.err, System.err, args) != 0) {
+          throw new LaunchException("cannot write " + jar + ". Check that the disk has room");
+        }
+        entries.add(relative(jar));
+      } else {
+        entries.add(entry.toString());
+      }
+    }
+    return String.join(File.pathSeparator, entries);
+  }
+
+  private String relative(Path file) {
+    return lesson.relativize(file).toString();
+  }
+
+  private static void write(Path file, List<String> options, String archive) throws IOException {
+    Stream<String> all = Stream.concat(Stream.of(archive), options.stream());
+    Files.write(file, all.map(LessonBuild::quoted).toList(), Maven.NATIVE);
+  }
+
+  /** Quotes an option for an argument file of the command {@code java}. */
+  private static String quoted(String option) {
+    return '"' + option.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+  }
+
+  /**
+   * Deletes the jars of earlier builds. On Windows a jar that is in use stays until a later build.
+   * The classes that {@link Bootstrap} compiled stay while they run, because Java loads them late.
+   */
+  private static void deleteOtherBuilds(Path state, Path current) throws IOException {
+    Path running =
+        Path.of(System.getProperty("java.class.path").split(File.pathSeparator, 2)[0])
+            .toAbsolutePath();
+    try (Stream<Path> files = Files.list(state)) {
+      files
+          .filter(file -> String.valueOf(file.getFileName()).startsWith(Bootstrap.CLASSES))
+          .filter(file -> !file.equals(current) && !file.equals(running))
+          .forEach(file -> delete(file.toFile()));
+    }
+  }
+
+  private static void delete(File file) {
+    File[] children = file.listFiles();
+    if (children != null) {
+      Stream.of(children).forEach(LessonBuild::delete);
+    }
+    // Java makes an archive read-only, and Windows does not delete such a file.
+    if (!file.delete() && !(file.setWritable(true) && file.delete())) {
+      file.deleteOnExit();
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.raftlessons.course.lab.launcher;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Compiles a lesson and the earlier lessons with Maven, and shows the progress. */
+final class Maven {
+  /** The encoding in which other programs on this machine write and read text. */
+  static final Charset NATIVE = Charset.forName(System.getProperty("native.encoding"));
+
+  private static final boolean WINDOWS = File.separatorChar == '\\';
+  private static final String DEPENDENCIES = Bootstrap.STATE + "/dependencies";
+  private static final String BUILDING = "[INFO] Building ";
+  private static final int MAX_ERRORS = 15;
+  private static final int DOWNLOADS_PER_DOT = 20;
+
+  private final Path lesson;
+  private final Path log;
+  private int downloads;
+
+  Maven(Path lesson) {
+    this.lesson = lesson;
+    log = lesson.resolve(Bootstrap.STATE).resolve("maven.log");
+  }
+
+  /**
+   * Compiles the lesson with its tests, and returns the class path of the tests.
+   *
+   * @throws LaunchException if there is no Maven, or if the build fails
+   */
+  List<Path> compile() throws IOException, InterruptedException {
+    List<String> output = new ArrayList<>();
+    List<String> build =
+        List.of(
+            program(),
+            "-B",
+            "-Dspotless.check.skip=true",
+            "-Dlint.failOnWarning=false",
+            "-pl",
+            String.valueOf(lesson.getFileName()),
+            "-am",
+            "test-compile",
+            "dependency:build-classpath",
+            "-Dmdep.outputFile=" + DEPENDENCIES);
+    if (!succeeds(build, output)) {
+      output.stream()
+          .filter(line -> line.startsWith("[ERROR]"))
+          .limit(MAX_ERRORS)
+          .forEach(System.err::println);
+      throw new LaunchException("Maven failed. Its complete output is in " + log);
+    }
+    List<Path> classPath = new ArrayList<>();
+    classPath.add(lesson.resolve("target/test-classes"));
+    classPath.add(lesson.resolve("target/classes"));
+    for (String entry :
+        Files.readString(lesson.resolve(DEPENDENCIES)).strip().split(File.pathSeparator, -1)) {
+      classPath.add(Path.of(entry));
+    }
+    return classPath;
+  }
+
+  /** Returns the wrapper, or an installed Maven if the wrapper cannot download one. */
+  private String program() throws IOException, InterruptedException {
+    List<String> output = new ArrayList<>();
+    for (String program : List.of(WINDOWS ? ".\\mvnw.cmd" : "./mvnw", "mvn")) {
+      if (succeeds(List.of(program, "-v"), output)) {
+        return program;
+      }
+    }
+    output.forEach(System.err::println);
+    throw new LaunchException(
+        "the Maven wrapper could not fetch Maven, and there is no mvn on the path");
+  }
+
+  /**
+   * Runs a command in the root of the repository, and adds the lines that it prints to a list. The
+   * command contains no absolute path, because cmd.exe mangles quoted paths with blanks.
+   */
+  private boolean succeeds(List<String> words, List<String> output)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(WINDOWS ? List.of("cmd.exe", "/d", "/c") : List.of("env"));
+    command.addAll(words);
+    Process process =
+        Processes.start(
+            new ProcessBuilder(command)
+                .directory(lesson.resolveSibling("").toFile())
+                .redirectErrorStream(true));
+    process.getOutputStream().close();
+    try (BufferedReader in =
+            new BufferedReader(new InputStreamReader(process.getInputStream(), NATIVE));
+        Writer file = Files.newBufferedWriter(log)) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        output.add(line);
+        file.append(line).append('\n').flush();
+        showProgress(line);
+      }
+    }
+    return process.waitFor() == 0;
+  }
+
+  /** Shortens the output of Maven to a line for each lesson and some dots for the downloads. */
+  private void showProgress(String line) {
+    if (line.startsWith(BUILDING + "lesson-")) {
+      System.err.println("  " + line.substring(BUILDING.length()).replaceFirst(" .*", ""));
+    } else if (line.contains("Downloaded from") && ++downloads % DOWNLOADS_PER_DOT == 0) {
+      System.err.print('.');
+      System.err.flush();
+    }
+  }
+}
