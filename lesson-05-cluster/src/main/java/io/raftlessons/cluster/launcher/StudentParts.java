@@ -145,7 +145,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
   private static SortedSet<String> open(List<Path> sources) throws IOException {
     SortedSet<String> open = new TreeSet<>();
     for (Path source : sources) {
-      for (String line : Files.readAllLines(source)) {
+      for (String line : ExerciseFile.read(source).lines()) {
         Matcher todo = OPEN.matcher(line);
         if (!line.strip().startsWith("//") && todo.find()) {
           open.add(todo.group(1));
@@ -163,6 +163,10 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
     if (compiler == null) {
       throw new CommandException("--mine needs a JDK: this Java has no compiler");
     }
+    List<ExerciseFile> units = new ArrayList<>();
+    for (Path source : sources) {
+      units.add(ExerciseFile.read(source));
+    }
     DiagnosticCollector<JavaFileObject> messages = new DiagnosticCollector<>();
     String classPath = System.getProperty("java.class.path") + File.pathSeparator + course;
     try (StandardJavaFileManager files =
@@ -175,7 +179,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
                   messages,
                   List.of("-d", into.toString(), "-cp", classPath, "-proc:none", "-nowarn", "-g"),
                   null,
-                  files.getJavaFileObjectsFromPaths(sources))
+                  units)
               .call();
       if (!compiled) {
         throw new CommandException("your exercises do not compile:\n" + errors(messages));

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a student's files are compiled for the nodes, and the messages if that fails. */
 @Tag("slow")
@@ -49,6 +52,17 @@ class StudentPartsTest {
     assertThat(parts.lessons()).containsExactly(1, 2);
     assertThat(parts.describe()).isEqualTo("the parts of lessons 1, 2 are yours");
     assertThat(parts.classes().orElseThrow().resolve("p/MyElection.class")).exists();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
+  void exerciseIsCompiledInTheEncodingsThatEditorsSave(String charset) throws IOException {
+    String mark = charset.startsWith("UTF") ? "\uFEFF" : "";
+    Files.writeString(
+        repository.resolve("lesson-01-x/src/exercise/java/p/My.java"),
+        mark + "package p;\r\n// J\u00FCrgen\r\nclass MyOther { }",
+        Charset.forName(charset));
+    assertThat(compile("1").classes().orElseThrow().resolve("p/MyOther.class")).exists();
   }
 
   @Test
