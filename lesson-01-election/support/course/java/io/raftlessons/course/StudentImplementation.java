@@ -88,10 +88,15 @@ public final class StudentImplementation {
     return root == null ? lesson.directory().resolve("src/exercise/java") : Path.of(root);
   }
 
-  /** Returns the student's files, without the tests. */
+  /**
+   * Returns the student's files, without the tests. The files of the empty page are graded apart,
+   * so that a mistake in them does not stop the exercises.
+   */
   public static List<Path> files(Lesson lesson) throws IOException {
     try (Stream<Path> all = Files.walk(root(lesson))) {
       return all.filter(file -> file.getFileName().toString().matches("My\\w*(?<!Test)\\.java"))
+          .filter(file -> !file.resolveSibling("").endsWith("emptypage"))
+          .filter(file -> !file.endsWith("MyRaft.java"))
           .sorted()
           .toList();
     }

@@ -103,10 +103,12 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
     return files;
   }
 
-  /** Returns whether the file is a part and not a test, which a student may have added. */
+  /** Returns whether the file is a part, and neither a test nor a file of the empty page. */
   private static boolean isPart(Path file) {
     String name = String.valueOf(file.getFileName());
-    return name.endsWith(".java") && !name.endsWith("Test.java");
+    return name.endsWith(".java")
+        && !name.endsWith("Test.java")
+        && !file.resolveSibling("").endsWith("emptypage");
   }
 
   private static List<Integer> named(String wanted, Map<Integer, List<Path>> files)
