@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * @param minutes the time that the exercise takes, approximately
  * @param stars the difficulty, from 1 to 3
  * @param place where the lesson's text describes the exercise, such as {@code README, step 4}
- * @param hints three hints: a first idea, the rule, and the pseudocode
  */
 public record Assignment(
     String id,
@@ -30,13 +29,11 @@ public record Assignment(
     String rules,
     int minutes,
     int stars,
-    String place,
-    List<String> hints) {
+    String place) {
   private static final String FILE = "src/exercise/exercises.txt";
 
   public Assignment {
     methods = List.copyOf(methods);
-    hints = List.copyOf(hints);
   }
 
   /** Returns the exercises of a lesson in their order; empty if it has none. */
@@ -91,8 +88,7 @@ public record Assignment(
             fields.take("rules"),
             number(fields, "minutes"),
             number(fields, "stars"),
-            place(fields),
-            List.of(fields.take("hint"), fields.take("hint-2"), fields.take("hint-3")));
+            place(fields));
     fields.end();
     return assignment;
   }
@@ -128,6 +124,11 @@ public record Assignment(
                         + id
                         + ". The exercises are "
                         + assignments.stream().map(Assignment::id).toList()));
+  }
+
+  /** Returns the lesson that contains this exercise. */
+  Lesson lesson() {
+    return methods.get(0).part().lesson();
   }
 
   /** Returns the rules, the place and the time in one line. */

@@ -19,11 +19,6 @@ class AssignmentTest {
       minutes: 20
       stars: 2
       step: 4
-      hint: think
-      hint-2: read
-      hint-3:
-          do a
-            then b
       """;
 
   private static List<Assignment> parse(String text) {
@@ -34,7 +29,6 @@ class AssignmentTest {
   void exercisesAreParsedInTheirOrder() {
     List<Assignment> two = parse(ONE + "\n" + ONE.replace("1.1", "1.2").replace("First", "Second"));
     assertThat(two).extracting(Assignment::title).containsExactly("First", "Second");
-    assertThat(two.get(0).hints()).containsExactly("think", "read", "do a\n  then b");
     assertThat(Assignment.find(two, "1.2").summary())
         .isEqualTo("RV-2. README, step 4; about 20 minutes.");
     assertThat(parse(ONE.replace("step: 4", "chapter: chapters/5.1-x.md")).get(0).summary())
@@ -48,7 +42,7 @@ class AssignmentTest {
     assertBroken(ONE.replace("stars: 2\n", ""), "exercises.txt: 'stars' is missing");
     assertBroken(ONE.replace("20", "soon"), "exercises.txt: 'minutes' is not a number: soon");
     assertBroken(ONE + "colour: red\n", "exercises.txt: unknown keys: [colour]");
-    assertBroken(ONE + "\n" + ONE.replace("step: 4", "step"), "line 20 is neither");
+    assertBroken(ONE + "\n" + ONE.replace("step: 4", "step"), "line 15 is neither");
   }
 
   @Test
