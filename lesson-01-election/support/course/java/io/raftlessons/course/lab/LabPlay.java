@@ -21,9 +21,9 @@ import java.util.function.Supplier;
  */
 final class LabPlay {
   private static final String USAGE =
-      "Usage: ./lab play [SCENARIO|SEED] [--mine|--bug ID] [--port N]";
+      "Usage: ./lab play [SCENARIO|FILE|SEED] [--mine|--bug ID] [--port N]";
 
-  /** The name of a script, the seed of a random play, or "". */
+  /** The name of a scenario, the path of a script file, the seed of a random play, or "". */
   private String name = "";
 
   private int port;

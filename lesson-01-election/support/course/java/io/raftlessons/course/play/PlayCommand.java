@@ -5,11 +5,13 @@ import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.trace.Scenarios;
 import io.raftlessons.script.Script;
+import java.io.File;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -23,7 +25,8 @@ public final class PlayCommand {
   /**
    * Starts the server of the page for the lesson in the working directory.
    *
-   * @param name the name of a script, the seed of a random play, or "" for the lesson's first scene
+   * @param name the name of a scenario, the path of a script file, the seed of a random play, or ""
+   *     for the lesson's first scene
    * @param port the port, or 0 for any free one
    * @throws UsageException if there is no such script, if the servers cannot start, or if the port
    *     is in use
@@ -70,6 +73,9 @@ public final class PlayCommand {
     if (name.matches("\\d{1,18}")) {
       return RandomPlay.of(lesson, Long.parseLong(name));
     }
+    if (name.endsWith(".script") || new File(name).isFile()) {
+      return ofFile(lesson, new File(name));
+    }
     Scenarios.Place place = Scenarios.find(name);
     Path file =
         Lesson.current()
@@ -82,5 +88,28 @@ public final class PlayCommand {
           name + " cannot be played by hand. './lab trace " + name + "' shows it step by step");
     }
     return PlayStart.of(lesson, Script.parse(place.name() + ".script", TextFile.readString(file)));
+  }
+
+  /** Reads a script, or a file that has only commands and comments, one on each line. */
+  private static PlayStart ofFile(LessonPlay lesson, File file) throws IOException {
+    if (!file.isFile()) {
+      throw new UsageException(
+          "there is no file "
+              + file
+              + (file.isAbsolute() ? "" : " in " + Path.of("").toAbsolutePath()));
+    }
+    String text = TextFile.readString(file.toPath());
+    List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+    if (lines.contains("----")) {
+      Script script = Script.parse(file.getName(), text);
+      boolean hasTrace = script.blocks().stream().anyMatch(block -> !block.expected().isEmpty());
+      return hasTrace ? PlayStart.of(lesson, script) : PlayStart.of(script);
+    }
+    if (lines.stream().allMatch(line -> line.startsWith("#"))) {
+      throw new UsageException(file + " has no commands. Begin with: cluster n1 n2 n3");
+    }
+    return lines.get(0).startsWith("#")
+        ? new PlayStart(lines.get(0).substring(1).strip(), lines.subList(1, lines.size()), -1)
+        : new PlayStart(file.getName(), lines, -1);
   }
 }

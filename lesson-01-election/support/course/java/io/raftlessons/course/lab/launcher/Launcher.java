@@ -41,6 +41,7 @@ public final class Launcher {
         ./lab trace figure8    makes a page that shows a scenario step by step, and opens it
         ./lab play             opens a page on which you steer the servers by hand, and explains it
         ./lab play figure8     plays a scenario, and you continue it. A number plays random steps
+        ./lab play my.script   plays a script file. A relative path starts at the lesson's directory
         ./lab play --mine      plays with your servers, and --bug E10 with servers that have this bug
         ./lab reference VotingTest
                                runs a test on the reference
