@@ -89,7 +89,7 @@ public final class Actor implements StepObserver {
   }
 
   void start(Collection<String> voters) {
-    ScriptHost fresh = new ScriptHost(stage::now, random, stage::sent, stage::task);
+    ScriptHost fresh = new ScriptHost(stage::now, random, this::send, stage::task);
     fresh.slowDisk(slowDisk);
     fields.clear();
     role = Role.FOLLOWER;
@@ -103,6 +103,11 @@ public final class Actor implements StepObserver {
     }
     host = fresh;
     fresh.settle();
+  }
+
+  private void send(Envelope message) {
+    server.sent(message);
+    stage.sent(message);
   }
 
   /** Stops the server at once. The server loses everything that is not on its disk. */

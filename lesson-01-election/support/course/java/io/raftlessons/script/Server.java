@@ -2,6 +2,7 @@ package io.raftlessons.script;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -28,4 +29,10 @@ public interface Server {
 
   /** Writes a term without a vote to the disk of a server that is not running. */
   void storeTerm(long currentTerm);
+
+  /** Shows a message that this server sends to the checks that the server makes itself. */
+  default void sent(Envelope message) {}
+
+  /** Notifies the server's own checks that a command replaces its disk. */
+  default void diskReplaced(String id) {}
 }

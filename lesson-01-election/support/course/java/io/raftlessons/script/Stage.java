@@ -189,6 +189,7 @@ public final class Stage {
   /** Tells the checks that a stopped server has forgotten what was on its disk. */
   public void diskReplaced(Actor actor) {
     checked(check -> check.diskReplaced(actor.id()));
+    actor.server().diskReplaced(actor.id());
   }
 
   /** Starts a server from its disk. */

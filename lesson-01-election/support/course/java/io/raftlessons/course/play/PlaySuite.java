@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.bugs.MutantLoader;
 import io.raftlessons.course.play.Playback.Stop;
@@ -61,19 +62,20 @@ public abstract class PlaySuite {
       List<String> lines = new ArrayList<>(play().opening());
       lines.addAll(bug.commands());
       assertThat(rule(play().getClass(), lines)).as(bug.id()).isEmpty();
-      try (MutantCompiler compiler = new MutantCompiler()) {
-        ClassLoader mutant =
-            new MutantLoader(
-                compiler.compile(Lesson.current(), bug.bug()), getClass().getClassLoader());
-        assertThat(
-                (String)
-                    mutant
-                        .loadClass(PlaySuite.class.getName())
-                        .getMethod("rule", Class.class, List.class)
-                        .invoke(null, mutant.loadClass(play().getClass().getName()), lines))
-            .as(bug.id())
-            .isNotEmpty();
-      }
+      assertThat(ruleWithBug(bug.bug(), lines)).as(bug.id()).isNotEmpty();
+    }
+  }
+
+  /** Returns the rule that the last line breaks if the servers have a bug, or "" for none. */
+  protected final String ruleWithBug(Bug bug, List<String> lines) throws Exception {
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      ClassLoader mutant =
+          new MutantLoader(compiler.compile(Lesson.current(), bug), getClass().getClassLoader());
+      return (String)
+          mutant
+              .loadClass(PlaySuite.class.getName())
+              .getMethod("rule", Class.class, List.class)
+              .invoke(null, mutant.loadClass(play().getClass().getName()), lines);
     }
   }
 

@@ -13,6 +13,7 @@ import io.raftlessons.script.Server;
 import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.Violation;
 import io.raftlessons.wire.Entry;
+import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +81,16 @@ public abstract class LogServer implements Server {
         observer.failed(cause);
       }
     };
+  }
+
+  @Override
+  public final void sent(Envelope message) {
+    checks.sent(message);
+  }
+
+  @Override
+  public final void diskReplaced(String id) {
+    checks.diskReplaced(id);
   }
 
   /**

@@ -14,6 +14,7 @@ public final class MembershipWording implements Wording {
   public String message(Envelope message) {
     return switch (message.getBodyCase()) {
       case TIMEOUT_NOW -> "TimeoutNow term=" + message.getTerm();
+      case STORAGE_REFUSED -> "StorageRefused term=" + message.getTerm();
       case REQUEST_VOTE ->
           replication.message(message)
               + (message.getRequestVote().getLeadershipTransfer() ? " for a transfer" : "");
