@@ -55,12 +55,17 @@ public abstract class ScriptSuite {
   void tracesShowEveryFieldOfTheReference() throws IOException {
     for (Path file : scripts(lesson())) {
       Script script = Script.parse(String.valueOf(file.getFileName()), TextFile.readString(file));
-      if (!Boolean.getBoolean("scripts.update")) {
+      if (!Boolean.getBoolean("scripts.update") && !hasOtherTraces(script.file())) {
         assertThat(play(script))
             .as("%s has other traces. To update the file, use -Dscripts.update=true", script.file())
             .isEqualTo(script.blocks().stream().map(Script.Block::expected).toList());
       }
     }
+  }
+
+  /** Returns whether the servers of a later lesson do more in a script, and a test says what. */
+  protected boolean hasOtherTraces(String file) {
+    return false;
   }
 
   /**

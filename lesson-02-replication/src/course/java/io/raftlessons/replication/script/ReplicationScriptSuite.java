@@ -61,7 +61,7 @@ public abstract class ReplicationScriptSuite extends ScriptSuite {
   }
 
   @Test
-  void hungDisk() throws IOException {
+  protected void hungDisk() throws IOException {
     replay("hung-disk");
   }
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * request.
  */
 class RequestDigestTest {
-  /** A put with the unknown field 5, which a newer server may have set. */
-  private static final String NEWER_PUT = "5a060a016b1201312807";
+  /** A put with the unknown field 6, which a newer server may have set. */
+  private static final String NEWER_PUT = "5a060a016b1201313007";
 
   private final RequestDigest digest = new RequestDigest();
 
@@ -64,7 +64,7 @@ class RequestDigestTest {
     assertThat(digest.of(newer)).isEqualTo(digest.of(older));
   }
 
-  /** The schema of a later release, whose Request has a field 5. */
+  /** The schema of a later release, whose Request has a field 6. */
   private static Descriptor newerRequest() throws Exception {
     FileDescriptorProto.Builder file = Request.getDescriptor().getFile().toProto().toBuilder();
     for (DescriptorProto.Builder message : file.getMessageTypeBuilderList()) {
@@ -72,7 +72,7 @@ class RequestDigestTest {
         message.addField(
             FieldDescriptorProto.newBuilder()
                 .setName("priority")
-                .setNumber(5)
+                .setNumber(6)
                 .setType(FieldDescriptorProto.Type.TYPE_INT32)
                 .setLabel(FieldDescriptorProto.Label.LABEL_OPTIONAL));
       }
