@@ -1,0 +1,250 @@
+package io.raftlessons.emptypage.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Comparator.comparingInt;
+
+import io.raftlessons.course.UsageException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Starts and kills the three {@link ServerProcess}es, and prints their reports. Thread-safe. */
+final class LocalCluster implements AutoCloseable {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xmx256m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-ea",
+          "-Dfile.encoding=UTF-8",
+          "-Dstderr.encoding=UTF-8",
+          "-Djdk.httpserver.maxConnections=128",
+          "-Dsun.net.httpserver.maxReqTime=10",
+          "-Dsun.net.httpserver.maxRspTime=20",
+          "-Dsun.net.httpserver.nodelay=true");
+
+  /** A running process and its reports. The lock of the cluster guards the fields. */
+  private static final class Server {
+    final String name;
+    final Process process;
+    final PrintStream input;
+
+    /** The ports; 0 until the server is ready. */
+    int httpPort;
+
+    int raftPort;
+
+    /** The term in which the server leads; 0 if it does not lead. */
+    int leaderTerm;
+
+    Server(String name, Process process) {
+      this.name = name;
+      this.process = process;
+      input = new PrintStream(process.getOutputStream(), true, UTF_8);
+    }
+  }
+
+  private final String raftClass;
+  private final String classPath;
+  private final Path data;
+  private final int firstPort;
+  private final PrintStream out;
+  private final Map<String, Server> running = new TreeMap<>();
+  private boolean closed;
+
+  /**
+   * @param firstPort the HTTP port of server a, which b and c follow; 0 for any free ports
+   */
+  LocalCluster(String raftClass, String classPath, Path data, int firstPort, PrintStream out) {
+    this.raftClass = raftClass;
+    this.classPath = classPath;
+    this.data = data;
+    this.firstPort = firstPort;
+    this.out = out;
+  }
+
+  /**
+   * Starts servers, and waits until each one is ready or has stopped.
+   *
+   * @throws UsageException if a port is in use
+   */
+  synchronized void start(List<String> names) throws IOException, InterruptedException {
+    requireFreePorts(names);
+    for (String name : closed ? List.<String>of() : names) {
+      Server server = new Server(name, launch(name));
+      running.put(name, server);
+      Process process = server.process;
+      follow(process.inputReader(UTF_8), line -> onReport(server, line), () -> {});
+      follow(
+          process.errorReader(UTF_8),
+          line -> out.println(name + ": " + line),
+          () -> onExit(server));
+    }
+    await(START_TIMEOUT, () -> running.values().stream().allMatch(each -> each.httpPort != 0));
+  }
+
+  private int httpPort(String name) {
+    return firstPort == 0 ? 0 : firstPort + StoreServer.NAMES.indexOf(name);
+  }
+
+  /** Throws a {@link UsageException} if the HTTP port of one of these servers is in use. */
+  void requireFreePorts(List<String> names) throws IOException {
+    for (String name : names) {
+      requireFree(httpPort(name));
+    }
+  }
+
+  private static void requireFree(int port) throws IOException {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.bind(new InetSocketAddress(HttpApi.HOST, port));
+    } catch (BindException e) {
+      throw new UsageException(
+          "cannot use port %d: %s. Stop the program that uses it, or let --port 0 choose free ports"
+              .formatted(port, e.getMessage()));
+    }
+  }
+
+  private Process launch(String name) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(JVM_OPTIONS);
+    command.add(ServerProcess.class.getName());
+    command.add(raftClass);
+    command.add(Integer.toString(StoreServer.NAMES.indexOf(name)));
+    command.add(data.resolve(name).toString());
+    command.add(Integer.toString(httpPort(name)));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("CLASSPATH", classPath); // Windows limits the command line
+    return builder.start();
+  }
+
+  /** Passes on the lines of a process, on a thread of their own. */
+  private static void follow(BufferedReader reader, Consumer<String> lines, Runnable atEnd) {
+    Runnable read =
+        () -> {
+          try (reader) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+              lines.accept(line);
+            }
+          } catch (IOException closedByKill) {
+            // Killing a process closes its streams, which is the same as their end.
+          }
+          atEnd.run();
+        };
+    Thread thread = new Thread(read, "server output");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private synchronized void onReport(Server server, String line) {
+    if (!running.containsValue(server)) {
+      return;
+    }
+    String[] words = line.split(" ", -1);
+    switch (words[0]) {
+      case "ready" -> {
+        server.httpPort = Integer.parseInt(words[1]);
+        server.raftPort = Integer.parseInt(words[2]);
+        out.println(describe(server.name));
+        for (Server peer : running.values()) {
+          if (peer.raftPort != 0) {
+            peer.input.println(server.name + " " + HttpApi.HOST + ":" + server.raftPort);
+            server.input.println(peer.name + " " + HttpApi.HOST + ":" + peer.raftPort);
+          }
+        }
+      }
+      case "leads" -> {
+        server.leaderTerm = Integer.parseInt(words[1]);
+        if (server.leaderTerm != 0) {
+          out.println(server.name + " is the leader of term " + server.leaderTerm);
+        }
+      }
+      default -> out.println(server.name + ": " + line); // a warning of the JVM
+    }
+    notifyAll();
+  }
+
+  private synchronized void onExit(Server server) {
+    if (running.remove(server.name, server)) {
+      server.process.destroyForcibly();
+      out.println(server.name + " has stopped");
+      notifyAll();
+    }
+  }
+
+  /** Kills a server like a crash, and waits for its end. Returns false if it does not run. */
+  synchronized boolean kill(String name) {
+    Server server = running.remove(name);
+    if (server != null) {
+      server.process.destroyForcibly().onExit().join();
+    }
+    return server != null;
+  }
+
+  synchronized List<String> running() {
+    return List.copyOf(running.keySet());
+  }
+
+  /** Returns the leader with the highest term. Waits for one while a majority runs. */
+  synchronized Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
+    await(timeout, () -> leader().isPresent() || running.size() <= StoreServer.NAMES.size() / 2);
+    return leader();
+  }
+
+  private Optional<String> leader() {
+    return running.values().stream()
+        .filter(server -> server.leaderTerm != 0)
+        .max(comparingInt(server -> server.leaderTerm))
+        .map(server -> server.name);
+  }
+
+  /** Returns the URL of a server; empty unless the server is ready. */
+  synchronized Optional<String> url(String name) {
+    return Optional.ofNullable(running.get(name))
+        .filter(server -> server.httpPort != 0)
+        .map(server -> "http://" + HttpApi.HOST + ":" + server.httpPort);
+  }
+
+  /** Returns a line that says whether a server runs, where, and whether it leads. */
+  synchronized String describe(String name) {
+    Server server = running.get(name);
+    if (server == null) {
+      return name + " does not run";
+    }
+    return "%s runs at %s as process %d%s"
+        .formatted(
+            name,
+            url(name).orElse("no address yet"),
+            server.process.pid(),
+            server.leaderTerm == 0 ? "" : ", and leads term " + server.leaderTerm);
+  }
+
+  private synchronized void await(Duration timeout, BooleanSupplier condition)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!condition.getAsBoolean() && deadline - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    running().forEach(this::kill);
+    notifyAll();
+  }
+}

@@ -1,0 +1,134 @@
+package io.raftlessons.emptypage.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.runtime.RealDisk;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RunCommandTest {
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private final PrintStream out = new PrintStream(printed, true, UTF_8);
+  private final Path root;
+
+  RunCommandTest(@TempDir Path root) {
+    this.root = root;
+  }
+
+  private boolean run(String typed, String... args) throws IOException, InterruptedException {
+    return new RunCommand(List.of(args))
+        .run(Map::of, root, new BufferedReader(new StringReader(typed)), out);
+  }
+
+  /** At the end only the restarted server and one other server run, so both must take part. */
+  @Test
+  @Tag("slow")
+  void valueSurvivesTheKillOfTheLeader() throws Exception {
+    String typed = "put color light blue\nkill\nget color\nstart\nkill\nget color\nquit\n";
+    assertThat(run(typed, "--reference", "--port", "0")).as("%s", printed).isTrue();
+
+    String text = printed.toString(UTF_8);
+    assertThat(text)
+        .containsSubsequence(
+            "is the leader of term",
+            "curl -X PUT http://127.0.0.1:",
+            "answers: ok",
+            "was killed",
+            "answers: light blue",
+            "runs at",
+            "was killed",
+            "answers: light blue");
+    assertThat(Pattern.compile("process (\\d+)").matcher(text).results())
+        .hasSize(4)
+        .allMatch(process -> ProcessHandle.of(Long.parseLong(process.group(1))).isEmpty());
+  }
+
+  @Test
+  void portInUseIsReportedBeforeTheDataIsDeleted() throws IOException {
+    Path journal = Files.createDirectories(root.resolve("reference/a")).resolve(Journal.FILE);
+    Files.writeString(journal, "old");
+    try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName(HttpApi.HOST))) {
+      String port = Integer.toString(used.getLocalPort());
+      assertThatThrownBy(() -> run("", "--reference", "--fresh", "--port", port))
+          .isInstanceOf(UsageException.class)
+          .hasMessageContainingAll("cannot use port " + port, "--port 0");
+    }
+    assertThat(journal).hasContent("old");
+  }
+
+  @Test
+  void secondRunOnTheSameDataIsRefused() throws IOException {
+    Closeable lock = new RealDisk(root.resolve("mine")).lock("lock");
+    try (lock) {
+      assertThatThrownBy(() -> run("", "--port", "0")).hasMessageContaining("type quit there");
+    }
+  }
+
+  @Test
+  void oldDataIsAnnouncedAndDeletedOnlyWithFresh() throws IOException {
+    Path journal = Files.createDirectories(root.resolve("b")).resolve(Journal.FILE);
+    Files.writeString(journal, "old");
+    assertThat(new RunCommand(List.of()).prepare(root)).contains("earlier run", "--fresh");
+    assertThat(journal).exists();
+    assertThat(new RunCommand(List.of("--fresh")).prepare(root)).doesNotContain("earlier run");
+    assertThat(journal).doesNotExist();
+  }
+
+  @Test
+  void wrongArgumentsAreExplained() {
+    assertThatThrownBy(() -> run("", "--mine")).hasMessageContainingAll("'--mine'", "Usage:");
+    assertThatThrownBy(() -> run("", "--port")).hasMessageContaining("from 0 to 65533");
+    assertThatThrownBy(() -> run("", "--port", "65534")).hasMessageContaining("from 0 to 65533");
+  }
+
+  @Test
+  void wrongTypedCommandsAreExplained() throws Exception {
+    try (LocalCluster cluster = new LocalCluster("", "", root, 0, out)) {
+      ClusterConsole console = new ClusterConsole(cluster, out);
+      for (String line : List.of("crash", "kill d", "kill", "put color", "get a/b", "get color")) {
+        assertThat(console.run(line)).isTrue();
+      }
+    }
+    assertThat(printed.toString(UTF_8))
+        .containsSubsequence(
+            "There is no command 'crash'",
+            "There is no server 'd'",
+            "There is no leader",
+            "like this: put color blue",
+            HttpApi.KEY_RULE,
+            "No server runs");
+  }
+
+  @Test
+  void exceptionNamesOnlyTheLinesOfTheRaftClass() throws IOException {
+    RaftServer.Factory withoutServers =
+        (me, servers, saved, outside) -> new PlainRaft(me, -1, saved, outside);
+    Journal journal = new Journal(JournalTest.simulatedDisk(1));
+    Throwable failure =
+        catchThrowable(
+            () -> new StoreServer(withoutServers, 0, journal, sent -> {}, new Random(1)));
+    assertThat(FailureText.thrown(failure, PlainRaft.class))
+        .matches("(?s)java.lang.\\w+: -1\n  at PlainRaft.java:\\d+, in <init>\nRun ./lab raft .*");
+  }
+}
