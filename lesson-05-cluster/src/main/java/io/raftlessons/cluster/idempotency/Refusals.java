@@ -11,8 +11,8 @@ public final class Refusals {
       "this call was done earlier and does not run again, but its output was deleted to make room";
 
   public static final String CLUSTER_FULL =
-      "the cluster is full, so this call was not done. Delete data, or restart the nodes with a"
-          + " larger 'heap'";
+      "the cluster is at least 100 % full, so this call was not done. Delete data, or restart the"
+          + " nodes with a larger 'heap'";
 
   private Refusals() {}
 }
