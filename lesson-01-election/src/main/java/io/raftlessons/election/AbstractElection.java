@@ -64,78 +64,134 @@ public abstract class AbstractElection implements Election {
   }
 
   /**
-   * Returns when the election timer expires. On a follower or a candidate, it expires one {@link
-   * #timeout} after the last call of {@link #resetTimer} or after the last message of the leader
-   * ({@code step.leaderHeardAt()}), whichever was later. On a leader, it expires one minimum
-   * timeout ({@code config.electionTimeoutNanos()}) after the last call of {@link #resetTimer}.
+   * Returns the time at which the election timer expires. A follower or a candidate then tries to
+   * become the leader. A leader uses the timer to check its quorum, and always waits for exactly
+   * the minimum timeout.
+   *
+   * <p>A server must never start an election before it has waited a whole {@link #timeout} for its
+   * leader, or for the result of an election.
+   *
+   * <p>You can use {@link #timerStartedAt}, {@link #timeout}, {@code config.electionTimeoutNanos()}
+   * (the minimum timeout), {@code step.leaderHeardAt()} and {@code step.role()}.
    */
   protected abstract long deadline(Step step);
 
   /**
-   * Restarts the election timer: sets {@link #timerStartedAt} to the current time and draws a new
-   * random {@link #timeout}, from the minimum timeout up to twice as long.
+   * Restarts the election timer. In this course, a timeout is at least the minimum timeout, and
+   * less than twice as long.
+   *
+   * <p>Servers must never keep splitting the vote because their timers expire together.
+   *
+   * <p>You can use {@link #timerStartedAt}, {@link #timeout}, {@link #random}, {@code
+   * config.electionTimeoutNanos()} (the minimum timeout) and {@code step.now()}.
    */
   protected abstract void resetTimer(Step step);
 
   /**
-   * Starts an election. Afterwards, this server is a candidate in a new term, its timer is
-   * restarted, and every other voter gets a {@code RequestVote} as soon as the term and this
-   * server's own vote are on disk. The request contains the index and the term of the last entry of
-   * this server's log.
+   * Makes this server a candidate that asks for votes with a {@code RequestVote}.
    *
-   * @param transfer whether the leader asked for this election. The requests must say so
+   * <p>Other servers must never learn of an election that this server could forget in a crash. A
+   * candidate must never run out of time before its voters could answer, and it sends no request to
+   * itself or to a member without a vote.
+   *
+   * <p>You can use {@link #resetTimer}, {@code step.becomeCandidate()}, {@code step.self()}, {@code
+   * step.sendNow}, {@code step.sendAfterSync}, {@code electorate.members()}, {@code
+   * electorate.votes}, {@code log.lastIndex()} and {@code log.lastTerm()}. {@link #voteReply} shows
+   * how to build a message.
+   *
+   * @param transfer whether the leader hands over its leadership and has asked for this election.
+   *     The voters need to know that: {@code setLeadershipTransfer}
    */
   protected abstract void startElection(Step step, boolean transfer);
 
   /**
-   * Answers a {@code RequestVote} of the current term: grants the vote with {@link #voteReply}, or
-   * refuses it with {@link #refuse}. A server has one vote in each term. It votes only for a
-   * candidate with an up-to-date log, and not while it hears a leader, unless that leader asked for
-   * the election. A repeated request gets the same answer. A granted vote restarts the timer, and
-   * leaves only when it is on disk. The core has already applied the term rule.
+   * Decides whether a candidate gets this server's vote, and answers it. The core has already
+   * applied the term rule, so the request is of the current term.
+   *
+   * <p>A server must never help two candidates to win one term, even if it crashes, or elect one
+   * that may lack committed entries. It must never give a new vote against a leader that it still
+   * hears, unless that leader asked for the election ({@code getLeadershipTransfer()}). A lost
+   * answer must not cost a candidate its vote, and a voter must not compete with the candidate that
+   * it has just chosen.
+   *
+   * <p>You can use {@link #upToDate}, {@link #refuse} (sends a no), {@link #voteReply} (only builds
+   * an answer), {@link #resetTimer}, {@code step.votedFor()}, {@code step.voteFor}, {@code
+   * step.leaderHeardRecently()}, {@code step.sendNow} and {@code step.sendAfterSync}.
    */
   protected abstract void onRequestVote(Step step, Envelope message);
 
   /**
-   * Counts a vote for this server in the current term. Its own vote arrives here when it is on
-   * disk, and a repeated answer arrives again. Does nothing if this server is no candidate. A
-   * candidate that has its own vote and those of a quorum restarts its timer and becomes the
-   * leader.
+   * Counts a vote for this server in the current term, and decides whether it has won. Votes can
+   * arrive late or twice. The server's own vote arrives here, too, when it is on disk. A new leader
+   * begins with a restarted timer.
+   *
+   * <p>A term must never have two leaders, and a server must never lead a term that it could forget
+   * in a crash.
+   *
+   * <p>You can use {@link #votes}, {@link #resetTimer}, {@code electorate.isQuorum}, {@code
+   * step.role()}, {@code step.self()} and {@code step.becomeLeader()}.
    */
   protected abstract void onVote(Step step, String voter);
 
   /**
-   * Returns whether a log that ends with this term and index is at least as up to date as this
-   * server's log.
+   * Returns whether a candidate whose log ends with this term and index may get this server's vote.
+   *
+   * <p>The candidate must never lack an entry of this server that may be committed. A log that is
+   * as good as this server's is good enough.
+   *
+   * <p>You can use {@code log.lastTerm()} and {@code log.lastIndex()}.
    */
   protected abstract boolean upToDate(long lastLogTerm, long lastLogIndex);
 
   /**
-   * Asks every other voter whether it would vote for this server in the next term. Afterwards,
-   * {@link #preVoteTerm} is that term, {@link #preVoteRound} is a new number, and {@link #preVotes}
-   * contains only this server. The requests carry the next term and leave at once. Each request
-   * contains the round ({@link #preVoteRound}), and the index and the term of the last entry of
-   * this server's log.
+   * Finds out with a {@code PreVote} to the other voters whether this server could win the next
+   * term. The request carries that term instead of the current one, and a round that no earlier
+   * pre-vote had. The caller looks for a quorum in {@link #preVotes} right afterwards, and this
+   * server sends itself no message.
+   *
+   * <p>A pre-vote must never change a term or a vote, or wait for anything without need. Answers to
+   * an earlier pre-vote must never count for this one.
+   *
+   * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@code
+   * electorate.members()}, {@code electorate.votes}, {@code log.lastIndex()}, {@code
+   * log.lastTerm()}, {@code step.self()}, {@code step.currentTerm()}, and the ways to send: {@code
+   * step.sendNow} and {@code step.sendAfterSync}.
    */
   protected abstract void askForPreVotes(Step step);
 
   /**
-   * Answers a {@code PreVote} with {@link #grantPreVote} or {@link #refuse}. This server would vote
-   * for a candidate with an up-to-date log while it hears no leader. Nothing else changes: the
-   * term, the vote and the timer stay as they are.
+   * Tells the sender of a {@code PreVote} whether it could get this server's vote in the next term.
+   *
+   * <p>The answer must never encourage a server that would depose a working leader, or that may
+   * lack committed entries. The answer binds this server to nothing.
+   *
+   * <p>You can use {@link #grantPreVote} and {@link #refuse}, which both send the answer, {@link
+   * #upToDate} and {@code step.leaderHeardRecently()}.
    */
   protected abstract void onPreVote(Step step, Envelope message);
 
   /**
-   * Counts a granted {@code PreVoteReply}. The answer counts only if it belongs to the latest
-   * question, that is, to {@link #preVoteTerm} and {@link #preVoteRound}, and if this server has
-   * heard no leader since. Starts an election when a quorum would vote for this server.
+   * Handles a {@code PreVoteReply}, which may be a refusal, and goes on to the election when this
+   * server can win it. A granted answer repeats the term (in the envelope) and the round of its
+   * request.
+   *
+   * <p>An outdated answer must never lead to an election. A server that has found a leader in the
+   * meantime must not disturb it.
+   *
+   * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@link
+   * #startElectionWithPreVotes} and {@code step.leader()}.
    */
   protected abstract void onPreVoteReply(Step step, Envelope message);
 
   /**
-   * Makes a leader a follower if no quorum, including itself, was heard for two minimum timeouts.
-   * Does nothing if {@code config.checkQuorum()} is false.
+   * Ends the leadership of a leader that is cut off. Called on a leader when its timer expires. In
+   * this course, a follower is out of reach when it was not heard for two minimum timeouts. The
+   * check can be switched off: {@code config.checkQuorum()}.
+   *
+   * <p>A leader that can still form a quorum must never step down.
+   *
+   * <p>You can use {@code config.electionTimeoutNanos()}, {@code electorate.isQuorum}, {@code
+   * step.heardAt}, {@code step.now()}, {@code step.self()} and {@code step.becomeFollower()}.
    */
   protected abstract void checkQuorum(Step step);
 
