@@ -36,20 +36,26 @@ public abstract class AbstractReads implements Reads {
   }
 
   /**
-   * Starts a round for the waiting reads: sends heartbeats with {@code replication.startReadRound},
-   * and gives their number and the current commit index to {@code queue.started}. The reads are
-   * answered when everything up to that index is applied.
+   * Begins to confirm the waiting reads with a round of heartbeats, and chooses their read index:
+   * the reads are answered when the log is applied up to there. If this method starts no round, it
+   * is called again after the next step.
    *
-   * <p>Does nothing until the leader has committed an entry of its own term: before that, the
-   * commit index may lack writes that an earlier leader has acknowledged (§8). The reads keep
-   * waiting, and this method is called again at the end of the next step.
+   * <p>A read must never miss a write that any leader has acknowledged before the read arrived.
+   *
+   * <p>You can use {@code replication.startReadRound}, which sends the heartbeats and returns the
+   * number of the round, {@code queue.started}, {@code replication.commitIndex()} and {@code
+   * replication.committedInOwnTerm}.
    */
   protected abstract void startRound(Step step);
 
   /**
-   * Returns whether a voter has answered the current round ({@code queue.round()}) or a later one.
-   * {@code replication.readRound} knows the newest round that another server has answered. This
-   * server sends itself no message, so it always counts as a voter that has answered.
+   * Returns whether a voter counts for the quorum that confirms the reads of the current round. The
+   * voter may be the leader itself. Rounds have rising numbers.
+   *
+   * <p>An answer to a message that is older than the reads must never confirm them.
+   *
+   * <p>You can use {@code queue.round()}, {@code step.self()} and {@code replication.readRound},
+   * the newest round that a follower has answered.
    */
   protected abstract boolean hasAnswered(Step step, String voter);
 

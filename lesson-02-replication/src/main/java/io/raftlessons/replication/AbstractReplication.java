@@ -55,14 +55,21 @@ public abstract class AbstractReplication implements Replication {
   }
 
   /**
-   * Begins the term of a new leader: appends an entry of type {@code NOOP} without data to its log.
-   * {@link #next} builds an entry, and {@link #append} adds it.
+   * Prepares the log of a server that has just become the leader.
+   *
+   * <p>Entries of earlier terms must never stay in doubt only because no client sends a command.
+   *
+   * <p>You can use {@link #next}, which builds an entry, and {@link #append}. An entry without a
+   * command has the type {@code Entry.Type.NOOP} and the data {@code ByteString.EMPTY}.
    */
   protected abstract void startTerm(Step step);
 
   /**
-   * Appends a client's command to the leader's log, and returns the entry. {@link #next} builds an
-   * entry, and {@link #append} adds it.
+   * Takes a client's command into the leader's log, and returns its entry.
+   *
+   * <p>The entry must never lack anything that the client has sent.
+   *
+   * <p>You can use {@link #next}, which returns the builder of an entry, and {@link #append}.
    *
    * @param extensions data that the entry contains beside the command
    */
@@ -70,60 +77,90 @@ public abstract class AbstractReplication implements Replication {
       Step step, Entry.Type type, ByteString data, ByteString extensions);
 
   /**
-   * Handles the entries of an {@code AppendEntries} message (Figure 2, receiver steps 2 to 4).
-   * Returns false, and changes nothing, if this log does not cover the entry with {@code
-   * prevLogIndex} and {@code prevLogTerm}. Otherwise returns true, and this log contains all
-   * entries of the message. An entry that conflicts with one of them was removed together with all
-   * entries after it, and all others are still there, also those that follow the last entry of the
-   * message.
+   * Brings a follower's log in line with an {@code AppendEntries} message, and returns whether the
+   * follower accepts the message. The core has already applied the term rule, and the caller sends
+   * the answer. Messages can arrive late or twice.
    *
-   * <p>{@code log.covers} compares, {@link #truncateFrom} removes and {@link #appendAll} adds. The
-   * core has already applied step 1, the term rule.
+   * <p>If two logs have an entry with the same index and term, they must never differ before it. A
+   * follower must never lose an entry that it may have acknowledged to this leader.
+   *
+   * <p>You can use {@code log.covers(index, term)}, which says whether this log has an entry,
+   * {@link #truncateFrom} and {@link #appendAll}.
    */
   protected abstract boolean appendEntries(Step step, AppendEntries request);
 
   /**
-   * Commits what the leader has committed, as far as this message has shown that both logs are
-   * equal (Figure 2, receiver step 5). Called after {@link #appendEntries} has returned true. Call
-   * {@link #commitUpTo} only if the commit index rises.
+   * Lets a follower learn from a message what is committed. Called after {@link #appendEntries} has
+   * accepted the message.
+   *
+   * <p>A follower must never commit an entry that may differ from the leader's, and its commit
+   * index never falls.
+   *
+   * <p>You can use {@link #commitIndex}, {@code request.getLeaderCommit()} and the other fields of
+   * the request. {@link #commitUpTo} throws an exception unless the index rises.
    */
   protected abstract void followCommit(Step step, AppendEntries request);
 
   /**
-   * Notes with {@code follower.acknowledged} up to which index a follower has the leader's log on
-   * disk. The answer repeats {@code prevLogIndex} and the number of entries ({@code count}) of its
-   * request. Ignores an index that this log does not have.
+   * Notes on the leader how much of its log a follower has on disk. The reply describes the request
+   * that it answers: {@code getPrevLogIndex()}, and {@code getCount()} for the number of entries.
+   * The leader ignores an answer about entries that it does not have.
+   *
+   * <p>The leader must never count an entry that the follower has not confirmed.
+   *
+   * <p>You can use {@code follower.acknowledged}, which takes an index, and {@code
+   * log.lastIndex()}.
    */
   protected abstract void onSuccess(Progress follower, AppendEntriesReply reply);
 
   /**
-   * Returns up to which index a member has the log on disk. The member may be this server, whose
-   * {@code log} knows it. For all others, {@link #matchIndex} does.
+   * Returns the index up to which the leader may count a member's copy of the log. The member may
+   * be the leader itself.
+   *
+   * <p>An entry that the member could lose in a crash must never count.
+   *
+   * <p>You can use {@link #matchIndex}, which knows only followers, {@code log.lastIndex()}, {@code
+   * log.persistedIndex()} and {@code step.self()}.
    */
   protected abstract long onDisk(Step step, String id);
 
   /**
-   * Commits up to the highest index that a quorum has on disk, if that entry is of the current term
-   * (Figure 2, Leaders). Called on the leader at the end of each step. {@code electorate.isQuorum}
-   * counts only voters, and this server need not be one. Call {@link #commitUpTo} only if the
-   * commit index rises.
+   * Commits as much of the leader's log as is safe. Called on the leader at the end of each step.
+   *
+   * <p>A later leader must never overwrite a committed entry: think of Figure 8. The commit index
+   * never falls.
+   *
+   * <p>You can use {@link #onDisk}, {@link #commitIndex}, {@code log.termAt}, {@code
+   * step.currentTerm()}, {@code electorate.members()} and {@code electorate.isQuorum}, which counts
+   * only voters. The leader need not be a voter. {@link #commitUpTo} throws an exception unless the
+   * index rises.
    */
   protected abstract void advanceCommit(Step step);
 
   /**
-   * Returns the hint of a refusal: the highest index up to {@code upTo} where the leader's log may
-   * agree with this one, see {@code log.conflictHint}. A snapshot always agrees, so the hint is at
-   * least {@code log.boundary()}.
+   * Returns the index at which the leader should try again after this follower has refused a
+   * message. The result is at most {@code upTo}, and skips as many entries as this follower can
+   * rule out.
    *
-   * @param leadersTerm the term of the leader's entry that did not match; its entries before that
-   *     one have no higher term
+   * <p>The result must never skip an entry on which both logs may agree, and never lies before the
+   * start of this log.
+   *
+   * <p>You can use {@code log.conflictHint} and {@code log.boundary()}, the index before the first
+   * entry.
+   *
+   * @param leadersTerm the term of the leader's entry that did not match
    */
   protected abstract long highestThatMayAgree(long leadersTerm, long upTo);
 
   /**
-   * Tells {@code follower.rejected} which previous index a follower has refused, and the highest
-   * index where the logs may agree. The reply contains the follower's hint: an index, and the term
-   * of the follower's entry there. This log may rule out more entries ({@code log.conflictHint}).
+   * Decides where the leader continues after a follower has refused a message. The reply contains
+   * the refused {@code prevLogIndex} and the follower's hint: an index ({@code hintIndex}), and the
+   * term of the follower's entry there ({@code hintTerm}).
+   *
+   * <p>The leader must never spend a message on an entry that it can already rule out.
+   *
+   * <p>You can use {@code log.conflictHint} and {@code follower.rejected}, which takes the refused
+   * index and the highest index at which the logs may agree.
    */
   protected abstract void onRefusal(Progress follower, AppendEntriesReply reply);
 
