@@ -77,50 +77,70 @@ public abstract class AbstractMembership implements Membership {
   }
 
   /**
-   * Returns whether this leader may append another configuration now. Only one may be uncommitted
-   * ({@code changes.isOpen()}). This leader must also have committed an entry of its own term
-   * ({@code replication} knows that), and with it every change that it has from earlier leaders. A
-   * leader without a vote is about to leave, and a leader that hands over its leadership ({@code
-   * transfer.underWay()}) leaves the next change to the new one.
+   * Returns whether this leader may append another configuration now.
+   *
+   * <p>Two configurations whose majorities have no server in common must never be in use together,
+   * whichever leaders have appended them. A leader that is about to go, because it has lost its
+   * vote or hands over its leadership, leaves changes to its successor.
+   *
+   * <p>You can use {@code changes.isOpen()} (a change is uncommitted), {@code
+   * replication.committedInOwnTerm}, {@code history.votes}, {@code transfer.underWay()} and {@code
+   * step.self()}.
    */
   protected abstract boolean mayChange(Step step);
 
   /**
-   * Called on every server when entries were appended to its log. A server uses a configuration
-   * from the moment it is in the log: {@link #use} takes an entry of the type {@code
-   * CONFIGURATION}. If there was one, {@link #configurationChanged} tells the other parts, once for
-   * all entries.
+   * Keeps the configuration of a server up to date when its log has grown by these entries. Called
+   * on leaders and followers.
+   *
+   * <p>A server must never count votes or copies by an outdated configuration. The other parts
+   * expect one notice for each call that changes the configuration, and none otherwise.
+   *
+   * <p>You can use {@link #use}, which takes an entry of the type {@code Entry.Type.CONFIGURATION},
+   * and {@link #configurationChanged}, which sends the notice.
    */
   @Override
   public abstract void appended(Step step, List<Entry> entries);
 
   /**
-   * Called on every server when the entries from this index on were removed from its log.
-   * Afterwards, the latest configuration that is still in the log is in use again. {@code
-   * history.truncate} forgets the others and returns whether there were any. Only then has the
-   * configuration changed.
+   * Keeps the configuration of a server up to date when its log has lost the entries from this
+   * index on.
+   *
+   * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
+   * configuration has changed.
+   *
+   * <p>You can use {@link #configurationChanged} and {@code history.truncate}, which returns
+   * whether it has dropped a configuration.
    */
   @Override
   public abstract void truncated(Step step, long from);
 
   /**
-   * Called on every server when its commit index has advanced. Ends the leadership of a leader that
-   * has no vote in the latest configuration, as soon as this configuration is committed ({@code
-   * history} knows the index of both). Until then, the leader leads without counting itself.
+   * Ends the leadership of a leader that has lost its vote, when the time has come. Called on every
+   * server, in any role, after each commit. The group should get its next leader without waiting
+   * for a timeout, and a running transfer has already chosen that successor.
    *
-   * <p>The leader first tells one voter to start an election ({@link #sendTimeoutNow}), so that the
-   * group need not wait for a timeout. This is the target of a running transfer, or else the voter
-   * with the most complete log ({@link #mostAdvanced}). Two candidates would split the votes.
+   * <p>The leader must never leave while its removal could still be lost, and never cause a split
+   * vote.
+   *
+   * <p>You can use {@code history.latestIndex()} and {@code history.committedIndex()} (the indexes
+   * of two configurations), {@code history.votes}, {@code transfer.underWay()}, {@code
+   * transfer.target()}, {@link #mostAdvanced}, {@link #sendTimeoutNow}, {@code step.role()}, {@code
+   * step.self()} and {@code step.becomeFollower()}.
    */
   protected abstract void leaveIfRemoved(Step step);
 
   /**
-   * Returns whether a new server has caught up with the leader's log, so that it may get its vote.
-   * Called at the end of each step until the answer is yes. The server gets the log in rounds, and
-   * this method starts them ({@code server.startRound}). A round ends when the server has all
-   * entries that the leader had at the start of the round. If the server has them already, the
-   * round ends at once. The server has caught up when a round was shorter than an election timeout.
-   * It is too slow if the last allowed round ({@code Staging.MOST_ROUNDS}) was longer, too.
+   * Judges whether a new server is {@code CAUGHT_UP}, still {@code CATCHING_UP}, or {@code
+   * TOO_SLOW}. Called at the end of each step. This method also starts the rounds, of which a
+   * server gets at most {@code Staging.MOST_ROUNDS}. A round may be over as soon as it starts.
+   *
+   * <p>A server that would delay commits by an election timeout or more must never get its vote. A
+   * server that lacks nothing must never have to wait for another call.
+   *
+   * <p>You can use {@code server.round()} (0 before the first round), {@code server.startRound},
+   * {@code server.roundStarted()} (a time), {@code server.roundEnds()} (an index) and {@code
+   * config.electionTimeoutNanos()}.
    *
    * @param match the index up to which the server has the log
    * @param last the last index of the leader's log
@@ -128,26 +148,42 @@ public abstract class AbstractMembership implements Membership {
   protected abstract Staging.Pace pace(Staging server, long now, long match, long last);
 
   /**
-   * Gives a server that has caught up its vote with {@code changes.addVote}. Called at the end of
-   * each step until that has happened, because the vote is a change like any other and may have to
-   * wait. If the server was not heard for an election timeout ({@code step.heardAt}), it starts
-   * again with the first round ({@code server.fellSilent()}): it may have fallen behind.
+   * Gives a server that has caught up its vote, if that is safe now. Called at the end of each step
+   * until the server has its vote or must catch up again.
+   *
+   * <p>The vote must never break the rules for changes of the configuration. It must never go to a
+   * server that may be down, which in this course means that it was not heard for an election
+   * timeout.
+   *
+   * <p>You can use {@code changes.addVote}, {@link #mayChange}, {@code server.id()}, {@code
+   * server.fellSilent()} (the server must catch up again), {@code step.heardAt}, {@code step.now()}
+   * and {@code config.electionTimeoutNanos()}.
    */
   protected abstract void promote(Step step, Staging server);
 
   /**
-   * Called at the end of each step while a leadership transfer is running. Sends {@code TimeoutNow}
-   * to the target ({@code transfer.target()}) when it has the whole log, and again after each
-   * heartbeat interval, because the message may get lost. {@link #timeoutNowAt} is the time of the
-   * next message.
+   * Tells the target of a leadership transfer when to start its election. Called on the leader at
+   * the end of each step while the transfer is running.
+   *
+   * <p>The target must never be sent into an election that its log cannot win. A lost message must
+   * not end the transfer, but the target gets only one {@code TimeoutNow} per heartbeat interval.
+   *
+   * <p>You can use {@code transfer.target()}, {@link #matchIndex}, {@link #sendTimeoutNow}, {@link
+   * #timeoutNowAt}, {@code log.lastIndex()}, {@code step.now()} and {@code
+   * config.heartbeatNanos()}.
    */
   protected abstract void handOver(Step step);
 
   /**
-   * Handles {@code TimeoutNow}: starts an election at once, without a pre-vote, and says that the
-   * leader wants it ({@code election.campaign}). The message may arrive late or twice. So only a
-   * follower obeys that has a vote and may campaign ({@code history} knows both), and only if the
-   * sender may be its leader ({@link #mayLead}).
+   * Decides whether this server obeys a {@code TimeoutNow} message and takes over the leadership.
+   * The message can arrive late or twice.
+   *
+   * <p>One transfer must never start two elections. A server must never campaign without the right
+   * to do so, or at the request of a server that is not its leader.
+   *
+   * <p>You can use {@code election.campaign}, whose flag marks a transfer, {@link #mayLead}, {@code
+   * step.role()} and {@code step.self()}. The right to campaign needs both {@code history.votes}
+   * and {@code history.mayCampaign}.
    */
   protected abstract void onTimeoutNow(Step step, String from);
 

@@ -69,28 +69,40 @@ public abstract class AbstractReadLevels implements ReadLevels {
   }
 
   /**
-   * Returns whether it is certain, without a message, that no other server was elected yet. This is
-   * so if a quorum contains only servers that still vote for no other one ({@link #keepsLease}).
-   * After a {@code TimeoutNow} message, servers vote for its receiver at once, so there is no lease
-   * for the rest of the term ({@code transfer.saidIn}), even if the transfer fails. As for all
-   * reads, an entry of this term must be committed. There is never a lease if {@code
-   * options.leaseReads()} is false.
+   * Returns whether this server may answer a read without asking any other server. Leases can be
+   * switched off: {@code options.leaseReads()}.
+   *
+   * <p>A read by lease must never miss an acknowledged write, whether an earlier leader has
+   * acknowledged it or a later one that this server has not heard of.
+   *
+   * <p>You can use {@link #keepsLease}, {@code electorate.isQuorum}, {@code
+   * replication.committedInOwnTerm}, {@code step.currentTerm()}, {@code transfer.underWay()} and
+   * {@code transfer.saidIn}, which says whether this server has sent {@code TimeoutNow} in a term.
    */
   protected abstract boolean leaseHolds(Step step);
 
   /**
-   * Returns whether a voter cannot have voted for another server yet. {@code lease.holds} says so
-   * for the latest read round that the voter has answered ({@code replication.readRound}). This
-   * server itself always keeps its lease.
+   * Returns whether the leader can rely on a voter not to elect another server at this moment. The
+   * voter may be the leader itself.
+   *
+   * <p>The leader must never rely on an answer for longer than that answer binds the voter.
+   *
+   * <p>You can use {@code lease.holds}, which takes a round and the current time, {@code
+   * replication.readRound} (the newest round that a follower has answered), {@code step.now()} and
+   * {@code step.self()}.
    */
   protected abstract boolean keepsLease(Step step, String voter);
 
   /**
-   * Handles a follower's request for a read index. {@link #ask} starts a read like one of this
-   * server's own callers, and answers the follower when a quorum has confirmed it. If the same
-   * request is already waiting ({@link #isWaiting}), it was repeated and needs nothing more.
-   * Refuses the request with {@link #refuse} if this server is no leader. A sender that is not a
-   * member may have been removed and would wait for entries in vain, so its request is refused.
+   * Handles another server's request for a read index. Called in any role. The sender repeats its
+   * request until it gets an answer.
+   *
+   * <p>The sender must never get an index that lacks an acknowledged write, or wait in vain, for an
+   * answer or for entries that no leader sends to it. A repeated request must not cause a second
+   * read.
+   *
+   * <p>You can use {@link #ask}, {@link #isWaiting}, {@link #refuse}, {@code question.follower()},
+   * {@code electorate.members()} and {@code step.role()}.
    */
   protected abstract void onReadIndex(Step step, Question question);
 
