@@ -72,35 +72,52 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   }
 
   /**
-   * Called when a new snapshot of this server is durable. Notes it with {@link #keepNewest}, and
-   * deletes the log before it with {@code replication.compact}. Two kinds of entries stay: the last
-   * {@code trailing} ones that the snapshot contains, and those that followers need after the
-   * snapshots that they are being sent ({@link #neededBehind}).
+   * Makes use of a new snapshot of this server, which is durable: the server remembers it, and
+   * frees as much of its log as it can.
+   *
+   * <p>The log must never lose an entry that this server or a follower still needs.
+   *
+   * <p>You can use {@link #keepNewest}, {@link #neededBehind} and {@code replication.compact},
+   * which deletes the log up to and including an index.
+   *
+   * @param trailing how many of the last entries that the snapshot contains must stay in the log
    */
   @Override
   public abstract void taken(Step step, SnapshotMeta meta, long trailing);
 
   /**
-   * Stores a snapshot in {@link #latest}, unless the one there ends at a higher index. A snapshot
-   * of this server can be finished after a newer one has come from the leader. Of two snapshots
-   * with the same end, the later one counts, because the store deletes the earlier one first.
+   * Decides which snapshot this server offers to followers from now on. Snapshots can be finished
+   * in any order. Of two snapshots with the same last index, the store deletes the one that was
+   * finished first.
+   *
+   * <p>The server must never go back to an older state, or prefer a snapshot that the store
+   * deletes.
+   *
+   * <p>You can use {@link #latest}, which may be null, and {@code meta.getIndex()}.
    */
   protected abstract void keepNewest(SnapshotMeta meta);
 
   /**
-   * Called when a follower needs entries that this leader has deleted. Starts to send it the {@link
-   * #latest} snapshot: puts an {@code Outgoing} for the follower into {@link #outgoing}, which
-   * waits for an answer as long as an election timeout ({@code config.electionTimeoutNanos()}).
-   * Then asks the follower with {@link #ask} how much of the snapshot it has. If there is no
-   * snapshot, entries were lost, and this method throws an exception.
+   * Begins a transfer to a follower that needs entries which this leader has deleted. A transfer
+   * waits one election timeout for each answer. If there is no snapshot, entries were lost: that is
+   * an {@code IllegalStateException}.
+   *
+   * <p>The leader must never send bytes before it knows which ones the follower lacks.
+   *
+   * <p>You can use {@link #latest}, {@code new Outgoing(meta, patienceNanos)}, {@code
+   * outgoing.put}, {@link #ask} and {@code config.electionTimeoutNanos()}.
    */
   @Override
   public abstract void fellBehind(Step step, String peer);
 
   /**
-   * Called when a chunk of a snapshot was read from the disk. Sends it with {@link #send}, but only
-   * if the follower still waits for this chunk ({@code Outgoing.isLoading}). The transfer may have
-   * ended or changed since the chunk was asked for.
+   * Continues a transfer when a chunk has been read from the disk. The read takes time, during
+   * which other steps run.
+   *
+   * <p>A follower must never get a chunk that its transfer does not wait for.
+   *
+   * <p>You can use {@code outgoing.get}, which returns null if there is no transfer, {@code
+   * Outgoing.isLoading} and {@link #send}.
    *
    * @param to the follower
    */
@@ -109,47 +126,66 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
       Step step, String to, SnapshotMeta meta, long offset, ByteString data);
 
   /**
-   * Handles a follower's answer about the snapshot that it is being sent. An answer about another
-   * snapshot, with another id, is late and changes nothing. If the follower has installed the
-   * snapshot, the transfer ends: it leaves {@link #outgoing}, and {@code replication.snapshotEnded}
-   * is told how far the follower's log reaches. Otherwise the transfer continues at the offset in
-   * the answer ({@code Outgoing.answered}).
+   * Continues or ends a transfer when the follower answers. The answer has the {@code id} of a
+   * snapshot, and says how many bytes the follower has ({@code offset}) or that it has {@code
+   * installed} the snapshot. Answers can arrive late or twice.
+   *
+   * <p>An answer must never affect the transfer of another snapshot. The leader must never count
+   * entries that the follower does not have.
+   *
+   * <p>You can use {@code outgoing.get} (null if there is no transfer), {@code outgoing.remove},
+   * {@code Outgoing.meta()}, {@code Outgoing.answered}, {@code step.now()} and {@code
+   * replication.snapshotEnded}, which resumes replication after an index.
    */
   protected abstract void onReply(Step step, String from, InstallSnapshotReply reply);
 
   /**
-   * Handles InstallSnapshot (Figure 13, steps 2 to 4). The core has already applied step 1, the
-   * term rule. If the commit index has reached the end of the snapshot, nothing changes, and this
-   * server answers that the snapshot is {@link #installed}.
+   * Handles a chunk of a snapshot, or the leader's question how much of it this follower has. The
+   * core has already applied the term rule. While the disk or the state machine works on a
+   * snapshot, the answer is left to {@link #chunkStored} and {@link #restored}, and the leader asks
+   * again if it gets none.
    *
-   * <p>Otherwise, a message about another snapshot than {@link #incoming} begins a new one. But
-   * while the state machine restores the old one, such a message is ignored, and the leader asks
-   * again later. If {@link #incoming} takes the chunk, it notes that it is storing it, and a {@code
-   * StoreChunk} effect writes the chunk. Then {@link #chunkStored} answers the leader. In all other
-   * cases, the answer is how many bytes this server has ({@link #reply}). There is no answer while
-   * {@link #incoming} is busy, that is, not waiting for a chunk.
+   * <p>A snapshot must never take back what is committed here, or keep the leader sending what this
+   * follower does not need. Stored bytes must never have gaps, repeat or mix two snapshots. A
+   * running restore must never be disturbed.
+   *
+   * <p>You can use {@link #installed} and {@link #reply} to answer, {@code
+   * replication.commitIndex()}, and {@code step.emit} with a {@code StoreChunk} to write. {@link
+   * #incoming} is null or an {@code Incoming}, which has {@code isSame}, {@code takes}, {@code
+   * storing}, {@code offset}, {@code isWaiting} and {@code isRestoring}.
    */
   protected abstract void onInstallSnapshot(Step step, String leader, InstallSnapshot install);
 
   /**
-   * Called when a chunk is on disk. Nothing happens if {@link #incoming} is not storing this chunk
-   * any more. If the snapshot is not complete, tells the leader how much this server has ({@link
-   * #replyToLeader}, {@link #progress}).
+   * Continues to receive a snapshot when a chunk is on disk, and decides what becomes of a complete
+   * one. Other steps have run during the write, so the transfer may have been replaced, and the log
+   * may have grown. A complete snapshot is worth keeping even if the state machine does not need
+   * it. The transfer then ends without an answer.
    *
-   * <p>A complete snapshot is restored: {@code replication.restoring} stops handing entries to the
-   * state machine, and a {@code Restore} effect replaces its state. But if the commit index has
-   * reached the end of the snapshot in the meantime, the state machine keeps its state. Then the
-   * transfer ends, and this server only notes that it has the snapshot ({@link #keepNewest}).
+   * <p>The leader must never wait in vain to send the next chunk. The state machine must never go
+   * back to an older state, or get entries during a restore.
+   *
+   * <p>You can use {@link #replyToLeader} with {@link #progress}, {@link #keepNewest}, {@code
+   * chunk.data()}, {@code replication.commitIndex()}, {@code replication.restoring}, and {@code
+   * step.emit} with a {@code Restore}. {@link #incoming} is null without a transfer, and has {@code
+   * meta}, {@code offset}, {@code isStoring}, {@code stored}, {@code isWhole} and {@code
+   * restoring}.
    */
   @Override
   public abstract void chunkStored(Step step, StoreChunk chunk);
 
   /**
-   * Called when the state machine has the state of a snapshot (Figure 13, steps 5 to 8). Ends the
-   * transfer and notes the snapshot. Then makes first {@code membership} and after it {@code
-   * replication} begin with the snapshot, so that no entry is committed with an old configuration.
-   * At the end, tells the leader that the snapshot is {@link #installed}. This server may know no
-   * leader at this moment, or may lead itself.
+   * Finishes the transfer when the state machine has the state of a snapshot. The rest of this
+   * server and the leader do not know that yet. By now, this server may know no leader, or be the
+   * leader itself.
+   *
+   * <p>The server must not lose anything that the replaced entries contained, and an entry must
+   * never be committed by an outdated configuration.
+   *
+   * <p>You can use {@link #incoming} (null without a transfer), {@link #keepNewest}, {@link
+   * #installed}, {@code replication.restored} with a {@code LogStart}, {@code membership.restored},
+   * {@code step.role()} and {@code step.leader()}. {@code meta} has the values that these methods
+   * need.
    */
   @Override
   public abstract void restored(Step step, SnapshotMeta meta);
