@@ -37,41 +37,72 @@ public abstract class AbstractLogServer implements LogServer {
   }
 
   /**
-   * Returns whether this node may begin a copy of a segment with the records of a message (LS-3).
+   * Decides whether this node begins a copy of a segment for which it has none. A node deletes its
+   * copy when the segment has left the chain. A new segment enters the chain only after its first
+   * records are stored.
+   *
+   * <p>A copy must never lack the beginning of its segment, and a deleted copy must never come back
+   * as an open one.
+   *
+   * <p>You can use {@code chain.version()}, {@code chain.contains}, {@code store.getChainVersion()}
+   * (of the chain that the writer has read), {@code store.getBase()} (where the segment begins) and
+   * {@code store.getFirst()} (where the message begins).
    *
    * @param chain the newest chain that this node knows
-   * @return {@code OPEN} if it may; {@code UNKNOWN} if the copy would lack its first record; {@code
-   *     SEALED} if the segment was replaced, that is, if a newer chain than that of the message
-   *     does not contain it. In that case this node may have deleted a sealed copy, which must not
-   *     come back as an open one
+   * @return {@code OPEN} to begin the copy, {@code SEALED} to stop the writer for good, or {@code
+   *     UNKNOWN} to make the writer start again at the base
    */
   protected abstract Stored.State stateOfNewCopy(Chain chain, String segment, Store store);
 
   /**
-   * Stores the records of a message that the copy lacks with {@link #append}. Then tells the writer
-   * with {@link #answer} what the copy has on disk. A sealed copy stores nothing (LS-2). An open
-   * copy also notes that it has heard its writer ({@code heardWriter}), and which records are
-   * committed ({@code committed}), even if the message has no records. It stores nothing if records
-   * before those of the message are missing, and says so. An answer about new records waits for the
-   * disk.
+   * Handles a writer's {@code Store} message for a copy, and answers it. The answer has the state
+   * of the copy ({@code OPEN} or {@code SEALED}), its tail, and whether there is a gap before the
+   * records of the message. Each message, even one without records, tells an open copy that its
+   * writer is alive and what is committed.
+   *
+   * <p>A copy must never have a gap or a record twice, and a sealed copy never changes. An answer
+   * must never acknowledge a record, or a new copy, that a crash could erase. An answer that needs
+   * nothing more from the disk does not wait for it.
+   *
+   * <p>You can use {@link #append}, {@link #answer}, {@code step.send}, {@code step.sendAfterSync}
+   * and {@code step.now()}. The copy has {@code sealed}, {@code tail}, {@code persistedTail},
+   * {@code onDisk}, {@code heardWriter} and {@code committed}.
    */
   protected abstract void store(LogStep step, String from, SegmentMessage message, StoredCopy copy);
 
   /**
-   * Seals a copy and answers with {@link #lengthOf}. If the copy has heard its writer within an
-   * election timeout ({@code copy.writerHeardAt()}), only the writer ({@code copy.begin()} names
-   * it) may seal it, and all others get the {@link #refusal}. The answer promises that the copy no
-   * longer grows, so it waits for the disk. A copy that is sealed already answers everybody.
+   * Decides whether a node may seal this copy, and answers that node. A writer counts as alive for
+   * an election timeout after it was heard. A request can be repeated, also by another node.
+   *
+   * <p>A writer that is alive must never be deposed, except by itself. A copy must never grow after
+   * it has reported its length, even after a crash, and a sealed copy never refuses.
+   *
+   * <p>You can use {@link #seal}, the answers {@link #lengthOf} and {@link #refusal}, {@code
+   * copy.sealed()}, {@code copy.writerHeardAt()}, {@code copy.begin().getWriter()}, {@code
+   * config.electionTimeoutNanos()}, {@code step.now()}, {@code step.send} and {@code
+   * step.sendAfterSync}.
    */
   protected abstract void onSeal(
       LogStep step, String from, SegmentMessage message, StoredCopy copy);
 
-  /** Returns whether a copy had this record and has deleted it, because snapshots contain it. */
+  /**
+   * Returns whether a node that asks this copy for a record must turn to a snapshot, because the
+   * copy has deleted the record.
+   *
+   * <p>A copy must never report a record as deleted that it still has, or that it never had.
+   *
+   * <p>You can use {@code copy.begin().getBase()}, where the segment begins, and {@code
+   * copy.first()}, the oldest record that the copy keeps.
+   */
   protected abstract boolean isDeleted(StoredCopy copy, long lsn);
 
   /**
-   * Returns the LSN of the first record that a copy must keep. It never falls, and it is not behind
-   * the end of the copy.
+   * Returns the LSN at which a copy begins after it has deleted as many records as it may.
+   *
+   * <p>A copy must never delete a record that the snapshots lack, or claim records that it has
+   * deleted or has not received.
+   *
+   * <p>You can use {@code copy.first()} and {@code copy.tail()}.
    *
    * @param lsn this node's snapshots contain all records below this LSN
    */

@@ -109,29 +109,48 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
   }
 
   /**
-   * Returns whether an answer tells the final length of a copy of the last segment. An open copy
-   * still grows, and the copy on another disk of the node may lack records (LS-8, LS-1).
+   * Returns whether an answer to a seal request counts as one of the sealed copies of the last
+   * segment.
+   *
+   * <p>A copy must never count if it can still grow, or if it may lack records that its node has
+   * acknowledged.
+   *
+   * <p>You can use {@code answer.getSealed()} and {@code last.isOn}.
+   *
+   * @param disk the id of the disk that the node {@code from} has now
    */
   protected abstract boolean isFinal(Segment last, String from, long disk, Sealed answer);
 
   /**
-   * Returns the LSN at which the new segment begins: the highest commit that a {@link #sealed} copy
-   * of the last segment knows. All records below it are certainly committed, so they are on enough
-   * copies of that segment (SO-3). It is not higher than {@link #tail}, because a copy can know of
-   * commits that it has not received.
+   * Returns the LSN at which the new segment begins. Earlier records stay in the last segment, and
+   * later ones are copied, so a higher result saves work. A copy can know of commits whose records
+   * it has not received.
+   *
+   * <p>A record must never stay behind unless it is certainly on enough copies. The new segment
+   * never begins before the last one, or leaves a gap after the records that exist.
+   *
+   * <p>You can use {@link #sealed}, whose answers have {@code getCommit()}, {@link #tail} and
+   * {@code last.base()}.
    */
   protected abstract long firstToCopy(Segment last);
 
   /**
-   * Returns the highest tail of the {@link #sealed} copies. No record at or above it was
-   * acknowledged.
+   * Returns the LSN after the last record that the new leader takes over from the last segment.
+   *
+   * <p>A record that the old leader may have acknowledged must never be lost.
+   *
+   * <p>You can use {@link #sealed}, which is not empty, and whose answers have {@code getTail()}.
    */
   protected abstract long tail();
 
   /**
-   * Returns an LSN below which as many nodes as {@link #copiesToCommit} have all records in their
-   * snapshots (SO-8); 0 if too few nodes have answered. Nobody needs segments that end before it,
-   * because other nodes can get a snapshot.
+   * Returns the LSN below which the chain no longer needs its segments, because snapshots can
+   * replace them. Returns 0 if too few nodes have answered.
+   *
+   * <p>A record must never be left on fewer nodes than its commit needed.
+   *
+   * <p>You can use {@link #copiesToCommit} and {@link #sealed}, whose answers have {@code
+   * getInSnapshots()}.
    */
   protected abstract long inSnapshots();
 

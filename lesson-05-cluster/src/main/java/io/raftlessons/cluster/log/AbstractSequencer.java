@@ -104,25 +104,49 @@ public abstract class AbstractSequencer implements Sequencer {
   }
 
   /**
-   * Returns the highest value that as many copies have reached as a commit needs ({@code
-   * led.copiesToCommit()}). Only the {@link #counted} copies count. Returns a value that is far
-   * below zero if there are not enough of them.
+   * Returns how far the segment has got, judged by as many copies as a commit needs. {@code value}
+   * returns how far one copy has got, as an LSN or a time. If too few copies count, the result is
+   * {@code Long.MIN_VALUE / 2}.
+   *
+   * <p>The result must never be a value that too few copies have reached, or rely on a copy that
+   * the chain does not name.
+   *
+   * <p>You can use {@link #counted} and {@code led.copiesToCommit()}. {@link #led} is null until
+   * this node leads.
    */
   protected abstract long highestOfEnough(ToLongFunction<CopyProgress> value);
 
   /**
-   * Lets a read wait in {@link #reads}, because this node does not know whether it still leads. The
-   * read may see all records that are committed now. Asks all copies soon ({@code sendSoon}).
+   * Takes a read for which this node must first find out whether it still leads. {@link
+   * #answerReads} answers the read later.
+   *
+   * <p>A read must never miss a record that was committed when it arrived, and should not have to
+   * wait for the next heartbeat.
+   *
+   * <p>You can use {@link #reads}, {@code PendingRead}, the field {@code commit}, {@code
+   * step.now()} and {@link #copies}, whose values have {@code sendSoon()}.
    */
   protected abstract void await(LogStep step, LongConsumer ready);
 
-  /** Answers the waiting reads that had arrived when this node certainly was the leader. */
+  /**
+   * Answers all waiting reads that are safe by now. The function {@code ready} of a read takes the
+   * read's {@code index}.
+   *
+   * <p>A read must never be answered twice, or if another node may have been the leader when it
+   * arrived.
+   *
+   * <p>You can use {@link #reads}, {@code PendingRead.since()} and {@link #confirmedAt}.
+   */
   @Override
   public abstract void answerReads();
 
   /**
-   * Returns the latest time at which this node certainly was the leader: when the last message was
-   * sent that enough copies have answered while they were open ({@code openAt}).
+   * Returns up to which time the answers of the copies prove that this node was the leader.
+   *
+   * <p>The result must never be a time at which another node may already have opened a segment.
+   *
+   * <p>You can use {@link #highestOfEnough} and the fields of {@code CopyProgress}, such as {@code
+   * sentAt} and {@code openAt}.
    */
   @Override
   public abstract long confirmedAt();

@@ -3,34 +3,48 @@ package io.raftlessons.cluster.log;
 /** Says how the chain of a partition changes, and how many copies of a segment are enough. */
 public interface ChainRules {
   /**
-   * Returns how many copies a record needs to be committed: a majority, so that the cluster still
-   * works if the other nodes fail.
+   * Returns how many copies a record needs to be committed. As many nodes as possible should be
+   * allowed to fail.
+   *
+   * <p>Two groups of nodes that cannot reach each other must never both have enough copies.
+   *
+   * <p>You can use the parameter, and need nothing else.
    *
    * @param nodes the number of nodes that vote in the cluster
    */
   int copiesToCommit(int nodes);
 
   /**
-   * Returns how many copies must be sealed so that the writer can commit nothing more, and each
-   * record that it has committed is on a sealed copy. A smaller number is not enough, and a larger
-   * one makes the partition wait for nodes that may be down.
+   * Returns how many copies of a segment a new leader seals. Each copy more than necessary makes
+   * the partition wait for a node that may be down.
    *
-   * @param segment names its copies, and how many of them a commit needs. That need not be a
-   *     majority
+   * <p>Afterwards the old writer must never commit another record, and no committed record may be
+   * missing from all sealed copies.
+   *
+   * <p>You can use {@code segment.disks()}, which has one entry for each copy, and {@code
+   * segment.copiesToCommit()}, which need not be a majority.
    */
   int copiesToSeal(Segment segment);
 
   /**
-   * Returns the chain that follows when a new segment is opened. Its version is one higher. The new
-   * segment comes after the last one, or replaces it if both begin at the same LSN. So the chain of
-   * an idle partition does not grow with every change of its leader.
+   * Returns the next version of a chain, in which {@code next} is the open segment. Versions count
+   * up by one. The new segment has all records from its base on that may be committed.
+   *
+   * <p>The chain must never keep a segment in which no record is left to read.
+   *
+   * <p>You can use {@code chain.segments()}, which cannot be modified, {@code chain.last()}, {@code
+   * chain.version()}, {@code Segment.base()} and {@code new Chain}.
    */
   Chain extended(Chain chain, Segment next);
 
   /**
-   * Returns a chain without the segments whose records are all in snapshots. The last segment
-   * always stays. The version does, too, because a new leader extends and trims the chain in a
-   * single change.
+   * Returns the chain without the segments that are no longer needed. Trimming is part of the
+   * change that extends the chain, so it makes no new version.
+   *
+   * <p>The chain must never lose its open segment, or a record that snapshots lack.
+   *
+   * <p>You can use {@code chain.segments()}, {@code chain.endOf}, {@code chain.version()} and
+   * {@code new Chain}.
    *
    * @param lsn enough nodes have all records below this LSN in their snapshots
    */

@@ -6,8 +6,12 @@ public interface LeaderWatch {
   void restart(long now);
 
   /**
-   * Notes a message by which another node opens a segment. The timer restarts, so that the other
-   * node has time to finish, but only once for each attempt: that node may crash before it leads.
+   * Notes a message by which another node opens a segment. That node should get time to finish.
+   *
+   * <p>A node that is stuck in its attempt must never keep this node waiting for ever.
+   *
+   * <p>You can use the fields {@code waitsSince}, the time at which this node began to wait, and
+   * {@code lastAttempt}, the newest attempt that it has heard of.
    *
    * @param attempt names the sender, the segment and the step of the opening. A repeated message
    *     has the same text
@@ -15,9 +19,13 @@ public interface LeaderWatch {
   void attemptHeard(long now, String attempt);
 
   /**
-   * Returns whether this node must open a segment, because it has waited for the delay. A node that
-   * lacks committed records waits twice as long, so that a node with all records usually opens the
-   * segment first.
+   * Returns whether this node has waited long enough for a leader, and must open a segment itself.
+   * A node that is behind waits twice the delay, so that a node with all records usually comes
+   * first.
+   *
+   * <p>A node must never wait without a limit.
+   *
+   * <p>You can use the field {@code waitsSince} and {@code delay.nanos()}.
    *
    * @param behind whether this node lacks committed records
    */

@@ -9,8 +9,11 @@ import java.util.List;
  */
 public interface SuspensionRules {
   /**
-   * Returns whether the result of a command is stored. A command has one result, because the
-   * handler may have continued with it.
+   * Returns whether a result that arrives for a command goes into the journal.
+   *
+   * <p>A handler that is replayed must never see another result than it saw the first time.
+   *
+   * <p>You can use {@code arrived.get}, which returns null for an unknown id.
    *
    * @param arrived for each notification in the journal, the index of its latest entry
    * @param id the id of the notification with the result
@@ -18,10 +21,13 @@ public interface SuspensionRules {
   boolean accepts(PersistentMap<String, Integer> arrived, String id);
 
   /**
-   * Returns whether an invocation continues at once although its service has just suspended it. It
-   * does if a result that it waits for has arrived without the service knowing it, because no later
-   * event would wake it. A result that the service knows does not count: it stays in the journal,
-   * and would wake the invocation again and again.
+   * Decides whether a suspension is over at the moment at which it is applied. Notifications stay
+   * in the journal, also those that the service has already handled.
+   *
+   * <p>An invocation must never sleep on while a result that it waits for is there, and never be
+   * woken again and again by the same notification.
+   *
+   * <p>You can use {@code arrived.get}, which returns null for an unknown id.
    *
    * @param arrived for each notification in the journal, the index of its latest entry
    * @param awaited the ids of the notifications that the service waits for
@@ -32,6 +38,11 @@ public interface SuspensionRules {
 
   /**
    * Returns whether a notification wakes a suspended invocation.
+   *
+   * <p>An invocation must never miss a notification with which it can continue, or run for one that
+   * is of no use to it yet.
+   *
+   * <p>You can use the parameters, and need nothing else.
    *
    * @param awaited the ids of the notifications that the service waits for
    * @param id the id of the notification that has just arrived
