@@ -48,7 +48,7 @@ public record ExerciseMethod(StudentPart part, String name) {
   }
 
   /** Returns the description of the method and its signature, as the student's class needs them. */
-  List<String> contract() throws IOException {
+  public List<String> contract() throws IOException {
     List<String> lines = new ArrayList<>(lines(part.base()));
     String declaration =
         lines.stream().dropWhile(line -> !isDeclaration(line)).collect(Collectors.joining("\n"));

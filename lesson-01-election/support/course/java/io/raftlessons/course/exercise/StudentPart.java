@@ -25,7 +25,7 @@ public record StudentPart(Lesson lesson, String below) {
   }
 
   /** Returns the full name of the reference's class. */
-  String solution() {
+  public String solution() {
     return "io.raftlessons." + below;
   }
 

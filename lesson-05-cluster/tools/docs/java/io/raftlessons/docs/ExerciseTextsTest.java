@@ -1,0 +1,133 @@
+package io.raftlessons.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.exercise.ExerciseMethod;
+import io.raftlessons.course.exercise.Hints;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the comments that {@code ./lab start} pastes, and the hints, of all exercises. */
+class ExerciseTextsTest {
+  /** A comment that has this many words in a row in common with a hint gives the hint away. */
+  private static final int COPIED_WORDS = 12;
+
+  private static final Pattern CODE = Pattern.compile("\\{@(?:code|link) ([^}]*)}");
+
+  static List<Named<Assignment>> exercises() throws IOException {
+    List<Named<Assignment>> all = new ArrayList<>();
+    for (Lesson lesson : Lesson.all()) {
+      Assignment.of(lesson).forEach(exercise -> all.add(Named.of(exercise.id(), exercise)));
+    }
+    return all;
+  }
+
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void commentStatesPurposeThenWhatMustNeverHappenThenGivenMembers(Assignment exercise)
+      throws IOException {
+    for (ExerciseMethod method : exercise.methods()) {
+      String[] paragraphs = comment(method).split("<p>", -1);
+      assertThat(paragraphs).as("paragraphs of %s", method).hasSize(3);
+      assertThat(paragraphs[1]).as("second paragraph of %s", method).contains("must never");
+      assertThat(paragraphs[2]).as("third paragraph of %s", method).startsWith("You can use ");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void commentNamesEveryGivenMemberThatTheSolutionUses(Assignment exercise) throws IOException {
+    for (ExerciseMethod method : exercise.methods()) {
+      Set<String> missing = new TreeSet<>(GivenMembers.usedBy(method));
+      CODE.matcher(comment(method))
+          .results()
+          .forEach(code -> List.of(code.group(1).split("\\W+")).forEach(missing::remove));
+      assertThat(missing).as("members that %s uses and its comment lacks", method).isEmpty();
+    }
+  }
+
+  @Test
+  void givenMembersIncludeFieldsAndWhatLambdasAndMethodReferencesUse() throws IOException {
+    assertThat(GivenMembers.usedBy(method("5.3", "attemptHeard")))
+        .containsExactly("lastAttempt", "waitsSince");
+    assertThat(GivenMembers.usedBy(method("5.4", "confirmedAt")))
+        .containsExactly("highestOfEnough", "openAt");
+    assertThat(GivenMembers.usedBy(method("5.4", "await"))).contains("PendingRead", "sendSoon");
+  }
+
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void commentDoesNotRepeatTheSecondOrThirdHint(Assignment exercise) throws IOException {
+    String hints = String.join(" ", words(String.join(" ", Hints.of(exercise).subList(1, 3))));
+    for (ExerciseMethod method : exercise.methods()) {
+      List<String> words = words(CODE.matcher(comment(method)).replaceAll("$1"));
+      for (int end = COPIED_WORDS; end <= words.size(); end++) {
+        assertThat(hints)
+            .as("hints for %s", method)
+            .doesNotContain(String.join(" ", words.subList(end - COPIED_WORDS, end)));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void secondHintDescribesEveryMethod(Assignment exercise) throws IOException {
+    for (ExerciseMethod method : exercise.methods()) {
+      assertThat(Hints.of(exercise).get(1)).contains(method.name() + ": ");
+    }
+  }
+
+  @Test
+  void exercisesBeforeLesson4DoNotMentionSnapshots() throws IOException {
+    for (Lesson lesson : Lesson.all().subList(0, 3)) {
+      for (Assignment exercise : Assignment.of(lesson)) {
+        assertThat(String.join("\n", exercise.task()) + Hints.of(exercise))
+            .doesNotContainIgnoringCase("snapshot");
+      }
+    }
+  }
+
+  @Test
+  void everyFileWithHintsBelongsToAnExercise() throws IOException {
+    for (Lesson lesson : Lesson.all()) {
+      try (Stream<Path> files = Files.list(lesson.directory().resolve("src/hints"))) {
+        assertThat(files.map(file -> String.valueOf(file.getFileName())))
+            .containsExactlyInAnyOrderElementsOf(
+                Assignment.of(lesson).stream().map(exercise -> exercise.id() + ".txt").toList());
+      }
+    }
+  }
+
+  private static ExerciseMethod method(String id, String name) throws IOException {
+    return Assignment.find(exercises().stream().map(Named::getPayload).toList(), id)
+        .methods()
+        .stream()
+        .filter(method -> method.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the text of the comment as one line. */
+  private static String comment(ExerciseMethod method) throws IOException {
+    String contract = String.join("\n", method.contract());
+    return contract.substring(0, contract.indexOf("*/")).replaceAll("\\s*\n\\s*\\*?\\s*", " ");
+  }
+
+  private static List<String> words(String text) {
+    return List.of(text.toLowerCase(Locale.ROOT).split("\\W+"));
+  }
+}
