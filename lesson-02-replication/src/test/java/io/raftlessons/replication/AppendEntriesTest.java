@@ -76,7 +76,7 @@ class AppendEntriesTest {
    * Figure 2, AppendEntries step 2: a heartbeat has no entries, but its previous entry must match,
    * too.
    */
-  @Points(2)
+  @Points(1)
   @Exercise("2.2")
   @Rule("AE-2")
   @Bugs("R03")
@@ -113,18 +113,34 @@ class AppendEntriesTest {
         .containsExactly("truncated 2", "appended [2]");
   }
 
+  /** Figure 2, AppendEntries step 3: any entry of a message can be the first that conflicts. */
+  @Points(1)
+  @Exercise("2.2")
+  @Rule("AE-3")
+  @Bugs("R11-middle")
   @Test
   void step3_entriesBeforeAConflictAreKept() {
     f.append(4, 0, 0, 0, entry(1, 1), entry(2, 1), entry(3, 4), entry(4, 4));
-    log(1, 1, 4, 4);
-    assertThat(f.unsynced.remove().from()).isEqualTo(3);
+    assertThat(f.terms())
+        .withFailMessage(
+            "A follower with the terms [1, 1, 2] received entries 1 to 4 with the terms [1, 1, 4, 4]."
+                + " Its log has the terms %s, but it must equal the message.",
+            f.terms())
+        .containsExactly(1L, 1L, 4L, 4L);
+    long from = f.unsynced.remove().from();
+    assertThat(from)
+        .withFailMessage(
+            "Entry 3 is the first entry of the message that conflicts. The follower replaced its log from entry %d on,"
+                + " but it must keep the entries before the conflict.",
+            from)
+        .isEqualTo(3);
   }
 
   /**
    * Figure 2, AppendEntries step 3: a delayed message may end before the follower's log does. That
    * is not a conflict.
    */
-  @Points(2)
+  @Points(1)
   @Exercise("2.2")
   @Rule("AE-3")
   @Bugs("R02")

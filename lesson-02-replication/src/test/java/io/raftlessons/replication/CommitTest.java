@@ -10,6 +10,7 @@ import io.raftlessons.core.ChangingElectorate;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntries;
@@ -120,6 +121,28 @@ class CommitTest {
     assertThat(commit(f)).isEqualTo(1);
   }
 
+  /** One answer can acknowledge several entries, and the leader may have appended more. */
+  @Points(1)
+  @Exercise({"2.5", "2.1", "2.4"})
+  @Rule("LD-4")
+  @Bugs({"R01-one", "R01-last"})
+  @Test
+  void leaderCommitsEveryEntryThatAMajorityHasInOneStep() {
+    ReplicationFixture f = group(3).start().leadSettled();
+    for (String data : List.of("a", "b", "c", "d")) {
+      f.propose(data);
+    }
+    f.persist();
+    f.success("s2", 1, 3);
+    String sentence =
+        "The leader of three servers has entries 1 to 5 on disk, and s2 acknowledges entries 2 to 4."
+            + " The leader committed up to entry "
+            + commit(f)
+            + ", but it must commit up to entry 4 in this step.";
+    HarmlessFailure.throwIf(commit(f) < 4, sentence);
+    assertThat(commit(f)).withFailMessage(sentence).isEqualTo(4);
+  }
+
   @Test
   void entryInAGroupOfFiveCommitsWithThreeCopies() {
     ReplicationFixture f = group(5).start().leadSettled();
@@ -168,7 +191,7 @@ class CommitTest {
    * entry 3 to no other server. Entry 2 is not committed, because in (d) server S5 can still be
    * elected with an entry of term 3 and overwrite it.
    */
-  @Points(3)
+  @Points(2)
   @Exercise({"2.5", "2.1", "2.4"})
   @Rule("LD-4")
   @Bugs("R01")

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.LogWrite.ResetLog;
@@ -240,11 +241,24 @@ class CompactionTest {
         .getAppendEntriesReply();
   }
 
+  /** A late message can begin with committed entries that the follower has already deleted. */
+  @Points(1)
+  @Exercise("2.2")
+  @Rule("AE-2")
+  @Bugs({"R03-has", "R11-has"})
   @Test
   void entriesBeforeTheBoundaryAreAccepted() {
     ReplicationFixture f = followerWithCompactedLog();
-    f.append(3, 1, 1, 4, entry(2, 1), entry(3, 2), entry(4, 2), entry(5, 2), entry(6, 3));
-    assertThat(answer(f).getSuccess()).isTrue();
+    String situation =
+        "A follower has deleted its committed entries 1 to 3, and receives entries 2 to 6. ";
+    String advice =
+        " It must accept the message: log.covers knows deleted entries, and log.has does not.";
+    try {
+      f.append(3, 1, 1, 4, entry(2, 1), entry(3, 2), entry(4, 2), entry(5, 2), entry(6, 3));
+    } catch (IllegalStateException e) {
+      throw new AssertionError(situation + "It tried to replace a committed entry." + advice, e);
+    }
+    HarmlessFailure.throwIf(!answer(f).getSuccess(), situation + "It refused." + advice);
     assertThat(f.log.lastIndex()).isEqualTo(6);
     f.append(3, 1, 1, 4, entry(2, 1));
     assertThat(answer(f).getSuccess()).isTrue();

@@ -1,5 +1,6 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.RuleBook;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.grading.Grade.State;
@@ -50,6 +51,9 @@ final class DataRules {
    * the reference, and a run that takes another way may be right.
    */
   private static boolean concernsData(Line line) {
+    if (HarmlessFailure.isIn(line.grade().why())) {
+      return false;
+    }
     Matcher check = CHECK.matcher(line.grade().why());
     Section section = line.test().section();
     return check.matches()

@@ -51,7 +51,7 @@ class SequencerTest {
         .toList();
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise("5.2")
   @Rule("SQ-1")
   @Bugs({"P22", "P22-majority"})
@@ -75,13 +75,37 @@ class SequencerTest {
         .isEqualTo(2);
   }
 
+  @Points(1)
+  @Exercise("5.2")
+  @Rule("SQ-1")
+  @Bugs("P22-emptied")
   @Test
   void copyOnAnotherDiskDoesNotCount() {
     append("x");
     answer("n1", 2);
     sequencer.onStored(step, "n2", 99, stored(Stored.State.OPEN, 2, 0));
     sequencer.send(step);
-    assertThat(sequencer.commit()).isEqualTo(1);
+    assertThat(sequencer.commit())
+        .withFailMessage(
+            "Record 1 is on n1, and on n2, whose disk was emptied after the segment began. The leader committed the record,"
+                + " but it must count only the copies on the disks that the segment names.")
+        .isLessThan(2);
+  }
+
+  @Points(1)
+  @Exercise({"5.4", "5.2"})
+  @Rule("SQ-7")
+  @Bugs("P08-emptied")
+  @Test
+  void copyOnAnotherDiskDoesNotConfirmTheLeader() {
+    step.now = 70;
+    answer("n1", 1);
+    sequencer.onStored(step, "n2", 99, stored(Stored.State.OPEN, 1, step.now));
+    assertThat(sequencer.confirmedAt())
+        .withFailMessage(
+            "Only n1 and n2 have answered, and the disk of n2 was emptied, so n2 may have forgotten a seal. The leader counts as confirmed,"
+                + " but it must count only the copies on the disks that the segment names.")
+        .isLessThan(70);
   }
 
   @Test
@@ -180,7 +204,7 @@ class SequencerTest {
             });
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise({"5.4", "5.2"})
   @Rule("SQ-7")
   @Bugs("P08")
