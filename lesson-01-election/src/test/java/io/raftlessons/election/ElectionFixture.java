@@ -18,6 +18,7 @@ import io.raftlessons.core.LogView;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
 import io.raftlessons.wire.HardState;
@@ -201,6 +202,9 @@ final class ElectionFixture {
         receive(preVoteGranted(request.getTo(), request));
       }
     }
+    HarmlessFailure.throwIf(
+        core.role() == Role.FOLLOWER,
+        "The election timer has expired, and all pre-votes are granted. The server must become a candidate.");
     assertThat(core.role())
         .as("role after the election timeout, when all pre-votes are granted")
         .isEqualTo(Role.CANDIDATE);

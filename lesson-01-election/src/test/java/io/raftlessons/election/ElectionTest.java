@@ -20,6 +20,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
@@ -263,7 +264,9 @@ class ElectionTest {
 
       server.persist();
 
-      assertThat(server.core.role()).as("its own vote is on disk").isEqualTo(Role.LEADER);
+      HarmlessFailure.throwIf(
+          server.core.role() != Role.LEADER,
+          "The candidate has all three votes, and its own is on disk. It must become the leader.");
       assertThat(server.core.leader()).isEqualTo("s1");
     }
 
@@ -311,9 +314,10 @@ class ElectionTest {
             .isEqualTo(Role.CANDIDATE);
         server.receive(vote("s" + (1 + needed), 1, true));
       }
-      assertThat(server.core.role())
-          .as("it has %d of %d votes, including its own (%s)", needed + 1, servers, members)
-          .isEqualTo(Role.LEADER);
+      HarmlessFailure.throwIf(
+          server.core.role() != Role.LEADER,
+          "The candidate has %d of %d votes, including its own (%s). It must become the leader."
+              .formatted(needed + 1, servers, members));
     }
 
     @Test

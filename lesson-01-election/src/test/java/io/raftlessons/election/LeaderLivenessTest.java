@@ -11,6 +11,7 @@ import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.raftlessons.core.Effect.RoleChanged;
 import io.raftlessons.core.Effect.SaveHardState;
@@ -210,9 +211,16 @@ class LeaderLivenessTest {
       server.receive(requestVoteByTransfer("s3", 5));
       assertThat(server.granted()).as("the leader asked for this election").isTrue();
       server.receive(requestVote("s3", 5));
-      assertThat(server.granted())
-          .as("s3 already has this vote and asks again (compare ids by equals, not by ==)")
-          .isTrue();
+      if (!server.granted()) {
+        server.passMinimumTimeout().receive(requestVote("s3", 5));
+        String cause =
+            server.granted()
+                ? "A server that has heard its leader refuses only a candidate that does not have its vote yet."
+                : "Check whether the candidate already has the vote, and compare ids by equals, not by ==.";
+        fail(
+            "s3 already has this server's vote and asks again. The server refused, but it must repeat its vote. "
+                + cause);
+      }
     }
 
     /** The transfer flag overrides a living leader, but not a vote that was already given. */

@@ -17,6 +17,7 @@ import io.raftlessons.core.Effect.SendAfterSync;
 import io.raftlessons.core.LogView;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
@@ -43,6 +44,9 @@ class VotingTest {
 
       server.receive(requestVote("s2", 1));
 
+      HarmlessFailure.throwIf(
+          !server.granted(),
+          "A server without a vote and without a leader refused s2, whose log equals its own. It must grant the vote.");
       assertThat(server.granted()).isTrue();
       assertThat(kinds(server.effects))
           .containsExactly("SaveHardState", "SendAfterSync", "RoleChanged");
@@ -71,6 +75,9 @@ class VotingTest {
     void secondCandidateOfATermGetsNoVote() {
       ElectionFixture server = started(3).passMinimumTimeout();
       server.receive(requestVote("s2", 1));
+      HarmlessFailure.throwIf(
+          !server.granted(),
+          "A server without a vote refused s2, whose log equals its own. It must grant the vote.");
 
       server.receive(requestVote("s3", 1));
 
@@ -291,8 +298,13 @@ class VotingTest {
     void onlyACandidateWithAnUpToDateLogGetsAVote(long lastTerm, long lastIndex, boolean granted) {
       ElectionFixture voter = group(3).log(2, 5).stored(3, "").start().passMinimumTimeout();
       voter.receive(preVote("s2", 4, lastTerm, lastIndex));
+      HarmlessFailure.throwIf(
+          granted && !voter.grantedPreVote(),
+          "The voter refused the pre-vote, but this log is up to date.");
       assertThat(voter.grantedPreVote()).isEqualTo(granted);
       voter.receive(requestVote("s2", 4, lastTerm, lastIndex));
+      HarmlessFailure.throwIf(
+          granted && !voter.granted(), "The voter refused the vote, but this log is up to date.");
       assertThat(voter.granted()).isEqualTo(granted);
       assertThat(voter.core.votedFor()).isEqualTo(granted ? "s2" : "");
       assertThat(voter.core.currentTerm()).isEqualTo(4);
@@ -309,6 +321,9 @@ class VotingTest {
       ElectionFixture voter = group(3).log(log).stored(3, "").start().passMinimumTimeout();
       log.append(2, 5);
       voter.receive(preVote("s2", 4, 2, 5));
+      HarmlessFailure.throwIf(
+          !voter.grantedPreVote(),
+          "The voter refused a pre-vote, but the log of the candidate equals its own.");
       assertThat(voter.grantedPreVote()).isTrue();
 
       log.append(3, 6);

@@ -27,7 +27,10 @@ public final class StudentImplementation {
   /** System property for the exercises that are not written, if the files are compiled already. */
   public static final String OPEN = "raft.open";
 
-  /** System property for the exercise whose code is replaced to find out whether it is at fault. */
+  /**
+   * System property for the exercises whose code is replaced to find out whether they are at fault,
+   * separated by commas.
+   */
   public static final String TRIED = "raft.tried";
 
   private StudentImplementation() {}
@@ -72,14 +75,14 @@ public final class StudentImplementation {
 
   /**
    * Returns a predicate for the exercises in which the reference's code runs, whatever the student
-   * wrote: all except the one that is graded alone, and the one that {@code ExerciseAtFault} tries.
+   * wrote: all except the one that is graded alone, and those in {@link #TRIED}.
    */
   public static Predicate<ExerciseId> replaced() {
     Optional<ExerciseId> alone = alone();
-    Optional<ExerciseId> tried = Optional.ofNullable(System.getProperty(TRIED)).map(ExerciseId::of);
+    List<String> tried = List.of(System.getProperty(TRIED, "").split(","));
     return exercise ->
         alone.filter(only -> !only.equals(exercise)).isPresent()
-            || tried.filter(exercise::equals).isPresent();
+            || tried.contains(exercise.toString());
   }
 
   /** Returns the source root that contains the student's files. */

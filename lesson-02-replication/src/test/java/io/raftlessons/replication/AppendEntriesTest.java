@@ -11,6 +11,7 @@ import io.raftlessons.core.Effect.SendAfterSync;
 import io.raftlessons.core.Effect.SendNow;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntriesReply;
@@ -205,8 +206,14 @@ class AppendEntriesTest {
   @Test
   void step5_onlyVerifiedEntriesAreCommitted() {
     f.append(4, 1, 1, 3);
+    HarmlessFailure.throwIf(
+        f.replication.commitIndex() < 1,
+        "A heartbeat with leaderCommit 3 has verified entry 1, but the follower has not committed it.");
     assertThat(f.replication.commitIndex()).isEqualTo(1);
     f.append(4, 1, 1, 3, entry(2, 1));
+    HarmlessFailure.throwIf(
+        f.replication.commitIndex() < 2,
+        "A message with leaderCommit 3 contains entry 2, but the follower has not committed it.");
     assertThat(f.replication.commitIndex()).isEqualTo(2);
   }
 

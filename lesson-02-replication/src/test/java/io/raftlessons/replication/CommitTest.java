@@ -24,6 +24,15 @@ class CommitTest {
     return f.replication.commitIndex();
   }
 
+  /** Checks the commit index. A leader that commits too little is slow, but loses nothing. */
+  private static void assertCommits(ReplicationFixture f, long index, String situation) {
+    String sentence =
+        "%s.\nThe leader committed up to entry %d, but it must commit up to entry %d."
+            .formatted(situation, commit(f), index);
+    HarmlessFailure.throwIf(commit(f) < index, sentence);
+    assertThat(commit(f)).withFailMessage(sentence).isEqualTo(index);
+  }
+
   /** §8: without an entry of its own term a new leader cannot commit anything. */
   @Points(1)
   @Exercise("2.1")
@@ -72,7 +81,7 @@ class CommitTest {
     f.hasAll("s2");
     assertThat(commit(f)).as("commitIndex: of three voters only s2 has entry 1 on disk").isZero();
     f.persist();
-    assertThat(commit(f)).as("commitIndex: two of three voters have entry 1 on disk").isEqualTo(1);
+    assertCommits(f, 1, "Two of three voters have entry 1 on disk");
   }
 
   /** Thesis 10.2.1: the leader may be the last server that has the entry on disk. */
@@ -97,11 +106,11 @@ class CommitTest {
     ReplicationFixture f = group(1).start().lead();
     assertThat(commit(f)).isZero();
     f.persist();
-    assertThat(commit(f)).isEqualTo(1);
+    assertCommits(f, 1, "The only voter has entry 1 on disk");
     f.propose("a");
     assertThat(commit(f)).isEqualTo(1);
     f.persist();
-    assertThat(commit(f)).isEqualTo(2);
+    assertCommits(f, 2, "The only voter has entry 2 on disk");
   }
 
   /** Two of four servers are no majority. */
@@ -118,7 +127,7 @@ class CommitTest {
     f.hasAll("s2");
     assertThat(commit(f)).as("the same follower has answered twice").isZero();
     f.hasAll("s4");
-    assertThat(commit(f)).isEqualTo(1);
+    assertCommits(f, 1, "Three of four servers have entry 1 on disk");
   }
 
   /** One answer can acknowledge several entries, and the leader may have appended more. */
@@ -134,13 +143,10 @@ class CommitTest {
     }
     f.persist();
     f.success("s2", 1, 3);
-    String sentence =
-        "The leader of three servers has entries 1 to 5 on disk, and s2 acknowledges entries 2 to 4."
-            + " The leader committed up to entry "
-            + commit(f)
-            + ", but it must commit up to entry 4 in this step.";
-    HarmlessFailure.throwIf(commit(f) < 4, sentence);
-    assertThat(commit(f)).withFailMessage(sentence).isEqualTo(4);
+    assertCommits(
+        f,
+        4,
+        "The leader of three servers has entries 1 to 5 on disk, and s2 acknowledges entries 2 to 4");
   }
 
   @Test
@@ -178,7 +184,7 @@ class CommitTest {
     f.propose("b");
     f.persist();
     f.success("s2", 1, 1);
-    assertThat(commit(f)).as("commitIndex, when s2 has answered for entry 2").isEqualTo(2);
+    assertCommits(f, 2, "The leader has entries 1 to 3 on disk, and s2 acknowledges entry 2");
     assertThat(f.replication.progress("s2").matchIndex()).as("matchIndex of s2").isEqualTo(2);
     f.success("s2", 3, 1);
     assertThat(f.replication.progress("s2").matchIndex())
@@ -218,7 +224,7 @@ class CommitTest {
     s5.success("s1", 1, 1);
     s5.success("s2", 2, 1);
     s5.success("s3", 2, 1);
-    assertThat(commit(s5)).as("commitIndex, when s2, s3 and s5 have entry 3").isEqualTo(3);
+    assertCommits(s5, 3, "Three of five servers have entry 3, which is of the current term");
   }
 
   /**

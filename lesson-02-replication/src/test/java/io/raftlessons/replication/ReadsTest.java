@@ -10,6 +10,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.ReadEffect.ReadFailed;
@@ -69,6 +70,9 @@ class ReadsTest {
     f.answersRound("s9", 1);
     assertThat(f.readAnswers()).as("answers after a server outside the group answered").isEmpty();
     f.answersRound("s2", 1);
+    HarmlessFailure.throwIf(
+        f.readAnswers().isEmpty(),
+        "A majority has answered the round of a read, but the leader has not confirmed the read.");
     assertThat(f.readAnswers()).containsExactly(new ReadReady(7, 1));
     f.answersRound("s3", 1);
     assertThat(f.readAnswers()).as("answers after the read was already answered").isEmpty();
@@ -116,6 +120,9 @@ class ReadsTest {
     f.hasAll("s3");
     assertThat(f.readAnswers()).isEmpty();
     f.answersRound("s2", 1);
+    HarmlessFailure.throwIf(
+        f.readAnswers().isEmpty(),
+        "A majority has answered the round of a read, but the leader has not confirmed the read.");
     assertThat(f.readAnswers()).containsExactly(new ReadReady(1, 1));
     f.read(2);
     f.answersRound("s2", 1);
@@ -228,6 +235,9 @@ class ReadsTest {
     assertThat(f.onlySentTo("s2").getReadRound()).isEqualTo(1);
     assertThat(f.readAnswers()).isEmpty();
     f.answersRound("s2", 1);
+    HarmlessFailure.throwIf(
+        f.readAnswers().isEmpty(),
+        "A majority has answered the round of a read, but the leader has not confirmed the read.");
     assertThat(f.readAnswers()).containsExactly(new ReadReady(1, 3));
   }
 

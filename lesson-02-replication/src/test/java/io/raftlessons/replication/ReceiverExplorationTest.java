@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -114,6 +115,9 @@ class ReceiverExplorationTest {
         commit = Math.max(commit, Math.min(message.commit(), prev + count));
       }
       assertThat(f.terms()).as("log in %s", c).isEqualTo(terms);
+      HarmlessFailure.throwIf(
+          f.replication.commitIndex() < commit,
+          "The follower has not committed all entries that the leader has committed and its messages have verified.");
       assertThat(f.replication.commitIndex()).as("commitIndex in %s", c).isEqualTo(commit);
       AppendEntriesReply reply = f.reply();
       assertThat(reply.getSuccess()).as("success in %s", c).isEqualTo(matches);

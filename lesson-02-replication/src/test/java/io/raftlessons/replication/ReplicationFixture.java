@@ -17,6 +17,7 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ElectionParts;
 import io.raftlessons.wire.AppendEntries;
@@ -354,9 +355,9 @@ final class ReplicationFixture {
     lead();
     persist();
     peers.forEach(this::hasAll);
-    assertThat(replication.commitIndex())
-        .as("commitIndex of a leader whose first entry is on all disks")
-        .isEqualTo(log.lastIndex());
+    HarmlessFailure.throwIf(
+        replication.commitIndex() < log.lastIndex(),
+        "The first entry of the leader's term is on all disks, but the leader has not committed it.");
     return this;
   }
 

@@ -12,6 +12,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.ReadEffect.ReadFailed;
@@ -70,7 +71,7 @@ class LeaseTest {
     f.now += 40 * MS;
     f.answer("s2", round);
     f.now += LEASE - 40 * MS - 1;
-    assertThat(servedByLease(f)).as("served by lease when s1 and s2 are a quorum").isTrue();
+    assertServedByLease(f);
     f.now++;
     assertThat(servedByLease(f))
         .as("served by lease an election timeout after the leader has sent the message")
@@ -87,7 +88,7 @@ class LeaseTest {
     ReadFixture f = ReadFixture.of(3, ReadOptions.withLeases(0)).leadSettled();
     f.answer("s2", f.heartbeat());
     f.now += T - 1;
-    assertThat(servedByLease(f)).as("served by lease when s1 and s2 are a quorum").isTrue();
+    assertServedByLease(f);
     f.now++;
     assertThat(servedByLease(f)).as("served by lease after an election timeout").isFalse();
     ReadFixture careful = ReadFixture.of(3, ReadOptions.withLeases(0.25)).leadSettled();
@@ -155,7 +156,7 @@ class LeaseTest {
     f.answer("s5", round);
     assertThat(servedByLease(f)).as("served by lease when two nonvoters have answered").isFalse();
     f.answer("s2", round);
-    assertThat(servedByLease(f)).as("served by lease when s1 and s2 are a quorum").isTrue();
+    assertServedByLease(f);
   }
 
   /**
@@ -200,7 +201,7 @@ class LeaseTest {
   void noLeaseAfterTimeoutNowForRestOfTerm() {
     ReadFixture f = ReadFixture.of(3, LEASES).leadSettled();
     f.answer("s2", f.heartbeat());
-    assertThat(servedByLease(f)).as("served by lease when s1 and s2 are a quorum").isTrue();
+    assertServedByLease(f);
     f.step(s -> f.membership.transfer(s, 1, "s3"));
     assertThat(f.sent(BodyCase.TIMEOUT_NOW)).hasSize(1);
     f.answer("s2", f.heartbeat());
@@ -214,7 +215,7 @@ class LeaseTest {
     f.hear("s3", f.core.currentTerm() + 1);
     f.leadSettled();
     f.answer("s2", f.heartbeat());
-    assertThat(servedByLease(f)).as("served by lease in a later term").isTrue();
+    assertServedByLease(f);
   }
 
   /** The time of the lease has not ended, but there may be a new leader in a later term. */
@@ -341,5 +342,11 @@ class LeaseTest {
           .hasMessageContaining("preVote and checkQuorum");
     }
     assertThat(LEASES.leaseNanos(RaftConfig.defaults("s1"))).isEqualTo(LEASE);
+  }
+
+  private static void assertServedByLease(ReadFixture f) {
+    HarmlessFailure.throwIf(
+        !servedByLease(f),
+        "A quorum has answered a heartbeat, and the lease has not expired. The leader must serve the read from its lease.");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -61,7 +62,11 @@ class InstallTest {
     String text = group.text(group.leader().id());
     assertThat(text).as(what).startsWith("command 1\n").endsWith("command 20\ncommand 21\n");
     for (String id : group.rafts.keySet()) {
-      assertThat(group.text(id)).as("%s, %s", what, id).isEqualTo(text);
+      String own = group.text(id);
+      HarmlessFailure.throwIf(
+          !own.equals(text) && text.startsWith(own),
+          "%s: %s has not caught up with the leader.".formatted(what, id));
+      assertThat(own).as("%s, %s", what, id).isEqualTo(text);
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.LogWrite.TrimLog;
@@ -240,6 +241,9 @@ class SendingTest {
   void logAfterSentSnapshotIsKept() {
     grow();
     f.take();
+    HarmlessFailure.throwIf(
+        f.log.boundary() < meta.getIndex(),
+        "The leader keeps entries that are in the snapshot which it sends. It must delete them.");
     assertThat(f.log.boundary()).isEqualTo(meta.getIndex());
   }
 

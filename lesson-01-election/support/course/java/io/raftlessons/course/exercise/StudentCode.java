@@ -149,12 +149,20 @@ public final class StudentCode {
     return open;
   }
 
-  /** Returns a warning for each exercise of which the student has written only a part. */
+  /**
+   * Returns a warning for each exercise that counts as not started, although the student's class
+   * has one of its methods.
+   */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     for (Assignment exercise : exercises) {
       List<String> missing = missing(exercise);
-      if (!missing.isEmpty() && missing.size() < exercise.methods().size()) {
+      Optional<String> ofSuper = missing.stream().filter(called::contains).findFirst();
+      if (ofSuper.isPresent()) {
+        warnings.add(
+            "warning: exercise %s counts as not started, because your code calls super%s"
+                .formatted(exercise.id(), ofSuper.get().substring(ofSuper.get().indexOf('.'))));
+      } else if (!missing.isEmpty() && missing.size() < exercise.methods().size()) {
         warnings.add(
             "warning: exercise %s also needs %s"
                 .formatted(exercise.id(), String.join(" and ", missing)));

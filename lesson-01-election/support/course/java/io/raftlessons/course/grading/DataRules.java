@@ -34,15 +34,28 @@ final class DataRules {
   private final RuleBook book = RuleBook.read();
 
   /**
-   * Returns the id of the first broken rule that protects data, such as {@code RV-2}; empty if
-   * there is none.
+   * Describes the first failure that endangers data; empty if there is none. Only a test of a
+   * single rule shows which rule is broken, because the other tests run all exercises together.
    */
-  Optional<String> firstBroken(List<Line> lines) {
+  Optional<String> firstDanger(List<Line> lines) {
     return lines.stream()
         .filter(line -> line.grade().state() == State.FAILED && concernsData(line))
-        .flatMap(line -> line.test().rules().stream())
-        .filter(id -> book.find(id).filter(RuleBook.Entry::protectsData).isPresent())
+        .flatMap(
+            line ->
+                line.test().rules().stream()
+                    .filter(this::protectsData)
+                    .map(rule -> inWords(line.test().section(), rule)))
         .findFirst();
+  }
+
+  private boolean protectsData(String rule) {
+    return book.find(rule).filter(RuleBook.Entry::protectsData).isPresent();
+  }
+
+  private static String inWords(Section section, String rule) {
+    return section == Section.RULES
+        ? rule + " is broken, because this rule protects data"
+        : "the " + section.inWords() + " finds a run that endangers data";
   }
 
   /**

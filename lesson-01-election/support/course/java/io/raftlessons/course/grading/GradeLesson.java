@@ -103,7 +103,7 @@ public final class GradeLesson {
       throws IOException {
     GradeRun run = new GradeRun(wanted, afterShortTests);
     List<GradedTest> some = wanted.subList(0, run.grades().size());
-    GradeDetails details = details(run, some);
+    GradeDetails details = details(run, some, run.grades());
     report.apply(new ScoreText(score(some, run.grades()), true, details)).forEach(out::println);
     return details.lines().stream().allMatch(line -> line.grade().state() == State.PASSED);
   }
@@ -150,12 +150,18 @@ public final class GradeLesson {
     GradeRun run =
         new GradeRun(
             tests,
-            grades -> {
-              printFirstVerdict(grades);
+            first -> {
+              printFirstVerdict(first);
               return true;
             });
-    GradeDetails details = details(run, tests);
-    Score score = score(tests, run.grades());
+    List<Grade> grades =
+        FollowUpFailures.removed(
+            tests,
+            run.grades(),
+            (some, settings) ->
+                StudentImplementation.with(settings, () -> new GradeRun(some).grades()));
+    GradeDetails details = details(run, tests, grades);
+    Score score = score(tests, grades);
     List<String> text = new ScoreText(score, true, details).lines();
     ScoreFiles.write(directory, score, text);
     text.forEach(out::println);
@@ -167,9 +173,10 @@ public final class GradeLesson {
         .with(StudentCode.compile(lesson).warnings());
   }
 
-  private GradeDetails details(GradeRun run, List<GradedTest> graded) throws IOException {
+  private GradeDetails details(GradeRun run, List<GradedTest> graded, List<Grade> grades)
+      throws IOException {
     Optional<ExerciseId> alone = StudentImplementation.alone();
-    List<Line> lines = withFirst(alone, score(graded, run.grades()).lines());
+    List<Line> lines = withFirst(alone, score(graded, grades).lines());
     Optional<Line> red = firstRed(lines);
     Optional<ExerciseId> atFault =
         red.isPresent() && !red.get().grade().why().contains(StudentCode.BROKEN)

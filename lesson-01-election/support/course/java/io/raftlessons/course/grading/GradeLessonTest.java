@@ -136,11 +136,44 @@ class GradeLessonTest {
     assertThat(lines.get(1)).startsWith("Lesson 1: ");
   }
 
+  /** The mistake in 1.5 also fails tests of 1.3 and 1.6, which need a granted vote. */
+  @Test
+  void voterThatRefusesTooOftenFailsOnlyItsOwnExerciseAndEndangersNoData() throws IOException {
+    write("lastLogIndex >= log.lastIndex()", "lastLogIndex > log.lastIndex()");
+
+    assertThat(report(Map.of("grade.seeds", "1")))
+        .anyMatch(line -> line.startsWith("  done: 1.1 1.2 1.3 1.4 1.6 1.7 1.8"))
+        .anyMatch(line -> line.contains("This failure does not endanger data."));
+  }
+
+  @Test
+  void voterThatDoesNotRepeatItsVoteWhileItHearsALeaderGetsNoAdviceAboutEquals()
+      throws IOException {
+    assertThat(
+            String.join(
+                " ",
+                report(
+                    "followerThatHeardItsLeaderRefusesAVoteInATermItAlreadyHas",
+                    "!again && step.leaderHeardRecently()",
+                    "step.leaderHeardRecently()")))
+        .contains("must repeat its vote")
+        .doesNotContain("equals");
+  }
+
+  @Test
+  void callOfSuperIsNamedAsTheReasonForNotStarted() throws IOException {
+    write("    return lastLogTerm >", "    return super.upToDate(0, 0) || lastLogTerm >");
+
+    assertThat(report(Map.of()))
+        .contains(
+            "  warning: exercise 1.5 counts as not started, because your code calls super.upToDate");
+  }
+
   @Test
   void reportNamesTheExerciseAtFaultAndNotTheGradedOne() throws IOException {
     assertThat(report("ElectionTest#duplicateVotesCountOnce", "    step.becomeCandidate();", ""))
         .element(1)
-        .isEqualTo("duplicate votes count once (exercise 1.2, rule CAN-2)");
+        .isEqualTo("duplicate votes count once (exercise 1.2)");
   }
 
   @Test

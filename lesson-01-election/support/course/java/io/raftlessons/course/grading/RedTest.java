@@ -55,13 +55,12 @@ final class RedTest {
   List<String> lines(Optional<ExerciseId> atFault, List<String> printed, int room) {
     String exercise = atFault.map(ExerciseId::toString).orElse(line.test().exercise());
     List<String> rules = line.test().rules();
-    String head =
-        String.format(
-            "%s (exercise %s, %s %s)",
-            line.test().inWords(),
-            exercise,
-            rules.size() == 1 ? "rule" : "rules",
-            String.join(", ", rules));
+    // The rules belong to the exercise that the test grades, and say nothing about another one.
+    String broken =
+        exercise.equals(line.test().exercise())
+            ? (rules.size() == 1 ? ", rule " : ", rules ") + String.join(", ", rules)
+            : "";
+    String head = "%s (exercise %s%s)".formatted(line.test().inWords(), exercise, broken);
     List<String> tail = new ArrayList<>();
     if (!line.grade().trace().isEmpty()) {
       tail.add(INDENT + "page: " + page());

@@ -95,13 +95,13 @@ public record Score(
   private record Most(int points, String reason) {}
 
   /**
-   * While a rule that protects data is broken, the score is at most 60 % of the maximum. Each other
-   * broken rule costs at least 5 %.
+   * While a failure endangers data, the score is at most 60 % of the maximum. Each other broken
+   * rule costs at least 5 %.
    */
   private Most most() {
-    Optional<String> data = new DataRules().firstBroken(lines());
+    Optional<String> data = new DataRules().firstDanger(lines());
     if (data.isPresent()) {
-      return new Most(max() * 60 / 100, data.get() + " is broken, because this rule protects data");
+      return new Most(max() * 60 / 100, data.get());
     }
     List<String> broken =
         lines().stream()

@@ -3,6 +3,7 @@ package io.raftlessons.course.grading;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.NotStarted;
 import io.raftlessons.course.Section;
@@ -152,6 +153,27 @@ class ScoreTest {
   }
 
   @Test
+  void harmlessFailureOfARuleThatProtectsDataCostsFivePoints() throws IOException {
+    GradedTest vote = ofRule("RV-2", 1, Section.RULES);
+    GradedTest rest = ofRule("FOL-2", 99, Section.RULES);
+    Throwable cautious = catchThrowable(() -> HarmlessFailure.throwIf(true, "The voter refused."));
+    Grade refused = failed(vote, new Failure(cautious).text(Map.of()));
+    Score score = Score.of(LESSON, "yours", List.of(vote, rest), List.of(refused, passed(rest)));
+    assertThat(score.limit()).contains("at most 95 points while RV-2 is broken");
+  }
+
+  /** A mistake in any exercise can fail an exploration, whichever rule the exploration names. */
+  @Test
+  void limitAfterAFailedExplorationNamesNoRule() throws IOException {
+    GradedTest all = ofRule("SN-4", 10, Section.EXPLORATION);
+    GradedTest rest = ofRule("FOL-2", 90, Section.RULES);
+    Score score =
+        Score.of(LESSON, "yours", List.of(all, rest), List.of(failed(all, "x"), passed(rest)));
+    assertThat(score.limit())
+        .contains("at most 60 points while the exploration finds a run that endangers data");
+  }
+
+  @Test
   void eachOtherBrokenRuleCostsAtLeastFivePoints() throws IOException {
     GradedTest timer = ofRule("FOL-2", 1, Section.RULES);
     GradedTest transfer = ofRule("MC-6", 2, Section.RULES);
@@ -223,7 +245,7 @@ class ScoreTest {
     assertThat(next(List.of(script), red, "1.3")).startsWith("Next: exercise 1.3 ");
     Score score = Score.of(LESSON, "yours", List.of(script), red);
     assertThat(new ScoreText(score, true, details(score, "", "1.3")).lines())
-        .contains("scenario: scenarios18 (exercise 1.3, rule FOL-2)");
+        .contains("scenario: scenarios18 (exercise 1.3)");
   }
 
   @Test

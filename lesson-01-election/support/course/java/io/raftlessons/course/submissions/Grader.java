@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.grading.FollowUpFailures;
 import io.raftlessons.course.grading.Grade;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
@@ -147,6 +148,7 @@ public final class Grader {
   private List<Grade> run(Submission submission, List<String> warnings)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limits.total().toNanos();
+    List<Grade> grades;
     try (ZooJvm jvm = jvm(sandbox, limits, settings(submission))) {
       if (strict) {
         List<Outcome> checked =
@@ -157,16 +159,31 @@ public final class Grader {
         }
         warnings.addAll(checked.get(0).why().lines().toList());
       }
-      List<String> ids = tests.stream().map(GradedTest::id).toList();
-      List<Grade> grades = new ArrayList<>();
-      for (Outcome outcome : jvm.run(Map.of(), ids, limits.test(), deadline)) {
-        grades.add(outcome.grade());
-      }
-      for (String id : ids.subList(grades.size(), ids.size())) {
-        grades.add(Grade.notRun(id, "the submission exceeded its time limit"));
-      }
-      return grades;
+      grades = run(jvm, tests, deadline);
     }
+    return FollowUpFailures.removed(
+        tests,
+        grades,
+        (some, replaced) -> {
+          List<String> settings = settings(submission);
+          replaced.forEach((key, value) -> settings.add("-D" + key + "=" + value));
+          try (ZooJvm jvm = jvm(sandbox, limits, settings)) {
+            return run(jvm, some, deadline);
+          }
+        });
+  }
+
+  private List<Grade> run(ZooJvm jvm, List<GradedTest> some, long deadline)
+      throws IOException, InterruptedException {
+    List<String> ids = some.stream().map(GradedTest::id).toList();
+    List<Grade> grades = new ArrayList<>();
+    for (Outcome outcome : jvm.run(Map.of(), ids, limits.test(), deadline)) {
+      grades.add(outcome.grade());
+    }
+    for (String id : ids.subList(grades.size(), ids.size())) {
+      grades.add(Grade.notRun(id, "the submission exceeded its time limit"));
+    }
+    return grades;
   }
 
   private List<String> settings(Submission submission) {

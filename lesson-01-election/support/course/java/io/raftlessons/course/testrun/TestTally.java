@@ -1,5 +1,6 @@
 package io.raftlessons.course.testrun;
 
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.SharedCredit;
 import io.raftlessons.course.grading.Grade;
 import io.raftlessons.course.grading.Grade.State;
@@ -48,11 +49,17 @@ public final class TestTally {
     if (result.getStatus() == Status.SUCCESSFUL) {
       passed += identifier.isTest() ? 1 : 0;
     } else {
-      if (failure == null) {
+      Throwable why = result.getThrowable().orElseGet(() -> new AssertionError("did not succeed"));
+      // A harmless failure must not hide a later case in which the server endangers data.
+      if (failure == null || (isHarmless(failure) && !isHarmless(why))) {
         failedCase = identifier.isTest() ? caseOf(identifier.getDisplayName()) : "";
+        failure = why;
       }
-      failed(result.getThrowable().orElseGet(() -> new AssertionError("did not succeed")));
     }
+  }
+
+  private static boolean isHarmless(Throwable why) {
+    return HarmlessFailure.isIn(String.valueOf(why.getMessage()));
   }
 
   /**

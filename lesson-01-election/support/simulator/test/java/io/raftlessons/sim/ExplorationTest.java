@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -92,7 +93,9 @@ class ExplorationTest {
       int servers, int timeouts, int crashes, int messages, boolean preVote) {
     int arrive = messages < 0 ? Scope.ALL : messages;
     Exploration.Result result = explore(new Scope(servers, timeouts, crashes, arrive, 0, preVote));
-    assertThat(result.reach().of("election won")).as("elections won").isPositive();
+    HarmlessFailure.throwIf(
+        result.reach().of("election won") == 0,
+        "No server won an election in any of the explored runs.");
   }
 
   /** Explores scopes with pre-votes, copies and other numbers of servers. */

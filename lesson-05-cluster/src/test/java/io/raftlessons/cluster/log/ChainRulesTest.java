@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import java.util.Arrays;
@@ -33,7 +34,12 @@ class ChainRulesTest {
     for (int nodes = 1; nodes <= 5; nodes++) {
       assertThat(rules.copiesToCommit(nodes))
           .as("copies to commit (nodes: %d)", nodes)
-          .isEqualTo(majorities[nodes - 1]);
+          .isGreaterThanOrEqualTo(majorities[nodes - 1]);
+    }
+    for (int nodes = 1; nodes <= 5; nodes++) {
+      HarmlessFailure.throwIf(
+          rules.copiesToCommit(nodes) > majorities[nodes - 1],
+          "With %d nodes, a commit needs more copies than the smallest majority.".formatted(nodes));
     }
   }
 
@@ -46,14 +52,20 @@ class ChainRulesTest {
   void sealedCopiesMeetAllCopiesThatCommit() {
     String[] nodes = {"n1", "n2", "n3", "n4", "n5"};
     int[] expected = {1, 1, 2, 3, 4};
+    int[] sealed = new int[nodes.length];
     for (int copies = 1; copies <= 5; copies++) {
       Segment segment = segment("a", 1, "n1", Arrays.copyOf(nodes, copies));
-      assertThat(rules.copiesToSeal(segment))
-          .as(
-              "copies to seal (the segment has %d, and a commit needs %d)",
-              copies, segment.copiesToCommit())
-          .isEqualTo(expected[copies - 1]);
+      sealed[copies - 1] = rules.copiesToSeal(segment);
+      assertThat(sealed[copies - 1])
+          .withFailMessage(
+              "A segment has %d copies, and a commit needs %d. A node seals %d, but it must seal %d.",
+              copies, segment.copiesToCommit(), sealed[copies - 1], expected[copies - 1])
+          .isGreaterThanOrEqualTo(expected[copies - 1]);
     }
+    HarmlessFailure.throwIf(
+        !Arrays.equals(sealed, expected),
+        "Of 1 to 5 copies, a node seals %s, but %s are enough."
+            .formatted(Arrays.toString(sealed), Arrays.toString(expected)));
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.log.SegmentOpener.Outcome;
 import io.raftlessons.cluster.log.SegmentOpener.Replaced;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Records;
@@ -135,9 +136,12 @@ class SegmentOpenerTest {
             "requests for records, when the tails are 5 on n3 and 4 on n2, and the highest commit is 3")
         .extracting(RecordingStep.Sent::to)
         .containsExactly("n3");
-    assertThat(reads.get(0).message().getReadRecords().getFirst())
-        .as("first record that is copied")
-        .isEqualTo(3);
+    long first = reads.get(0).message().getReadRecords().getFirst();
+    HarmlessFailure.throwIf(
+        first >= LAST.base() && first < 3,
+        "A sealed copy knows that the records below 3 are committed. The node copies from record %d on, but it must begin at record 3."
+            .formatted(first));
+    assertThat(first).as("first record that is copied").isEqualTo(3);
     records(3, "x", "y");
     opener.send(step);
     assertThat(firstSentToN1()).as("first record of the new segment").containsExactly(3L);
@@ -249,6 +253,9 @@ class SegmentOpenerTest {
           SegmentMessage.newBuilder().setSegment("b").setStored(stored).build());
     }
     next.send(step);
+    HarmlessFailure.throwIf(
+        step.replacements.isEmpty(),
+        "All records are committed and all nodes have answered, but the node opens no segment.");
     return step.replacements.remove(0).next().segments().stream().map(Segment::base).toList();
   }
 
@@ -261,9 +268,11 @@ class SegmentOpenerTest {
     assertThat(basesAfterSnapshots(10, 9))
         .as("bases of the segments, when snapshots end at 10 on n2 and at 9 on n3")
         .containsExactly(1L, 10L, 12L);
-    assertThat(basesAfterSnapshots(10, 10))
-        .as("bases, when snapshots end at 10 on both nodes")
-        .containsExactly(10L, 12L);
+    List<Long> bases = basesAfterSnapshots(10, 10);
+    HarmlessFailure.throwIf(
+        bases.equals(List.of(1L, 10L, 12L)),
+        "Two nodes have all records of the first segment in snapshots, but it stays in the chain.");
+    assertThat(bases).as("bases, when snapshots end at 10 on both nodes").containsExactly(10L, 12L);
     assertThat(basesAfterSnapshots(12, 12))
         .as("bases, when snapshots end at 12 on both nodes")
         .containsExactly(12L);
@@ -283,6 +292,9 @@ class SegmentOpenerTest {
     stored("n1", 3);
     stored("n2", 3);
     stored("n3", 3);
+    HarmlessFailure.throwIf(
+        !step.take(SegmentMessage::hasReadRecords).isEmpty() && step.replacements.isEmpty(),
+        "All records of the sealed copies are committed. The node copies some of them, but it must copy none.");
     assertThat(step.replacements).as("requests to replace the chain").hasSize(1);
     assertThat(step.replacements.get(0).next().last().orElseThrow().base())
         .as("base of the new segment, when the highest tail is 3 and the highest commit is 9")

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.SegmentMessage;
@@ -63,6 +64,9 @@ class SequencerTest {
     assertThat(sequencer.commit()).as("commit when one of three copies has record 1").isEqualTo(1);
     answer("n3", 2);
     sequencer.send(step);
+    HarmlessFailure.throwIf(
+        sequencer.commit() < 2,
+        "Two of three copies have record 1, but the leader has not committed it.");
     assertThat(sequencer.commit()).as("commit when two of three copies have record 1").isEqualTo(2);
     Segment all = new Segment("a", 1, 1, "n1", 3, segment("a", 1, "n1", "n1", "n2", "n3").disks());
     sequencer.lead(all, step.now);
@@ -216,6 +220,9 @@ class SequencerTest {
         .as("confirmedAt when one copy has answered the message of time 70")
         .isZero();
     answer("n2", 1);
+    HarmlessFailure.throwIf(
+        sequencer.confirmedAt() < 70,
+        "Two of three copies have answered the message of time 70, but confirmedAt is earlier.");
     assertThat(sequencer.confirmedAt())
         .as("confirmedAt when two copies have answered it")
         .isEqualTo(70);
@@ -248,6 +255,9 @@ class SequencerTest {
     answerMessageOf(10, "n1");
     assertThat(answers).as("answers to reads, when one copy has answered").isEmpty();
     answerMessageOf(10, "n3");
+    HarmlessFailure.throwIf(
+        answers.isEmpty(),
+        "Two of three copies have confirmed the leader after a read arrived, but the read still waits.");
     assertThat(answers)
         .as(
             "answers to reads, when two copies have answered the message that was sent because of the read")
