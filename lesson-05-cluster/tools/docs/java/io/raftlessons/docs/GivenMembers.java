@@ -2,6 +2,7 @@ package io.raftlessons.docs;
 
 import io.raftlessons.course.exercise.ExerciseMethod;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,10 @@ final class GivenMembers extends MethodVisitor {
             return isLambda || name.equals(method.name()) ? members : null;
           }
         };
-    new ClassReader(method.part().solution()).accept(solution, ClassReader.SKIP_DEBUG);
+    String file = "/" + method.part().solution().replace('.', '/') + ".class";
+    try (InputStream code = GivenMembers.class.getResourceAsStream(file)) {
+      new ClassReader(code).accept(solution, ClassReader.SKIP_DEBUG);
+    }
     return members.names;
   }
 
