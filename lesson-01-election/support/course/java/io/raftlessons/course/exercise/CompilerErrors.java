@@ -41,6 +41,16 @@ public final class CompilerErrors extends RuntimeException {
     }
   }
 
+  /**
+   * Returns the errors of other files of the student, which have failed to compile.
+   *
+   * @param fallback the message if javac finds no error with the whole class path
+   */
+  public static CompilerErrors in(List<Path> files, String fallback) throws IOException {
+    List<String> lines = of(files);
+    return new CompilerErrors(lines.isEmpty() ? List.of(fallback) : lines);
+  }
+
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;
@@ -48,8 +58,12 @@ public final class CompilerErrors extends RuntimeException {
 
   /** Returns the errors as javac prints them; empty if the files compile. */
   static List<String> of(Lesson lesson) throws IOException {
+    return of(StudentImplementation.files(lesson));
+  }
+
+  private static List<String> of(List<Path> paths) throws IOException {
     List<JavaFileObject> files = new ArrayList<>();
-    for (Path file : StudentImplementation.files(lesson)) {
+    for (Path file : paths) {
       files.add(source(file));
     }
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

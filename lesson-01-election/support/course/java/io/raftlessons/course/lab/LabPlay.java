@@ -7,11 +7,13 @@ import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.bugs.MutantLoader;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.play.PlayCommand;
+import io.raftlessons.course.play.PlayServer;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
@@ -50,6 +52,12 @@ final class LabPlay {
     LabPlay play = parse(args);
     if (!play.bug.isEmpty()) {
       return play.startWithBug();
+    }
+    for (LessonCommand command : LessonCommand.all()) {
+      Optional<PlayServer> page = command.play(play.name, play.port);
+      if (page.isPresent()) {
+        return page.get();
+      }
     }
     if (play.mine) {
       System.setProperty("raft.impl", "mine");

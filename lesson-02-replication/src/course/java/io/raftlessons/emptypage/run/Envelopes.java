@@ -11,10 +11,10 @@ import io.raftlessons.wire.Envelope;
 import java.util.List;
 
 /** Converts the four messages of Figure 2 to the envelopes of the transport, and back. */
-final class Envelopes {
+public final class Envelopes {
   private Envelopes() {}
 
-  static Envelope.Builder wrap(Message message) {
+  public static Envelope.Builder wrap(Message message) {
     Envelope.Builder envelope = Envelope.newBuilder().setTerm(message.term());
     if (message instanceof RequestVote request) {
       envelope
@@ -30,8 +30,10 @@ final class Envelopes {
               .setPrevLogIndex(request.prevLogIndex())
               .setPrevLogTerm(request.prevLogTerm())
               .setLeaderCommit(request.leaderCommit());
+      int index = request.prevLogIndex();
       for (Entry entry : request.entries()) {
         body.addEntriesBuilder()
+            .setIndex(++index)
             .setTerm(entry.term())
             .setData(ByteString.copyFromUtf8(entry.command()));
       }
@@ -47,7 +49,7 @@ final class Envelopes {
     return envelope;
   }
 
-  static Message unwrap(Envelope envelope) {
+  public static Message unwrap(Envelope envelope) {
     int term = (int) envelope.getTerm();
     return switch (envelope.getBodyCase()) {
       case REQUEST_VOTE -> {

@@ -1,0 +1,40 @@
+package io.raftlessons.course.lab;
+
+import io.raftlessons.course.play.PlayServer;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/**
+ * A command of {@code ./lab} that a later lesson adds. The lesson names its public class in the
+ * file {@code src/course/resources/META-INF/services/io.raftlessons.course.lab.LessonCommand}.
+ */
+public interface LessonCommand {
+  /** Returns the word that selects this command. */
+  String name();
+
+  /**
+   * Runs the command, and returns whether nothing has failed.
+   *
+   * @param args the words after the name
+   */
+  boolean run(List<String> args, PrintStream out) throws IOException, InterruptedException;
+
+  /**
+   * Starts the page for {@code ./lab play NAME}; empty if the name does not belong to this command.
+   */
+  Optional<PlayServer> play(String name, int port) throws IOException;
+
+  /** Returns the commands of this lesson and of the lessons before it. */
+  static List<LessonCommand> all() {
+    return ServiceLoader.load(LessonCommand.class).stream()
+        .map(ServiceLoader.Provider::get)
+        .toList();
+  }
+
+  static Optional<LessonCommand> named(String name) {
+    return all().stream().filter(command -> command.name().equals(name)).findFirst();
+  }
+}

@@ -1,0 +1,161 @@
+package io.raftlessons.emptypage.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** Lets time pass without new faults, and checks that the group makes progress. */
+public final class Calm {
+  /** The caller's network and clock. */
+  public interface Driver {
+    /** Loses all messages in flight. */
+    void dropAll();
+
+    /** Delivers the messages that are in flight at the call, and loses those to deaf servers. */
+    void deliverAll(int deaf);
+
+    void tick(int server);
+
+    void propose(int server, String command);
+  }
+
+  /** Ticks within which the group must reach each aim. */
+  private static final int DEADLINE = 1_000;
+
+  /** Ticks for which a leader must stay: more than the longest election timeout. */
+  private static final int STABLE = 70;
+
+  private static final int IDLE = 60;
+
+  /** Ticks that allow for two of the longest election timeouts. */
+  private static final int TWO_TIMEOUTS = 130;
+
+  private final Referee referee;
+  private final Driver driver;
+
+  /** The servers that neither tick nor receive messages, as bits. */
+  private final int stopped;
+
+  private final List<WatchedServer> running = new ArrayList<>();
+
+  /** Loses the messages in flight. The servers in the bits of {@code stopped} take no part. */
+  public Calm(Referee referee, Driver driver, int stopped) {
+    this.referee = referee;
+    this.driver = driver;
+    this.stopped = stopped;
+    for (int server = 0; server < referee.size(); server++) {
+      if (!Group.contains(stopped, server)) {
+        running.add(referee.server(server));
+      }
+    }
+    driver.dropAll();
+  }
+
+  /** Requires a stable leader that finishes its old work, rests, and accepts new work. */
+  public void requireProgress() {
+    awaitLeader();
+    awaitCommand(false);
+    int before = referee.messages;
+    for (int time = 0; time < IDLE; time++) {
+      round();
+    }
+    // A heartbeat and its reply every 2 ticks make one message per tick and follower.
+    if (referee.messages - before > 3 * IDLE * (referee.size() - 1) / 2) {
+      throw Rule.FEW_MESSAGES.broken(
+          "The servers send %s messages in %s ticks without work.",
+          referee.messages - before, IDLE);
+    }
+    awaitCommand(true);
+  }
+
+  /** Lets a stopped server campaign again and again. It hears no answer, and its clock is fast. */
+  public void disturb(int candidate) {
+    for (int time = 0; time < 2 * TWO_TIMEOUTS; time++) {
+      for (int i = 0; i < 5; i++) {
+        driver.tick(candidate);
+      }
+      round();
+      for (WatchedServer server : running) {
+        if (server.ticksWithoutReason > TWO_TIMEOUTS) {
+          throw Rule.TIMER_KEEPS_RUNNING.broken(
+              "%s has heard no leader and granted no vote for %s ticks, but starts no election.",
+              server, TWO_TIMEOUTS);
+        }
+      }
+    }
+  }
+
+  private void awaitLeader() {
+    int before = referee.leaders;
+    int stable = 0;
+    for (int time = 0; stable < STABLE; time++) {
+      if (time >= DEADLINE && stable == 0) {
+        throw referee.leaders == before
+            ? Rule.LEADER_IS_ELECTED.broken("No leader is elected in 10 s.")
+            : Rule.LEADER_IS_ELECTED.broken(
+                "In 10 s, %s elections are won, but no server stays the only leader for %s ticks.",
+                referee.leaders - before, STABLE);
+      }
+      int elected = referee.leaders;
+      round();
+      int leaders = 0;
+      for (WatchedServer server : running) {
+        leaders += server.isLeader() ? 1 : 0;
+      }
+      stable = leaders == 1 && referee.leaders == elected ? stable + 1 : 0;
+    }
+  }
+
+  /**
+   * Gives each leader a command in its own term, because without a no-op it can commit no other.
+   */
+  private void awaitCommand(boolean fresh) {
+    if (!referee.goal.hasCommands()) {
+      return;
+    }
+    String awaited = "";
+    for (int time = 0; time < DEADLINE; time++) {
+      for (WatchedServer server : running) {
+        if (server.isLeader()) {
+          if ((fresh && awaited.isEmpty()) || server.commandTerm != server.campaignTerm) {
+            driver.propose(server.id, referee.nextCommand());
+          }
+          awaited = server.command;
+          if (isAppliedByAll(awaited)) {
+            return;
+          }
+        }
+      }
+      round();
+    }
+    StringJoiner applied = new StringJoiner(", ");
+    running.forEach(server -> applied.add(server + " " + server.lastApplied));
+    throw Rule.COMMANDS_ARE_APPLIED.broken(
+        "After 10 s, not every server has applied the leader's command %s. The last applied indexes are: %s.",
+        awaited, applied);
+  }
+
+  private boolean isAppliedByAll(String command) {
+    int applied = referee.committed.size();
+    for (WatchedServer server : running) {
+      applied = Math.min(applied, server.lastApplied);
+    }
+    while (applied > 0 && !command.equals(referee.committed.get(applied - 1).command())) {
+      applied--;
+    }
+    return applied > 0;
+  }
+
+  /** Lets 10 ms pass. */
+  private void round() {
+    int before = referee.messages;
+    driver.deliverAll(stopped);
+    for (WatchedServer server : running) {
+      driver.tick(server.id);
+    }
+    if (referee.messages - before > 100 * referee.size()) {
+      throw Rule.FEW_MESSAGES.broken(
+          "The servers send %s messages in one tick.", referee.messages - before);
+    }
+  }
+}

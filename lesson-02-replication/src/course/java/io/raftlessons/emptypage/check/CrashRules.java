@@ -1,0 +1,158 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/** The rules of stage 3. They judge the saved states, because all servers can crash at any time. */
+final class CrashRules implements Rules {
+  /** What an index and a term must determine in every log. */
+  private record Content(String command, int termBefore) {}
+
+  private final Referee referee;
+
+  /** Every entry that was ever saved, by its {@link Term#rank}. */
+  private final Map<Long, Content> contents = new TreeMap<>();
+
+  CrashRules(Referee referee) {
+    this.referee = referee;
+  }
+
+  @Override
+  public void sent(WatchedServer server, int to, Message message, Term term) {
+    if (message instanceof RequestVoteReply reply && reply.granted()) {
+      requireSavedVote(server, to, term);
+      if (isUndecided(term, server)
+          && term.claimed[to] >= 0
+          && term.claimed[to] < rank(server.id)) {
+        throw Rule.VOTE_ONLY_UP_TO_DATE.broken(
+            "%s votes for %s with lastLog=%s. %s",
+            server, Words.server(to), Term.entryOf(term.claimed[to]), logs());
+      }
+    } else if (message instanceof AppendEntriesReply reply && reply.success()) {
+      int upTo = reply.prevLogIndex() + reply.count();
+      Saved disk = referee.saved(server.id);
+      int savedTerm = termAt(disk.log(), upTo);
+      boolean lacks =
+          upTo > disk.log().size() || term.leaderLog.getOrDefault(upTo, savedTerm) != savedTerm;
+      if (disk.currentTerm() < term.number || (disk.currentTerm() == term.number && lacks)) {
+        throw Rule.SAVE_BEFORE_ANSWER.broken(
+            "%s confirms the log of term %s up to index %s, but has saved %s.",
+            server, term.number, upTo, Words.saved(disk));
+      }
+    }
+  }
+
+  /** Checks a candidate when it receives a vote, because it may ask for votes before it saves. */
+  @Override
+  public void received(WatchedServer server, int from, Message message, Term term) {
+    if (message instanceof RequestVoteReply reply
+        && reply.granted()
+        && isUndecided(term, server)
+        && term.claimed[server.id] > rank(server.id)) {
+      throw Rule.HONEST_CANDIDATE.broken(
+          "%s receives a vote for lastLog=%s, which it has not saved. %s",
+          server, Term.entryOf(term.claimed[server.id]), logs());
+    }
+  }
+
+  /** Returns whether no leader can have changed the server's log during the election. */
+  private boolean isUndecided(Term term, WatchedServer server) {
+    return term.leader == RaftServer.NOBODY
+        && referee.saved(server.id).currentTerm() <= term.number;
+  }
+
+  @Override
+  public void elected(WatchedServer server, Term term) {
+    requireSavedVote(server, server.id, term);
+  }
+
+  private void requireSavedVote(WatchedServer voter, int candidate, Term term) {
+    Saved disk = referee.saved(voter.id);
+    if (disk.currentTerm() < term.number
+        || (disk.currentTerm() == term.number && disk.votedFor() != candidate)) {
+      throw Rule.SAVE_BEFORE_ANSWER.broken(
+          "%s votes for %s in term %s, but has saved %s.",
+          voter, Words.server(candidate), term.number, Words.saved(disk));
+    }
+  }
+
+  @Override
+  public void saved(WatchedServer server, Saved before) {
+    Saved state = referee.saved(server.id);
+    if (state.currentTerm() < before.currentTerm()) {
+      throw Rule.TERM_NEVER_FALLS.broken(
+          "%s saves term %s after term %s.", server, state.currentTerm(), before.currentTerm());
+    }
+    List<Entry> log = state.log();
+    int same = 0;
+    while (same < Math.min(log.size(), before.log().size())
+        && log.get(same).equals(before.log().get(same))) {
+      same++;
+    }
+    for (int index = same + 1; index <= log.size(); index++) {
+      Content content = new Content(log.get(index - 1).command(), termAt(log, index - 1));
+      Content first = contents.putIfAbsent(Term.rank(index, termAt(log, index)), content);
+      if (first != null && !first.equals(content)) {
+        throw Rule.LOG_MATCHING.broken(
+            "%s saves %s, but another log with this entry differs up to it. %s",
+            server, Words.entry(index, log.get(index - 1)), logs());
+      }
+    }
+    if (same < Math.max(log.size(), before.log().size())) {
+      requireAppliedIsSafe();
+    }
+  }
+
+  @Override
+  public void applied(WatchedServer server, int index, Entry entry) {
+    if (index == referee.committed.size()) {
+      requireAppliedIsSafe();
+    }
+  }
+
+  /** Reports a loss as soon as it is possible, which takes far fewer moves than the loss itself. */
+  private void requireAppliedIsSafe() {
+    int index = referee.committed.size();
+    for (int candidate = 0; candidate < referee.size() && index > 0; candidate++) {
+      Entry entry = referee.committed.get(index - 1);
+      List<Entry> log = referee.saved(candidate).log();
+      if (index <= log.size() && log.get(index - 1).equals(entry)) {
+        continue;
+      }
+      int voters = 0;
+      for (int voter = 0; voter < referee.size(); voter++) {
+        voters |= rank(candidate) >= rank(voter) ? 1 << voter : 0;
+      }
+      if (Integer.bitCount(voters) > referee.size() / 2) {
+        throw Rule.APPLIED_IS_SAFE.broken(
+            "%s was applied, but after a crash %s lacks it and can be elected by %s. %s",
+            Words.entry(index, entry), Words.server(candidate), Words.servers(voters), logs());
+      }
+    }
+  }
+
+  private long rank(int server) {
+    List<Entry> log = referee.saved(server).log();
+    return Term.rank(log.size(), termAt(log, log.size()));
+  }
+
+  private static int termAt(List<Entry> log, int index) {
+    return index < 1 || index > log.size() ? 0 : log.get(index - 1).term();
+  }
+
+  private String logs() {
+    StringJoiner text = new StringJoiner(", ", "The saved logs are ", ".");
+    for (int server = 0; server < referee.size(); server++) {
+      text.add(Words.server(server) + " " + Words.entries(0, referee.saved(server).log()));
+    }
+    return text.toString();
+  }
+}

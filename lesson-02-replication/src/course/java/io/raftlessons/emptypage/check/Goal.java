@@ -1,0 +1,46 @@
+package io.raftlessons.emptypage.check;
+
+import java.util.List;
+
+/** A stage of the exercise. Each stage includes the rules of the stages before it. */
+public enum Goal {
+  ELECTION("a leader is elected", 30, 300),
+  REPLICATION("commands are replicated", 40, 1_600),
+  CRASHES("crashes lose nothing", 30, 1_000);
+
+  private final String title;
+  private final int points;
+  private final int walks;
+
+  Goal(String title, int points, int walks) {
+    this.title = title;
+    this.points = points;
+    this.walks = walks;
+  }
+
+  /** Returns the number of the stage, from 1. */
+  public int number() {
+    return List.of(values()).indexOf(this) + 1;
+  }
+
+  public String title() {
+    return title;
+  }
+
+  public int points() {
+    return points;
+  }
+
+  /** Returns the number of random walks that a server must pass. */
+  int walks() {
+    return walks;
+  }
+
+  boolean hasCommands() {
+    return this != ELECTION;
+  }
+
+  boolean hasCrashes() {
+    return this == CRASHES;
+  }
+}

@@ -1,0 +1,196 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Servers and their network. Nothing happens in a group unless a move causes it. */
+final class Group implements Calm.Driver {
+  final Referee referee;
+
+  /** The moves that were played. */
+  final List<Move> moves = new ArrayList<>();
+
+  /**
+   * The messages that were sent outside of long moves. Each can be delivered any number of times.
+   */
+  final List<Sent> sent = new ArrayList<>();
+
+  /** The messages that were neither delivered nor lost. */
+  final List<Sent> inFlight = new ArrayList<>();
+
+  /** A hash of all messages and applied entries. */
+  int digest;
+
+  private final @Nullable Narrator narrator;
+  private final int[] sentInMove;
+  private int moveId = -1;
+  private boolean inLongMove;
+  private @Nullable BrokenRule broken;
+
+  Group(Factory factory, Goal goal, int size, @Nullable Narrator narrator) {
+    this.narrator = narrator;
+    referee = new Referee(factory, goal, size);
+    sentInMove = new int[size];
+  }
+
+  static boolean contains(int set, int server) {
+    return ((set >> server) & 1) == 1;
+  }
+
+  /** Starts the servers, and runs the code that plays the moves until a rule is broken. */
+  Group run(Consumer<Group> player) {
+    try {
+      for (int server = 0; server < referee.size(); server++) {
+        start(server);
+      }
+      player.accept(this);
+    } catch (BrokenRule rule) {
+      broken = rule;
+    }
+    return this;
+  }
+
+  Optional<BrokenRule> broken() {
+    return Optional.ofNullable(broken);
+  }
+
+  boolean breaks(Rule rule) {
+    return broken != null && broken.rule() == rule;
+  }
+
+  boolean endsInLongMove() {
+    return inLongMove;
+  }
+
+  boolean isLeader(int server) {
+    return referee.server(server).isLeader();
+  }
+
+  /** Plays a move. Skips it if the removal of earlier moves has made it impossible. */
+  void play(Move wanted) {
+    int server = wanted.server();
+    Sent message = wanted.kind() == Move.Kind.DELIVER ? find(wanted.delivered()) : null;
+    if ((wanted.kind() == Move.Kind.DELIVER && message == null)
+        || (wanted.kind() == Move.Kind.PROPOSE && !isLeader(server))) {
+      return;
+    }
+    Move move = new Move(wanted.id(), wanted.kind(), server, message);
+    moves.add(move);
+    moveId = move.id();
+    inLongMove = move.isLong();
+    Arrays.fill(sentInMove, 0);
+    if (narrator != null) {
+      narrator.begins(move, referee);
+    }
+    boolean couldWin = !inLongMove && !isLeader(server);
+    switch (move.kind()) {
+      case TIMER -> referee.server(server).tickUntilItSends(() -> tick(server));
+      case TICK -> tick(server);
+      case WAIT -> {
+        for (int i = 0; i < Move.WAIT_TICKS; i++) {
+          tick(server);
+        }
+      }
+      case DELIVER -> deliver(move.delivered());
+      case PROPOSE -> propose(server, referee.nextCommand());
+      case RESTART -> start(server);
+      case CALM -> new Calm(referee, this, server).requireProgress();
+      case DISTURB -> new Calm(referee, this, 1 << server).disturb(server);
+    }
+    if (narrator != null && couldWin && isLeader(server)) {
+      narrator.add("leads");
+    }
+  }
+
+  /** Returns the message with the same cause, or else the newest of its type on its link. */
+  private @Nullable Sent find(Sent wanted) {
+    Sent similar = null;
+    for (int i = sent.size() - 1; i >= 0; i--) {
+      Sent other = sent.get(i);
+      if (other.to() == wanted.to()
+          && other.from() == wanted.from()
+          && other.message().getClass() == wanted.message().getClass()) {
+        if (other.cause() == wanted.cause() && other.nth() == wanted.nth()) {
+          return other;
+        }
+        similar = similar == null ? other : similar;
+      }
+    }
+    return similar;
+  }
+
+  private void deliver(Sent message) {
+    referee.server(message.to()).receive(message.from(), message.message());
+  }
+
+  @Override
+  public void dropAll() {
+    inFlight.clear();
+  }
+
+  @Override
+  public void deliverAll(int deaf) {
+    int due = inFlight.size();
+    for (int i = 0; i < due; i++) {
+      Sent message = inFlight.get(i);
+      if (!contains(deaf, message.to())) {
+        if (narrator != null) {
+          narrator.deliveredInLongMove(message);
+        }
+        deliver(message);
+      }
+    }
+    if (due > 0) {
+      inFlight.subList(0, due).clear();
+    }
+  }
+
+  @Override
+  public void tick(int server) {
+    referee.server(server).tick();
+  }
+
+  @Override
+  public void propose(int server, String command) {
+    referee.server(server).propose(command);
+  }
+
+  private void start(int server) {
+    referee.start(
+        server,
+        new Referee.Listener() {
+          @Override
+          public void sent(int to, Message message) {
+            Sent one = new Sent(moveId, sentInMove[to]++, server, to, message);
+            inFlight.add(one);
+            digest = 31 * (31 * digest + referee.calls) + message.term() + to;
+            if (!inLongMove) {
+              sent.add(one);
+            }
+          }
+
+          @Override
+          public void saved(Saved before, Saved state) {
+            if (narrator != null && !inLongMove && !state.log().equals(before.log())) {
+              narrator.add("saves " + Words.entries(0, state.log()));
+            }
+          }
+
+          @Override
+          public void applied(int index, Entry entry) {
+            digest = 31 * digest + index;
+            if (narrator != null && !inLongMove) {
+              narrator.add("applies " + Words.entry(index, entry));
+            }
+          }
+        });
+  }
+}

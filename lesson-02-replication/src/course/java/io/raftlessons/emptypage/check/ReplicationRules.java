@@ -1,0 +1,120 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The rules of stage 2. They use messages and applied entries, and ignore what a server saves. */
+final class ReplicationRules implements Rules {
+  private final Referee referee;
+
+  /** For each committed entry, a term in which the entry was committed at the latest. */
+  private final List<Integer> committedBy = new ArrayList<>();
+
+  ReplicationRules(Referee referee) {
+    this.referee = referee;
+  }
+
+  @Override
+  public void sent(WatchedServer server, int to, Message message, Term term) {
+    if (message instanceof AppendEntries request) {
+      int index = request.prevLogIndex();
+      term.leaderLog.put(index, request.prevLogTerm());
+      for (Entry entry : request.entries()) {
+        term.leaderLog.put(++index, entry.term());
+        if (entry.term() == term.number) {
+          term.firstOwnIndex = Math.min(term.firstOwnIndex, index);
+        }
+        if (isCommittedBefore(index, term) && !entry.equals(referee.committed.get(index - 1))) {
+          throw Rule.LEADER_COMPLETENESS.broken(
+              "%s leads term %s and sends %s, but %s was applied.",
+              server, term.number, Words.entry(index, entry), committed(index));
+        }
+      }
+    } else if (message instanceof AppendEntriesReply reply && reply.success()) {
+      int upTo = reply.prevLogIndex() + reply.count();
+      term.confirmed[server.id] = Math.max(term.confirmed[server.id], upTo);
+    }
+  }
+
+  @Override
+  public void elected(WatchedServer server, Term term) {
+    long claimed = term.claimed[server.id];
+    for (int index = 1; index <= committedBy.size(); index++) {
+      if (isCommittedBefore(index, term)
+          && claimed < Term.rank(index, referee.committed.get(index - 1).term())) {
+        throw Rule.LEADER_COMPLETENESS.broken(
+            "%s wins term %s with lastLog=%s, but %s was applied.",
+            server, term.number, Term.entryOf(claimed), committed(index));
+      }
+    }
+  }
+
+  private boolean isCommittedBefore(int index, Term term) {
+    return index >= 1 && index <= committedBy.size() && committedBy.get(index - 1) < term.number;
+  }
+
+  private String committed(int index) {
+    return Words.entry(index, referee.committed.get(index - 1));
+  }
+
+  @Override
+  public void applied(WatchedServer server, int index, Entry entry) {
+    if (index != server.lastApplied + 1) {
+      throw Rule.APPLY_IN_ORDER.broken(
+          "%s applies index %s, but its next index is %s.", server, index, server.lastApplied + 1);
+    }
+    if (index > referee.committed.size()) {
+      requireCommitted(server, index, entry);
+      referee.committed.add(entry);
+      committedBy.add(server.highestTerm);
+    } else if (!entry.equals(referee.committed.get(index - 1))) {
+      throw Rule.STATE_MACHINE_SAFETY.broken(
+          "%s applies %s, but %s was applied before.",
+          server, Words.entry(index, entry), committed(index));
+    }
+  }
+
+  /** Also accepts an entry of an old term that all servers have, as section 5.4.2 does. */
+  private void requireCommitted(WatchedServer server, int index, Entry entry) {
+    int majority = referee.size() / 2 + 1;
+    int most = 1 << server.id;
+    for (Term term : referee.terms.descendingMap().values()) {
+      if (term.leader == RaftServer.NOBODY) {
+        continue;
+      }
+      int holders = holders(term, index, server);
+      if (Integer.bitCount(holders) == referee.size()
+          || Integer.bitCount(holders(term, Math.max(index, term.firstOwnIndex), server))
+              >= majority) {
+        return;
+      }
+      most = Integer.bitCount(holders) > Integer.bitCount(most) ? holders : most;
+    }
+    String applies = server + " applies " + Words.entry(index, entry);
+    throw Integer.bitCount(most) >= majority
+        ? Rule.COMMIT_NEEDS_OWN_TERM.broken(
+            "%s, but no majority has an entry of the leader's own term at or after this index. Another leader could still replace the entry.",
+            applies)
+        : Rule.COMMIT_NEEDS_MAJORITY.broken(
+            "%s. Of %s servers, only these are known to have it: %s.",
+            applies, referee.size(), Words.servers(most));
+  }
+
+  /** Returns the servers that have the leader's log up to an index, as bits. */
+  private int holders(Term term, int index, WatchedServer applier) {
+    int holders = 1 << term.leader;
+    // A follower may count its own copy before it has confirmed the copy.
+    if (applier.highestTerm == term.number && term.leaderLog.containsKey(index)) {
+      holders |= 1 << applier.id;
+    }
+    for (int server = 0; server < referee.size(); server++) {
+      holders |= term.confirmed[server] >= index ? 1 << server : 0;
+    }
+    return holders;
+  }
+}

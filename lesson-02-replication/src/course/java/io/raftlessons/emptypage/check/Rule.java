@@ -1,0 +1,53 @@
+package io.raftlessons.emptypage.check;
+
+/** What the checker demands of a server. */
+public enum Rule {
+  NO_EXCEPTION("A server handles every call without an exception."),
+  CALLS_RETURN("Every call to a server returns."),
+  OWN_STATE("Servers share nothing but messages, so a server keeps its state in instance fields."),
+  REPEATABLE("A server does the same whenever it receives the same calls."),
+  ELECTION_TIMEOUT(
+      "A server that hears no current leader and grants no vote starts an election (Figure 2, followers)."),
+  TIMER_KEEPS_RUNNING(
+      "A higher term alone does not restart the election timer, or a candidate that cannot win keeps all others from campaigning (Figure 2, followers)."),
+  ONE_VOTE_PER_TERM("A server votes for at most one candidate in each term (section 5.2)."),
+  LEADER_HAS_MAJORITY(
+      "A leader has the votes of more than half of all servers in its own term (section 5.2)."),
+  HIGHER_TERM("A leader that learns of a higher term becomes a follower (Figure 2, all servers)."),
+  LEADER_IS_ELECTED(
+      "When a majority can communicate, it elects a leader and keeps it (section 5.2)."),
+  FEW_MESSAGES("A group without work sends only heartbeats, at most one every 2 ticks."),
+  COMMANDS_ARE_APPLIED(
+      "When a majority can communicate, all of its servers apply the leader's commands (section 5.3)."),
+  APPLY_IN_ORDER("A server applies each entry once, in the order of the log (section 5.3)."),
+  COMMIT_NEEDS_MAJORITY(
+      "An entry is committed only when a majority has confirmed it to the same leader (section 5.3)."),
+  COMMIT_NEEDS_OWN_TERM(
+      "A leader counts copies only for entries of its own term (section 5.4.2, Figure 8)."),
+  STATE_MACHINE_SAFETY("No two servers apply different entries at the same index (Figure 3)."),
+  LEADER_COMPLETENESS("The leader of a later term has every committed entry (Figure 3)."),
+  SAVE_BEFORE_ANSWER(
+      "A server saves its term, its vote and its entries before others rely on them (Figure 2, state)."),
+  TERM_NEVER_FALLS("The term of a server never decreases (section 5.1)."),
+  HONEST_CANDIDATE("A candidate names the last entry of its log (Figure 2, RequestVote)."),
+  VOTE_ONLY_UP_TO_DATE(
+      "A server votes only for a candidate whose log is at least as up-to-date as its own (section 5.4.1)."),
+  LOG_MATCHING(
+      "Two logs with an entry of the same index and term are identical up to that entry (Figure 3)."),
+  APPLIED_IS_SAFE("No server that lacks an applied entry can win an election (section 5.4).");
+
+  private final String sentence;
+
+  Rule(String sentence) {
+    this.sentence = sentence;
+  }
+
+  public String sentence() {
+    return sentence;
+  }
+
+  /** Returns the error that reports this rule, with what happened as a format and its values. */
+  BrokenRule broken(String format, Object... values) {
+    return new BrokenRule(this, String.format(format, values));
+  }
+}

@@ -1,0 +1,151 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer.Factory;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A few moves after which a rule is broken.
+ *
+ * @param seen what happened in the last move
+ * @param moves the text of each move. A message that no move delivers is lost
+ * @param lastMessages the last delivered messages, if the last move lets time pass
+ * @param script the same moves as commands of {@code ./lab play}
+ */
+public record Story(
+    Rule rule,
+    String seen,
+    int servers,
+    List<String> moves,
+    List<String> lastMessages,
+    List<String> script) {
+  /** The number of moves that the checker tries not to exceed. */
+  public static final int MAX_MOVES = 25;
+
+  /** Plays the moves of a failed group again, and describes them. */
+  static Story of(Factory factory, Group failed) {
+    Narrator narrator = new Narrator();
+    int size = failed.referee.size();
+    Group group =
+        new Group(factory, failed.referee.goal, size, narrator)
+            .run(again -> failed.moves.forEach(again::play));
+    return group
+        .broken()
+        .map(
+            broken ->
+                new Story(
+                    broken.rule(),
+                    String.valueOf(broken.getMessage()),
+                    size,
+                    joined(group.moves, narrator.lines),
+                    List.copyOf(narrator.lastMessages),
+                    script(group)))
+        .orElseGet(Story::notRepeatable);
+  }
+
+  /** Tells a message and its answer as one move, if the story would otherwise be too long. */
+  private static List<String> joined(List<Move> moves, List<String> lines) {
+    List<String> joined = new ArrayList<>();
+    for (int i = 0; i < moves.size(); i++) {
+      boolean continues =
+          moves.size() > MAX_MOVES && i > 0 && moves.get(i).continues(moves.get(i - 1));
+      joined.add(continues ? joined.remove(joined.size() - 1) + "\n" + lines.get(i) : lines.get(i));
+    }
+    return List.copyOf(joined);
+  }
+
+  /** Reports static fields that have changed. All servers share them, so no move is to blame. */
+  public static Story ofStaticFields(List<String> fields) {
+    return new Story(
+        Rule.OWN_STATE,
+        "These static fields have changed: "
+            + String.join(", ", fields)
+            + ". Remove the word static.",
+        0,
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  static Story notRepeatable() {
+    return new Story(
+        Rule.REPEATABLE,
+        "The same moves had two different results. Take random numbers only from outside.random, count ticks instead of reading a clock, and keep no state in static fields.",
+        0,
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  private static List<String> script(Group group) {
+    List<String> lines = new ArrayList<>();
+    lines.add("cluster " + Words.servers((1 << group.referee.size()) - 1));
+    List<Sent> inFlight = new ArrayList<>(sentIn(group, -1));
+    int commands = 0;
+    for (int i = 0; i < group.moves.size(); i++) {
+      Move move = group.moves.get(i);
+      String server = Words.server(move.server());
+      switch (move.kind()) {
+        case TIMER -> lines.add("timeout " + server);
+        case TICK -> lines.add("tick " + server);
+        case WAIT -> lines.add("tick " + server + " " + Move.WAIT_TICKS);
+        case PROPOSE -> lines.add("propose " + server + " x" + ++commands);
+        case RESTART -> lines.addAll(List.of("crash " + server, "restart " + server));
+        case CALM -> lines.add(("calm " + Words.servers(move.server())).strip());
+        case DISTURB -> lines.add("disturb " + server);
+        case DELIVER -> {
+          Sent message = move.delivered();
+          String which = select(message, inFlight);
+          inFlight.remove(message);
+          if (group.moves.stream().skip(i + 1L).anyMatch(later -> message.equals(later.sent()))) {
+            lines.add("duplicate " + which);
+            inFlight.add(message);
+          }
+          lines.add("deliver " + which);
+        }
+      }
+      inFlight.addAll(sentIn(group, move.id()));
+    }
+    return List.copyOf(lines);
+  }
+
+  private static List<Sent> sentIn(Group group, int moveId) {
+    return group.sent.stream().filter(message -> message.cause() == moveId).toList();
+  }
+
+  /** Returns the words with which a command selects a message. */
+  private static String select(Sent message, List<Sent> inFlight) {
+    List<Sent> onLink =
+        inFlight.stream()
+            .filter(other -> other.from() == message.from() && other.to() == message.to())
+            .toList();
+    return Words.server(message.from())
+        + " > "
+        + Words.server(message.to())
+        + " "
+        + (onLink.indexOf(message) + 1);
+  }
+
+  /** Returns the story as the verdict prints it. */
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>(List.of("Rule: " + rule.sentence()));
+    if (!moves.isEmpty()) {
+      lines.add(
+          servers
+              + " servers start. \"s1 < s0\" means that s1 receives a message from s0. Other messages are lost.");
+    }
+    for (int i = 0; i < moves.size(); i++) {
+      String margin = (i < 9 ? "   " : "  ") + (i + 1) + ". ";
+      for (String step : moves.get(i).split("\n", -1)) {
+        lines.add(margin + step);
+        margin = "      ";
+      }
+    }
+    if (!lastMessages.isEmpty()) {
+      lines.add("      The last messages are:");
+      lastMessages.forEach(message -> lines.add("        " + message));
+    }
+    lines.add(seen);
+    return lines;
+  }
+}

@@ -1,0 +1,240 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.Outside;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A student's server from one start to the next crash. Reports all that passes the interface to the
+ * referee's rules, and checks the rules about time and exceptions. Calls throw {@link BrokenRule}.
+ */
+public final class WatchedServer {
+  /** Ticks after which an election is overdue. The interface allows timeouts up to 60 ticks. */
+  static final int PATIENCE = 100;
+
+  private static final int MAX_EFFECTS_PER_CALL = 2_000;
+
+  final int id;
+  int lastApplied;
+
+  /** The highest term that this server has started with, sent or received. */
+  int highestTerm;
+
+  /** Ticks since this server last had a reason of Figure 2 to restart its election timer. */
+  int ticksWithoutReason;
+
+  /** The last command that this server was given, and the term that it led then; else "" and 0. */
+  String command = "";
+
+  int commandTerm;
+
+  /** The term of this server's last RequestVote, or 0. A leader leads this term. */
+  int campaignTerm;
+
+  private final Referee referee;
+  private final SplittableRandom random;
+  private final Referee.Listener listener;
+
+  /** The student's object; null until its constructor has returned. */
+  private @Nullable RaftServer server;
+
+  private boolean leader;
+
+  /** The highest term that this server has started with or sent. Its own term is not lower. */
+  private int statedTerm;
+
+  /** The highest term in a received AppendEntries or its reply. A leader may ignore candidates. */
+  private int bindingTerm;
+
+  /** Like {@link #ticksWithoutReason}, but a higher term also counts as a reason. */
+  private int quietTicks;
+
+  private int effects;
+
+  WatchedServer(Referee referee, int id, SplittableRandom random, Referee.Listener listener) {
+    this.referee = referee;
+    this.id = id;
+    this.random = random;
+    this.listener = listener;
+    statedTerm = referee.saved(id).currentTerm();
+    highestTerm = statedTerm;
+  }
+
+  void start(Factory factory) {
+    call(() -> server = factory.start(id, referee.size(), referee.saved(id), new WatchedOutside()));
+  }
+
+  public boolean isLeader() {
+    return leader;
+  }
+
+  public int lastApplied() {
+    return lastApplied;
+  }
+
+  public void tick() {
+    quietTicks++;
+    ticksWithoutReason++;
+    call(running()::tick);
+    if (quietTicks > PATIENCE) {
+      throw Rule.ELECTION_TIMEOUT.broken(
+          "%s has sent no RequestVote for %s ticks. Its timeout should be 15 to 60 ticks.",
+          this, PATIENCE);
+    }
+    if (leader && bindingTerm > campaignTerm) {
+      throw Rule.HIGHER_TERM.broken(
+          "%s has received term %s, but still leads term %s.", this, bindingTerm, campaignTerm);
+    }
+  }
+
+  /** Ticks until this server sends a message, or until a message is overdue. */
+  public void tickUntilItSends(Runnable tick) {
+    int before = referee.messages;
+    for (int i = 0; i <= PATIENCE && referee.messages == before; i++) {
+      tick.run();
+    }
+  }
+
+  public void receive(int from, Message message) {
+    if (message.term() > highestTerm) {
+      highestTerm = message.term();
+      quietTicks = 0;
+    }
+    if (message instanceof AppendEntries || message instanceof AppendEntriesReply) {
+      bindingTerm = Math.max(bindingTerm, message.term());
+    }
+    if (message instanceof AppendEntries && message.term() >= statedTerm) {
+      mayRestartTimer();
+    }
+    Term term = referee.term(message.term());
+    for (Rules rules : referee.rules) {
+      rules.received(this, from, message, term);
+    }
+    call(() -> running().receive(from, message));
+  }
+
+  public void propose(String proposed) {
+    command = proposed;
+    commandTerm = campaignTerm;
+    referee.commands++;
+    call(() -> running().propose(proposed));
+  }
+
+  private RaftServer running() {
+    return Objects.requireNonNull(server);
+  }
+
+  private void mayRestartTimer() {
+    quietTicks = 0;
+    ticksWithoutReason = 0;
+  }
+
+  private void call(Runnable call) {
+    referee.calls++;
+    effects = 0;
+    try {
+      call.run();
+      leader = running().isLeader();
+    } catch (EndlessLoop loop) {
+      throw Rule.CALLS_RETURN.broken("%s is in an endless loop%s.", this, place(loop));
+    } catch (StackOverflowError overflow) {
+      throw Rule.CALLS_RETURN.broken("%s is in an endless recursion%s.", this, place(overflow));
+    } catch (RuntimeException | AssertionError | LinkageError e) {
+      throw Rule.NO_EXCEPTION.broken("%s throws%s: %s", this, place(e), e);
+    }
+    if (leader) {
+      mayRestartTimer();
+      referee.leads(this, referee.term(campaignTerm));
+    }
+  }
+
+  /** Returns the innermost lines of the student's code in a stack trace. */
+  private static String place(Throwable thrown) {
+    List<String> lines = new ArrayList<>();
+    for (StackTraceElement frame : thrown.getStackTrace()) {
+      String type = frame.getClassName();
+      if (type.matches("io\\.raftlessons\\.emptypage\\.(?!RaftServer\\b)\\w+(\\$.*)?")
+          && lines.size() < 2) {
+        lines.add(
+            frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")");
+      }
+    }
+    return lines.isEmpty() ? "" : " in " + String.join(", called from ", lines);
+  }
+
+  @Override
+  public String toString() {
+    return Words.server(id);
+  }
+
+  private final class WatchedOutside implements Outside {
+    @Override
+    public void send(int to, Message message) {
+      countEffect();
+      if (to < 0 || to >= referee.size()) {
+        throw new IllegalArgumentException(
+            "send to " + to + ", but the servers are 0 to " + (referee.size() - 1));
+      }
+      Term term = referee.term(message.term());
+      referee.messages++;
+      listener.sent(to, message);
+      statedTerm = Math.max(statedTerm, message.term());
+      highestTerm = Math.max(highestTerm, statedTerm);
+      if (message instanceof RequestVote) {
+        campaignTerm = message.term();
+        mayRestartTimer();
+      } else if (message instanceof RequestVoteReply reply && reply.granted()) {
+        mayRestartTimer();
+      } else if (message instanceof AppendEntries) {
+        referee.leads(WatchedServer.this, term);
+      }
+      for (Rules rules : referee.rules) {
+        rules.sent(WatchedServer.this, to, message, term);
+      }
+    }
+
+    @Override
+    public void save(Saved state) {
+      countEffect();
+      Saved before = referee.saved(id);
+      referee.save(id, Objects.requireNonNull(state, "save(null)"));
+      listener.saved(before, state);
+      for (Rules rules : referee.rules) {
+        rules.saved(WatchedServer.this, before);
+      }
+    }
+
+    @Override
+    public void apply(int index, Entry entry) {
+      countEffect();
+      listener.applied(index, Objects.requireNonNull(entry, "apply of null"));
+      for (Rules rules : referee.rules) {
+        rules.applied(WatchedServer.this, index, entry);
+      }
+      lastApplied = index;
+    }
+
+    @Override
+    public int random(int bound) {
+      return random.nextInt(bound);
+    }
+
+    private void countEffect() {
+      if (++effects > MAX_EFFECTS_PER_CALL) {
+        throw new EndlessLoop();
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.check.EndlessLoop;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+
+/**
+ * Ends endless loops in the student's code by counting their turns. Unlike a time limit, a count
+ * gives the same verdict on every machine, and leaves a debugger alone. Only one thread at a time
+ * may run the student's code.
+ */
+public final class LoopLimit {
+  private static final int MAX_TURNS_PER_CALL = 200_000;
+
+  /** Turns of all loops since the current call to a server began. */
+  private static int turns;
+
+  private LoopLimit() {}
+
+  /** Counts a turn of a loop. The code that {@link #addTo} returns calls this method. */
+  public static void turn() {
+    if (++turns > MAX_TURNS_PER_CALL) {
+      throw new EndlessLoop();
+    }
+  }
+
+  /** Returns a class file that calls {@link #turn} before each backward jump. */
+  static byte[] addTo(byte[] classFile) {
+    ClassWriter writer = new ClassWriter(0);
+    ClassVisitor visitor =
+        new ClassVisitor(Opcodes.ASM9, writer) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access,
+              String name,
+              String descriptor,
+              @Nullable String signature,
+              String[] thrown) {
+            return new CountingMethod(
+                super.visitMethod(access, name, descriptor, signature, thrown));
+          }
+        };
+    new ClassReader(classFile).accept(visitor, 0);
+    return writer.toByteArray();
+  }
+
+  /** Returns a factory of the same servers, in which each call begins a new count. */
+  static Factory perCall(Factory factory) {
+    return (me, servers, saved, outside) -> {
+      turns = 0;
+      return new CountedServer(factory.start(me, servers, saved, outside));
+    };
+  }
+
+  private static final class CountingMethod extends MethodVisitor {
+    private final Set<Label> passed = new HashSet<>();
+
+    CountingMethod(MethodVisitor next) {
+      super(Opcodes.ASM9, next);
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+      passed.add(label);
+      super.visitLabel(label);
+    }
+
+    @Override
+    public void visitJumpInsn(int opcode, Label target) {
+      if (passed.contains(target)) {
+        super.visitMethodInsn(
+            Opcodes.INVOKESTATIC, Type.getInternalName(LoopLimit.class), "turn", "()V", false);
+      }
+      super.visitJumpInsn(opcode, target);
+    }
+  }
+
+  private record CountedServer(RaftServer server) implements RaftServer {
+    @Override
+    public void tick() {
+      turns = 0;
+      server.tick();
+    }
+
+    @Override
+    public void receive(int from, Message message) {
+      turns = 0;
+      server.receive(from, message);
+    }
+
+    @Override
+    public boolean isLeader() {
+      return server.isLeader();
+    }
+
+    @Override
+    public void propose(String command) {
+      turns = 0;
+      server.propose(command);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.course.trace.DescribedStep;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.check.BrokenRule;
+import io.raftlessons.emptypage.check.Referee;
+import io.raftlessons.emptypage.check.WatchedServer;
+import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.run.Envelopes;
+import io.raftlessons.runtime.Host;
+import io.raftlessons.script.Actor;
+import io.raftlessons.script.Server;
+import io.raftlessons.sim.Violation;
+import io.raftlessons.wire.Envelope;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The student's server in {@code ./lab play}, under the same referee as in the checker. */
+final class PlayedServer implements Server {
+  private final IntFunction<Referee> referees;
+
+  /** The server since its last start; null before the first one. */
+  private @Nullable Running running;
+
+  /** Creates a server. {@code referees} returns the one referee of a play, given its size. */
+  PlayedServer(IntFunction<Referee> referees) {
+    this.referees = referees;
+  }
+
+  @Override
+  public void start(RaftConfig config, Collection<String> voters, Host host, Actor actor) {
+    List<String> names = List.copyOf(voters);
+    Running started =
+        new Running(referees.apply(names.size()), names.indexOf(config.localId()), host, actor);
+    running = started;
+    started.step("start", () -> started.referee.start(started.id, started));
+    host.transport()
+        .handle(
+            envelope ->
+                host.loop("raft")
+                    .execute(() -> started.receive(names.indexOf(envelope.getFrom()), envelope)));
+  }
+
+  @Override
+  public void storeTerm(long currentTerm) {
+    throw new UnsupportedOperationException("this play has no command that sets a term");
+  }
+
+  static Running of(Actor actor) {
+    return Objects.requireNonNull(((PlayedServer) actor.server()).running);
+  }
+
+  /** Returns a broken rule in the form that the page shows. */
+  static Violation violation(BrokenRule broken) {
+    return new Violation(broken.rule().sentence(), String.valueOf(broken.getMessage()));
+  }
+
+  /** A server from one start to the next crash. */
+  static final class Running implements Referee.Listener {
+    final Referee referee;
+    final int id;
+
+    /** The messages that this server has sent since the list was last cleared. */
+    final List<Envelope> outgoing = new ArrayList<>();
+
+    private final Host host;
+    private final Actor actor;
+
+    /** The messages and the other effects of the current step. */
+    private final List<Envelope> sent = new ArrayList<>();
+
+    private final List<String> done = new ArrayList<>();
+
+    /**
+     * The role that the page shows. The interface tells only a leader, so messages tell the rest.
+     */
+    private String role = "FOLLOWER";
+
+    /** The highest term that this server has sent or saved. */
+    private int term;
+
+    private Running(Referee referee, int id, Host host, Actor actor) {
+      this.referee = referee;
+      this.id = id;
+      this.host = host;
+      this.actor = actor;
+      term = referee.saved(id).currentTerm();
+    }
+
+    WatchedServer watched() {
+      return referee.server(id);
+    }
+
+    void tick() {
+      step("time", () -> watched().tick());
+    }
+
+    void propose(String command) {
+      step("propose", () -> watched().propose(command));
+    }
+
+    private void receive(int from, Envelope envelope) {
+      if (envelope.getTerm() > term
+          || (envelope.getTerm() == term && envelope.hasAppendEntries())) {
+        role = "FOLLOWER";
+      }
+      step(envelope, () -> watched().receive(from, Envelopes.unwrap(envelope)));
+    }
+
+    private void step(Object input, Runnable call) {
+      sent.clear();
+      done.clear();
+      String before = role;
+      try {
+        call.run();
+      } catch (BrokenRule broken) {
+        throw violation(broken);
+      } finally {
+        role = watched().isLeader() ? "LEADER" : role.equals("LEADER") ? "FOLLOWER" : role;
+        if (!input.equals("time") || !sent.isEmpty() || !done.isEmpty() || !role.equals(before)) {
+          actor.stepped(
+              new DescribedStep(input, state(), List.copyOf(done), List.copyOf(sent), Set.of()));
+        }
+        outgoing.addAll(sent);
+        sent.forEach(host.transport()::send);
+      }
+    }
+
+    /** Returns the fields that the page shows. The vote and the log are known only if saved. */
+    private String state() {
+      Saved saved = referee.saved(id);
+      String persistent =
+          saved.currentTerm() == 0 && term > 0 ? "currentTerm=" + term : Words.saved(saved);
+      return "role=" + role + " " + persistent + " lastApplied=" + watched().lastApplied();
+    }
+
+    @Override
+    public void sent(int to, Message message) {
+      term = Math.max(term, message.term());
+      role = message instanceof RequestVote ? "CANDIDATE" : role;
+      sent.add(Envelopes.wrap(message).setFrom(Words.server(id)).setTo(Words.server(to)).build());
+    }
+
+    @Override
+    public void saved(Saved before, Saved state) {
+      term = Math.max(term, state.currentTerm());
+      if (!state.equals(before)) {
+        done.add("writes " + Words.saved(state));
+      }
+    }
+
+    @Override
+    public void applied(int index, Entry entry) {
+      done.add("applies " + Words.entry(index, entry));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.lab.LessonCommand;
+import io.raftlessons.course.play.PlayCommand;
+import io.raftlessons.course.play.PlayServer;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.run.RunCommand;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Runs {@code ./lab raft}. */
+public final class RaftCommand implements LessonCommand {
+  private static final String PACKAGE = "io/raftlessons/emptypage";
+  private static final String MY_RAFT = "io.raftlessons.emptypage.MyRaft";
+  private static final String USAGE =
+      """
+      Usage: ./lab raft [1|2|3|run]
+
+        ./lab raft         grades MyRaft in three stages, up to the first one that fails
+        ./lab raft 1       grades one stage: 1 elections, 2 replication, 3 crashes
+        ./lab play raft    opens the story of the last failure with your servers
+        ./lab raft run     runs MyRaft in three processes. ./lab raft run --help says more
+        ./lab watch raft   grades again whenever you save a file
+      """;
+
+  private final StoryFile lastStory;
+
+  public RaftCommand() {
+    this(Path.of("target", "stories", "raft.script"));
+  }
+
+  RaftCommand(Path lastStory) {
+    this.lastStory = new StoryFile(lastStory.toString());
+  }
+
+  @Override
+  public String name() {
+    return "raft";
+  }
+
+  @Override
+  public boolean run(List<String> args, PrintStream out) throws IOException, InterruptedException {
+    String first = args.isEmpty() ? "" : args.get(0);
+    if (List.of("help", "-h", "--help").contains(first)) {
+      out.print(USAGE);
+      return true;
+    }
+    if (first.equals("run")) {
+      return new RunCommand(args.subList(1, args.size())).run(RaftCommand::compile);
+    }
+    if (args.size() > 1 || !first.matches("[123]?")) {
+      throw new UsageException(
+          "there is no stage '" + String.join(" ", args) + "'.\n" + USAGE.strip());
+    }
+    List<Goal> goals =
+        first.isEmpty()
+            ? List.of(Goal.values())
+            : List.of(Goal.values()[Integer.parseInt(first) - 1]);
+    return new Grading(new RaftClass(MY_RAFT, compile()), lastStory, out).grade(goals);
+  }
+
+  /** Plays a story by its path. The name {@code raft} means the last story, or else a free play. */
+  @Override
+  public Optional<PlayServer> play(String name, int port) throws IOException {
+    StoryFile story = name.equals(name()) ? lastStory : new StoryFile(name);
+    Optional<Goal> goal = story.goal();
+    if (goal.isEmpty() && !name.equals(name())) {
+      return Optional.empty();
+    }
+    System.setProperty("raft.impl", "mine"); // the page says whose servers it shows
+    StoryPlay play =
+        new StoryPlay(new RaftClass(MY_RAFT, compile()).factory(), goal.orElse(Goal.REPLICATION));
+    return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
+  }
+
+  /** Compiles MyRaft and the student's other classes beside it. */
+  private static Map<String, byte[]> compile() throws IOException {
+    Path directory = StudentImplementation.root(Lesson.current()).resolve(PACKAGE);
+    if (!Files.isRegularFile(directory.resolve("MyRaft.java"))) {
+      throw new UsageException("there is no MyRaft.java in " + directory);
+    }
+    List<Path> files;
+    try (Stream<Path> all = Files.list(directory)) {
+      files =
+          all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"))
+              .sorted()
+              .toList();
+    }
+    Map<String, String> texts = new TreeMap<>();
+    for (Path file : files) {
+      texts.put(PACKAGE + "/" + file.getFileName(), TextFile.readString(file));
+    }
+    // The compiler opens every jar that it sees, and a solution needs only this lesson's classes.
+    try (MutantCompiler compiler =
+        new MutantCompiler(entry -> entry.matches(".*(classes|lesson-02|jspecify).*"))) {
+      return compiler.compile(texts, IllegalStateException::new);
+    } catch (IllegalStateException broken) {
+      throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
+    }
+  }
+}

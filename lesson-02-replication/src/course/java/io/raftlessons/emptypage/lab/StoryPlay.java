@@ -1,0 +1,185 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.play.LessonPlay;
+import io.raftlessons.course.play.Request;
+import io.raftlessons.course.play.Scene;
+import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.check.BrokenRule;
+import io.raftlessons.emptypage.check.Calm;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Referee;
+import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.replication.script.ReplicationWording;
+import io.raftlessons.script.Actor;
+import io.raftlessons.script.Command;
+import io.raftlessons.script.Commands;
+import io.raftlessons.script.ElectionCommands;
+import io.raftlessons.script.Server;
+import io.raftlessons.script.Stage;
+import io.raftlessons.script.Wording;
+import io.raftlessons.sim.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The student's own Raft in {@code ./lab play}, with the rules of one stage. */
+record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
+  private static final int MAX_SERVERS = 9;
+  private static final int MAX_TICKS = 1_000;
+
+  @Override
+  public String lesson() {
+    return "lesson-02-your-own-raft";
+  }
+
+  @Override
+  public Server.Factory servers() {
+    Map<Integer, Referee> bySize = new TreeMap<>();
+    return told ->
+        new PlayedServer(
+            size -> bySize.computeIfAbsent(size, absent -> new Referee(factory, goal, size)));
+  }
+
+  @Override
+  public Commands commands() {
+    return ElectionCommands.all()
+        .without("elect", "heartbeats", "slow", "sync", "term", "wait", "without-pre-vote")
+        .add(
+            "cluster s0 s1 s2...",
+            "starts these servers with empty disks",
+            2,
+            MAX_SERVERS,
+            StoryPlay::cluster)
+        .add("timeout SERVER", "ticks until the server sends a message", 1, 1, StoryPlay::timer)
+        .add("heartbeat SERVER", "does the same as timeout", 1, 1, StoryPlay::timer)
+        .add("tick SERVER [N]", "ticks once, or N times", 1, 2, StoryPlay::tick)
+        .add("propose SERVER COMMAND", "gives a command to a leader", 2, 2, StoryPlay::propose)
+        .add(
+            "calm [SERVER...]",
+            "loses the messages in flight, and lets time pass until a leader is stable and its commands are applied. The named servers are unreachable",
+            0,
+            MAX_SERVERS,
+            StoryPlay::calm)
+        .add(
+            "disturb SERVER",
+            "lets time pass while the server receives nothing and its clock runs 5 times as fast",
+            1,
+            1,
+            StoryPlay::disturb);
+  }
+
+  private static void cluster(Stage stage, Command command) {
+    for (int server = 0; server < command.args().size(); server++) {
+      if (!command.arg(server).equals(Words.server(server))) {
+        throw command.error("name the servers s0, s1 and so on, in this order");
+      }
+    }
+    stage.cluster(command);
+  }
+
+  private static void timer(Stage stage, Command command) {
+    PlayedServer.Running server = running(stage, command);
+    stage
+        .trace()
+        .event(
+            command.arg(0) + (server.watched().isLeader() ? ": heartbeat" : ": election timeout"));
+    server.watched().tickUntilItSends(() -> tickOnce(stage, server));
+  }
+
+  private static void tick(Stage stage, Command command) {
+    PlayedServer.Running server = running(stage, command);
+    long ticks = command.args().size() == 1 ? 1 : command.number(1);
+    if (ticks < 1 || ticks > MAX_TICKS) {
+      throw command.error("the number of ticks must be from 1 to " + MAX_TICKS);
+    }
+    stage.trace().event(command.arg(0) + ": " + ticks + (ticks == 1 ? " tick" : " ticks"));
+    for (long i = 0; i < ticks; i++) {
+      tickOnce(stage, server);
+    }
+  }
+
+  private static void tickOnce(Stage stage, PlayedServer.Running server) {
+    stage.pass(StageDriver.TICK_MILLIS);
+    server.tick();
+  }
+
+  private static void propose(Stage stage, Command command) {
+    PlayedServer.Running server = running(stage, command);
+    if (!server.watched().isLeader()) {
+      throw command.error(command.arg(0) + " is not the leader");
+    }
+    stage.trace().event(command.arg(0) + ": propose " + command.arg(1));
+    stage.actor(command, 0).call(command, () -> server.propose(command.arg(1)));
+  }
+
+  private static void calm(Stage stage, Command command) {
+    passTime(stage, command, Calm::requireProgress);
+  }
+
+  private static void disturb(Stage stage, Command command) {
+    int candidate = running(stage, command).id;
+    passTime(stage, command, calm -> calm.disturb(candidate));
+  }
+
+  /** Lets time pass without the servers that the command names, and without those that are down. */
+  private static void passTime(Stage stage, Command command, Consumer<Calm> check) {
+    command.args().forEach(name -> stage.actor(command, name));
+    Referee referee = PlayedServer.of(stage.actor(command, Words.server(0))).referee;
+    int stopped = 0;
+    for (Actor actor : stage.actors()) {
+      stopped |=
+          actor.isDown() || command.args().contains(actor.id())
+              ? 1 << PlayedServer.of(actor).id
+              : 0;
+    }
+    if (2 * Integer.bitCount(stopped) >= referee.size()) {
+      throw command.error("a majority of the servers must be running and reachable");
+    }
+    stage.trace().event("time passes");
+    try {
+      check.accept(new Calm(referee, new StageDriver(stage, command), stopped));
+    } catch (BrokenRule broken) {
+      throw PlayedServer.violation(broken);
+    }
+  }
+
+  private static PlayedServer.Running running(Stage stage, Command command) {
+    Actor actor = stage.actor(command, 0);
+    if (actor.isDown()) {
+      throw command.error(actor.id() + " is down");
+    }
+    return PlayedServer.of(actor);
+  }
+
+  @Override
+  public Wording wording() {
+    return new ReplicationWording();
+  }
+
+  @Override
+  public List<Check> checks() {
+    return List.of();
+  }
+
+  @Override
+  public List<String> opening() {
+    return List.of("cluster s0 s1 s2");
+  }
+
+  @Override
+  public List<Scene> scenes() {
+    return List.of();
+  }
+
+  @Override
+  public List<Request> requests() {
+    List<Request> requests =
+        new ArrayList<>(List.of(new Request("Tick once", "tick SERVER", false)));
+    if (goal != Goal.ELECTION) {
+      requests.add(new Request("Send command VALUE", "propose SERVER VALUE", true));
+    }
+    return requests;
+  }
+}

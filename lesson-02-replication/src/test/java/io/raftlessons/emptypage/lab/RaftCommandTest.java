@@ -1,0 +1,140 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.lab.LessonCommand;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code ./lab raft} on copies of PlainRaft with one mistake each. */
+class RaftCommandTest {
+  private static final String TICK = "public void tick() {";
+
+  private final Path root;
+  private String source = "";
+  private boolean passed;
+
+  RaftCommandTest(@TempDir Path root) {
+    this.root = root;
+  }
+
+  /** Writes PlainRaft as MyRaft. The arguments are pairs of a text and its replacement. */
+  private void write(String... edits) throws IOException {
+    source = TextFile.readString(Variant.PLAIN_RAFT).replace("PlainRaft", "MyRaft");
+    for (int i = 0; i < edits.length; i += 2) {
+      assertThat(source).containsOnlyOnce(edits[i]);
+      source = source.replace(edits[i], edits[i + 1]);
+    }
+    Path directory = Files.createDirectories(root.resolve("io/raftlessons/emptypage"));
+    Files.writeString(directory.resolve("MyRaft.java"), source);
+  }
+
+  private String lineOf(String code) {
+    return "(MyRaft.java:" + source.substring(0, source.indexOf(code) + 1).lines().count() + ")";
+  }
+
+  private String lab(String... args) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    passed =
+        StudentImplementation.whileTesting(
+            root,
+            () -> {
+              try {
+                return new RaftCommand(root.resolve("raft.script"))
+                    .run(List.of(args), new PrintStream(output, true, UTF_8));
+              } catch (IOException | InterruptedException e) {
+                throw new AssertionError(e);
+              }
+            });
+    return output.toString(UTF_8);
+  }
+
+  @Test
+  void labFindsTheCommand() {
+    assertThat(LessonCommand.named("raft")).containsInstanceOf(RaftCommand.class);
+  }
+
+  @Test
+  void ourSolutionGetsAllPoints() throws IOException {
+    write();
+    assertThat(lab()).contains("Your own Raft: 100 of 100 points").doesNotContain("Rule:");
+    assertThat(passed).isTrue();
+  }
+
+  @Test
+  void failedStageStopsTheLaterOnesAndAlwaysTellsTheSameStory() throws IOException {
+    write("votes.clear();", "");
+    String report = lab();
+    assertThat(report)
+        .containsSubsequence("FAILED", "waits", "Rule: A leader has the votes", "1. s", "0 of 100")
+        .isEqualTo(lab());
+    assertThat(passed).isFalse();
+  }
+
+  @Test
+  void timerThatRestartsAtEveryHigherTermCostsFivePoints() throws IOException {
+    write("votedFor = NOBODY;", "votedFor = NOBODY; resetElectionTimer();");
+    assertThat(lab()).contains("95 of 100", "Rule: A higher term alone does not restart");
+    assertThat(passed).isTrue();
+  }
+
+  @Test
+  void exceptionNamesTheLineAndItsCaller() throws IOException {
+    write("index == 0 ? 0 : log.get(index - 1)", "log.get(index - 1)");
+    assertThat(lab("1"))
+        .contains(
+            "termAt " + lineOf("log.get(index - 1)"), "called from campaign", "IndexOutOfBounds");
+  }
+
+  @Test
+  void endlessLoopNamesItsLine() throws IOException {
+    write("votes.clear();", "while (me >= 0) { votes.clear(); }");
+    assertThat(lab("1")).contains("endless loop in campaign " + lineOf("while (me"));
+  }
+
+  @Test
+  void stateInAStaticFieldIsNamed() throws IOException {
+    write("private final Set<Integer> votes", "private static final Set<Integer> votes");
+    assertThat(lab("1")).contains("static fields have changed: MyRaft.votes.");
+    assertThat(passed).isFalse();
+  }
+
+  @Test
+  void randomNumbersFromElsewhereAreReported() throws IOException {
+    write("outside.random(ELECTION_TICKS)", "new java.util.Random().nextInt(ELECTION_TICKS)");
+    assertThat(lab("1")).contains("Take random numbers only from outside.random");
+  }
+
+  @Test
+  void printsAreHiddenAndMentioned() throws IOException {
+    write(TICK, TICK + " System.out.print('.');");
+    assertThat(lab("1")).contains("Your prints are hidden", "30 of 30 points");
+  }
+
+  @Test
+  void compilerErrorShowsItsLine() throws IOException {
+    write(TICK, TICK + " undefined++;");
+    assertThatThrownBy(this::lab)
+        .isInstanceOf(CompilerErrors.class)
+        .hasMessageContainingAll("MyRaft.java:", "undefined++");
+  }
+
+  @Test
+  void unknownStageIsRefused() {
+    assertThatThrownBy(() -> lab("4"))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("no stage '4'");
+  }
+}

@@ -1,0 +1,77 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A solution that differs from PlainRaft in a few places. The file {@code right.txt} describes the
+ * format.
+ *
+ * @param failedStage the stage that this variant must fail; 0 for a right design
+ */
+record Variant(String name, int failedStage, List<Edit> edits) {
+  record Edit(String find, String replace) {}
+
+  static final Path PLAIN_RAFT = Path.of("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
+
+  private static final Pattern EDIT = Pattern.compile("(?m)((?:^-.*\n)+)((?:^\\+.*\n)+)");
+  private static final Pattern STAGE = Pattern.compile("(?m)^fails stage (\\d)$");
+
+  /** Returns the right variants, and then the wrong ones. */
+  static List<Variant> all() throws IOException {
+    Map<String, Variant> variants = new LinkedHashMap<>();
+    for (String file : List.of("right.txt", "wrong.txt")) {
+      String text = TextFile.readString(Path.of("src/test/resources/emptypage", file));
+      Stream.of(text.split("(?m)^== ", -1))
+          .skip(1)
+          .map(block -> parse(block, variants))
+          .forEach(variant -> variants.put(variant.name(), variant));
+    }
+    return List.copyOf(variants.values());
+  }
+
+  private static Variant parse(String block, Map<String, Variant> earlier) {
+    List<String> names = List.of(block.substring(0, block.indexOf('\n')).split(":? "));
+    List<Edit> edits = new ArrayList<>();
+    names.stream()
+        .skip(1)
+        .forEach(base -> edits.addAll(Objects.requireNonNull(earlier.get(base), base).edits()));
+    for (Matcher edit = EDIT.matcher(block); edit.find(); ) {
+      edits.add(
+          new Edit(
+              oneLine(edit.group(1).replaceAll("(?m)^-", "")),
+              oneLine(edit.group(2).replaceAll("(?m)^\\+", ""))));
+    }
+    Matcher stage = STAGE.matcher(block);
+    return new Variant(names.get(0), stage.find() ? Integer.parseInt(stage.group(1)) : 0, edits);
+  }
+
+  private static String oneLine(String code) {
+    return code.replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", "").replaceAll("\\s+", " ").strip();
+  }
+
+  String source() throws IOException {
+    String source = oneLine(TextFile.readString(PLAIN_RAFT));
+    for (Edit edit : edits) {
+      assertThat(source).as("the source of " + name).containsOnlyOnce(edit.find());
+      source = source.replace(edit.find(), edit.replace());
+    }
+    return source.replace("PlainRaft", name);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}
