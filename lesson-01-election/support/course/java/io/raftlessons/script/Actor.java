@@ -172,6 +172,9 @@ public final class Actor implements StepObserver {
     }
     role = core.role();
     wakeAt = effects.wakeAt();
+    if (stage.isQuiet()) {
+      return;
+    }
     Map<String, String> before = fields;
     fields = shownFields(core.describe());
     if (starts) {
@@ -213,10 +216,11 @@ public final class Actor implements StepObserver {
     if (cause instanceof Violation broken) {
       throw broken; // the command must report the rule that its step breaks
     }
-    stage.trace().detail("stops: " + cause.getMessage());
-    stage.record(r -> r.down(id, Kind.STOP, "stops: " + cause.getMessage()));
+    String why = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    stage.trace().detail("stops: " + why);
+    stage.record(r -> r.down(id, Kind.STOP, "stops: " + why));
     host = null;
-    stopReason = " because it stopped: " + cause.getMessage();
+    stopReason = " because it stopped: " + why;
   }
 
   private Map<String, String> shownFields(String description) {

@@ -40,6 +40,11 @@ public final class Commands {
     return this;
   }
 
+  /** Returns whether there is a command with this name. */
+  public boolean has(String name) {
+    return definitions.containsKey(name);
+  }
+
   void run(Stage stage, Command command) {
     Definition definition = definitions.get(command.name());
     if (definition == null) {

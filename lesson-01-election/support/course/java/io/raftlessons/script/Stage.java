@@ -60,6 +60,9 @@ public final class Stage {
   private boolean preVote = true;
   private @Nullable RunRecorder recorder;
 
+  /** Whether the trace omits messages and the states of servers. */
+  private boolean quiet;
+
   Stage(Server.Factory factory, Wording wording) {
     this.factory = factory;
     this.wording = wording;
@@ -67,6 +70,15 @@ public final class Stage {
 
   public Trace trace() {
     return trace;
+  }
+
+  /** Omits messages and the states of servers from the trace, which saves time. */
+  void quiet() {
+    quiet = true;
+  }
+
+  boolean isQuiet() {
+    return quiet;
   }
 
   /** Starts to record all events, including those that the trace omits. */
@@ -265,7 +277,9 @@ public final class Stage {
     } else {
       inFlight.add(message);
     }
-    trace.sent(message.getTo(), wording.message(message) + (lost ? " (lost)" : ""));
+    if (!quiet) {
+      trace.sent(message.getTo(), wording.message(message) + (lost ? " (lost)" : ""));
+    }
   }
 
   void cut(Link link) {
@@ -320,8 +334,10 @@ public final class Stage {
   private void deliver(Envelope message) {
     inFlight.take(message);
     Actor to = requireNonNull(actors.get(message.getTo()));
-    String line = to.id() + " < " + message.getFrom() + "  " + wording.message(message);
-    trace.event(to.isDown() ? line + " (lost: " + to.id() + " is down)" : line);
+    if (!quiet) {
+      String line = to.id() + " < " + message.getFrom() + "  " + wording.message(message);
+      trace.event(to.isDown() ? line + " (lost: " + to.id() + " is down)" : line);
+    }
     if (to.isDown()) {
       recordLoss(message, "to a server that is down");
     }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +39,9 @@ public final class GradeRun {
    * copy of that class.
    */
   private static final AtomicBoolean HAS_STOPPED = new AtomicBoolean();
+
+  /** The number of tests that have failed in this JVM. */
+  private static final AtomicInteger FAILURES = new AtomicInteger();
 
   private final List<Grade> grades = new ArrayList<>();
   private final Map<String, List<String>> printed = new TreeMap<>();
@@ -107,6 +111,7 @@ public final class GradeRun {
       Grade grade = run(test, loader, () -> before.addAll(prints.take()));
       if (grade.state() == State.FAILED) {
         printed.put(test.id(), before);
+        FAILURES.incrementAndGet();
       }
       prints.take(); // discards what was printed after the failure, or by a test that passed
       grades.add(grade);
@@ -118,6 +123,11 @@ public final class GradeRun {
     } else {
       HAS_STOPPED.set(true);
     }
+  }
+
+  /** Returns how many tests have failed in this JVM. A test that is not started has not failed. */
+  public static int failures() {
+    return FAILURES.get();
   }
 
   /** Returns whether a test was stopped in this JVM. Its thread may still be running. */

@@ -13,11 +13,14 @@ import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeRun;
 import io.raftlessons.course.lab.launcher.Launcher;
+import io.raftlessons.course.story.StoryReport;
+import io.raftlessons.course.testrun.TestTimeLimit;
 import io.raftlessons.script.ScriptException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +38,9 @@ public final class Lab {
 
   /** The start of the line in which a trace command prints the path of its page. */
   private static final String TRACE = "trace: ";
+
+  private static final StoryReport STORY =
+      new StoryReport(Lesson.current(), Duration.ofSeconds(12));
 
   private Lab() {}
 
@@ -176,7 +182,7 @@ public final class Lab {
         System.out.println(e.getMessage());
       }
       out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
-    } while (files.await() && !GradeRun.hasStoppedATest());
+    } while (files.await() && !GradeRun.hasStoppedATest() && !STORY.isStuck());
   }
 
   /** Grades the student's files in a JVM that does nothing else. */
@@ -186,7 +192,7 @@ public final class Lab {
   }
 
   /**
-   * Grades the student's files.
+   * Grades the student's files, and tells a story if a test fails.
    *
    * @param args the id of an exercise that is graded alone, and the names of graded tests; both are
    *     optional
@@ -197,6 +203,13 @@ public final class Lab {
       System.setProperty("ex", args.remove(0));
     }
     System.setProperty("test", String.join(",", args));
-    return GradeLesson.run(out);
+    int failures = GradeRun.failures();
+    boolean passed = GradeLesson.run(out);
+    // The search would run into an endless loop again, or stop at every breakpoint.
+    boolean cannotSearch = GradeRun.hasStoppedATest() || TestTimeLimit.isDebugged();
+    if (!passed && GradeRun.failures() > failures && !cannotSearch) {
+      STORY.lines().forEach(out::println);
+    }
+    return passed;
   }
 }

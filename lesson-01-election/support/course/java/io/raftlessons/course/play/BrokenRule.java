@@ -12,8 +12,8 @@ import io.raftlessons.sim.Violation;
  * @param sentence the rule; empty if the file does not have it
  * @param seen what happened
  */
-record BrokenRule(String name, String source, String sentence, String seen) {
-  static BrokenRule of(Violation violation) {
+public record BrokenRule(String name, String source, String sentence, String seen) {
+  public static BrokenRule of(Violation violation) {
     String name = violation.rule();
     String seen = String.valueOf(violation.getMessage()).substring(name.length() + 2);
     for (String line : Resources.text(BrokenRule.class, "broken-rules.txt").lines().toList()) {

@@ -36,6 +36,11 @@ public interface LessonPlay {
     return List.of(new ElectionChecks(new ReachCounters()));
   }
 
+  /** Returns whether {@link io.raftlessons.script.ClientChecks} can read this lesson's traces. */
+  default boolean checksClients() {
+    return false;
+  }
+
   /** Returns the commands with which a play without a scene begins, such as {@code cluster a b}. */
   List<String> opening();
 

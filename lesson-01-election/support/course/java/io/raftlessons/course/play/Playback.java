@@ -2,6 +2,7 @@ package io.raftlessons.course.play;
 
 import io.raftlessons.course.NotStarted;
 import io.raftlessons.course.trace.Recording;
+import io.raftlessons.script.ClientChecks;
 import io.raftlessons.script.CommandRun;
 import io.raftlessons.script.ScriptException;
 import io.raftlessons.script.Situation;
@@ -23,6 +24,7 @@ final class Playback {
   private final LessonPlay lesson;
   private final @Nullable Scene scene;
   private final CommandRun run;
+  private final ClientChecks clients = new ClientChecks();
   private final List<List<String>> traces = new ArrayList<>();
   private final List<Integer> events = new ArrayList<>();
   private int step;
@@ -60,10 +62,13 @@ final class Playback {
         run.say(List.of(text.substring(1).strip()));
       } else {
         trace = run.run(text);
+        if (lesson.checksClients()) {
+          clients.check(trace);
+        }
       }
     } catch (Violation violation) {
       broken = BrokenRule.of(violation);
-      trace = run.takeTrace();
+      trace = trace.isEmpty() ? run.takeTrace() : trace;
     } catch (NotStarted notStarted) {
       stop =
           new Stop(

@@ -162,7 +162,8 @@ public final class TestTimeLimit implements BeforeEachCallback, InvocationInterc
     return givenUp;
   }
 
-  private static boolean isDebugged() {
+  /** Returns whether this JVM was started for a debugger. */
+  public static boolean isDebugged() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .anyMatch(argument -> argument.startsWith("-agentlib:jdwp"));
   }

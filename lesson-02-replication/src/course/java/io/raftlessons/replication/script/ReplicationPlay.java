@@ -37,6 +37,11 @@ public final class ReplicationPlay implements LessonPlay {
   }
 
   @Override
+  public boolean checksClients() {
+    return true;
+  }
+
+  @Override
   public List<String> opening() {
     return List.of("without-pre-vote", "cluster n1 n2 n3");
   }

@@ -47,6 +47,11 @@ public final class MembershipPlay implements LessonPlay {
   }
 
   @Override
+  public boolean checksClients() {
+    return true;
+  }
+
+  @Override
   public List<String> opening() {
     return List.of("cluster n1 n2 n3", "lead n1");
   }

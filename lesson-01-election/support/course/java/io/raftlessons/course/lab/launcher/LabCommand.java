@@ -125,14 +125,14 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
     return withFile("src/test/scripts/" + script + ".script");
   }
 
-  /** Returns the lesson of the scenario, or that of the bug if no scenario is named. */
+  /** Returns the lesson of the scenario or the file, or else that of the bug. */
   private Path ofPlay() throws IOException {
     Path ofBug = lesson;
     for (int i = 1; i < words.size(); i++) {
       if (word(i - 1).equals("--bug")) {
         ofBug = ofBug(word(i));
       } else if (!word(i - 1).equals("--port") && !word(i).startsWith("-")) {
-        return ofScenario(word(i));
+        return word(i).endsWith(".script") ? withFile(word(i)) : ofScenario(word(i));
       }
     }
     return ofBug;
