@@ -286,7 +286,8 @@ public final class Stage {
     cuts.add(link);
   }
 
-  void heal() {
+  /** Restores all links. */
+  public void heal() {
     cuts.clear();
   }
 

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs the commands of the script {@code lab} that need the classes of a lesson. {@link Launcher}
@@ -99,7 +100,7 @@ public final class Lab {
    * the classes that this run loads. The student's files would load too few, because the tests of
    * an exercise only run when it is written.
    */
-  private static boolean rehearse() throws IOException {
+  private static boolean rehearse() throws IOException, InterruptedException {
     Path solution = Path.of("target/lab/rehearsal");
     Starter.write(Lesson.current(), solution, exercise -> true);
     System.setProperty("raft.exercises", solution.toString());
@@ -150,7 +151,7 @@ public final class Lab {
   }
 
   /** Prints the solution of an exercise if the student's code passes its rules and scenarios. */
-  private static boolean solution(String id, boolean now) throws IOException {
+  private static boolean solution(String id, boolean now) throws IOException, InterruptedException {
     Assignment exercise = exercise(id);
     System.setProperty(GradeLesson.ONLY_SHORT, "true");
     PrintStream out = System.out; // after an endless test, System.out stays captured
@@ -186,7 +187,8 @@ public final class Lab {
   }
 
   /** Grades the student's files in a JVM that does nothing else. */
-  private static boolean gradeOnce(List<String> args, PrintStream out) throws IOException {
+  private static boolean gradeOnce(List<String> args, PrintStream out)
+      throws IOException, InterruptedException {
     GradeRun.useLoadedClassesOnce();
     return grade(new ArrayList<>(args), out);
   }
@@ -195,9 +197,14 @@ public final class Lab {
    * Grades the student's files, and tells a story if a test fails.
    *
    * @param args the id of an exercise that is graded alone, and the names of graded tests; both are
-   *     optional
+   *     optional. Or the name of a {@link LessonCommand}, and its arguments
    */
-  private static boolean grade(List<String> args, PrintStream out) throws IOException {
+  private static boolean grade(List<String> args, PrintStream out)
+      throws IOException, InterruptedException {
+    Optional<LessonCommand> command = args.stream().findFirst().flatMap(LessonCommand::named);
+    if (command.isPresent()) {
+      return command.get().run(args.subList(1, args.size()), out);
+    }
     System.setProperty("raft.impl", "mine");
     if (!args.isEmpty() && Character.isDigit(args.get(0).charAt(0))) {
       System.setProperty("ex", args.remove(0));

@@ -58,7 +58,7 @@ record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
         .add("propose SERVER COMMAND", "gives a command to a leader", 2, 2, StoryPlay::propose)
         .add(
             "calm [SERVER...]",
-            "loses the messages in flight, and lets time pass until a leader is stable and its commands are applied. The named servers are unreachable",
+            "restores all links, loses the messages in flight, and lets time pass until a leader is stable and its commands are applied. The named servers are unreachable",
             0,
             MAX_SERVERS,
             StoryPlay::calm)
@@ -137,6 +137,7 @@ record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
     if (2 * Integer.bitCount(stopped) >= referee.size()) {
       throw command.error("a majority of the servers must be running and reachable");
     }
+    stage.heal();
     stage.trace().event("time passes");
     try {
       check.accept(new Calm(referee, new StageDriver(stage, command), stopped));

@@ -21,6 +21,11 @@ import java.util.stream.Stream;
 record LabCommand(Path lesson, List<String> options, List<String> words) {
   private static final String LESSON = "lesson-0";
 
+  /** The command for the student's own Raft, and the directory that marks its lesson. */
+  private static final String RAFT = "raft";
+
+  private static final String EMPTY_PAGE = "src/main/java/io/raftlessons/emptypage";
+
   /** Lists the scenarios whose names differ from those of their scripts. */
   private static final String SCENARIOS =
       "lesson-01-election/support/course/resources/io/raftlessons/course/trace/scenarios.txt";
@@ -78,12 +83,15 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         require(words.size() == 2, "name a scenario or a seed: ./lab trace figure8");
         return ofScenario(word(1));
       case "play":
-        return ofPlay();
+        return words.contains(RAFT) ? withFile(EMPTY_PAGE) : ofPlay();
       case "reference":
         require(words.size() >= 2, "name a test: ./lab reference VotingTest");
         return ofTest(word(1).replaceFirst("[#$].*", "") + ".java");
       default:
         String first = word(name().equals("watch") ? 1 : 0);
+        if (first.equals(RAFT)) {
+          return withFile(EMPTY_PAGE);
+        }
         return first.matches("[1-9]\\..*") ? ofExercise(first) : lesson;
     }
   }
