@@ -20,8 +20,8 @@ final class ClusterConsole {
       """
         put color blue   writes a value
         get color        reads it
-        kill             kills the leader like a crash. 'kill b' kills server b
-        start            starts the killed servers again. 'start b' starts only b
+        kill             kills the leader like a crash. 'kill s1' kills server s1
+        start            starts the killed servers again. 'start s1' starts only s1
         status           shows which servers run, and which one leads
         quit             stops all servers, like Ctrl-C. The data stays
       """;
@@ -85,7 +85,8 @@ final class ClusterConsole {
         arguments.stream().flatMap(text -> List.of(text.split("\\s+")).stream()).toList();
     for (String name : names) {
       if (!StoreServer.NAMES.contains(name)) {
-        throw new UsageException("There is no server '" + name + "'. The servers are a, b and c.");
+        throw new UsageException(
+            "There is no server '" + name + "'. The servers are s0, s1 and s2.");
       }
     }
     return names;
@@ -103,7 +104,7 @@ final class ClusterConsole {
   private String leader() throws InterruptedException {
     return cluster
         .awaitLeader(ELECTION_TIMEOUT)
-        .orElseThrow(() -> new UsageException("There is no leader. Name a server: kill a"));
+        .orElseThrow(() -> new UsageException("There is no leader. Name a server: kill s0"));
   }
 
   private void start(List<String> named) throws IOException, InterruptedException {

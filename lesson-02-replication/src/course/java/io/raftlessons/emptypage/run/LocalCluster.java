@@ -67,7 +67,7 @@ final class LocalCluster implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param firstPort the HTTP port of server a, which b and c follow; 0 for any free ports
+   * @param firstPort the HTTP port of s0, which those of s1 and s2 follow; 0 for any free ports
    */
   LocalCluster(String raftClass, String classPath, Path data, int firstPort, PrintStream out) {
     this.raftClass = raftClass;

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  * stale.
  */
 final class StoreServer {
-  static final List<String> NAMES = List.of("a", "b", "c");
+  static final List<String> NAMES = List.of("s0", "s1", "s2");
 
   /** The log has no snapshots, and all of it must fit into one message. */
   static final int MAX_ENTRIES = 5_000;

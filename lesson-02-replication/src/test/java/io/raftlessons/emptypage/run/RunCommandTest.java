@@ -66,7 +66,7 @@ class RunCommandTest {
 
   @Test
   void portInUseIsReportedBeforeTheDataIsDeleted() throws IOException {
-    Path journal = Files.createDirectories(root.resolve("reference/a")).resolve(Journal.FILE);
+    Path journal = Files.createDirectories(root.resolve("reference/s0")).resolve(Journal.FILE);
     Files.writeString(journal, "old");
     try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName(HttpApi.HOST))) {
       String port = Integer.toString(used.getLocalPort());
@@ -87,7 +87,7 @@ class RunCommandTest {
 
   @Test
   void oldDataIsAnnouncedAndDeletedOnlyWithFresh() throws IOException {
-    Path journal = Files.createDirectories(root.resolve("b")).resolve(Journal.FILE);
+    Path journal = Files.createDirectories(root.resolve("s1")).resolve(Journal.FILE);
     Files.writeString(journal, "old");
     assertThat(new RunCommand(List.of()).prepare(root)).contains("earlier run", "--fresh");
     assertThat(journal).exists();
