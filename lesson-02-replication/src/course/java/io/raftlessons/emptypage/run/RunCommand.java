@@ -32,7 +32,7 @@ public final class RunCommand {
       """;
 
   /** Compiles the student's class. */
-  public interface Compiler {
+  public interface StudentCompiler {
     /** Returns the class files by the names of their classes. */
     Map<String, byte[]> compile() throws IOException;
   }
@@ -69,13 +69,13 @@ public final class RunCommand {
   }
 
   /** Runs the servers in this terminal. Returns false if they could not start. */
-  public boolean run(Compiler compiler) throws IOException, InterruptedException {
+  public boolean run(StudentCompiler compiler) throws IOException, InterruptedException {
     Charset typed = Charset.forName(System.getProperty("native.encoding"));
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, typed));
     return run(compiler, Path.of("target", "raft-run"), in, System.out);
   }
 
-  boolean run(Compiler compiler, Path root, BufferedReader in, PrintStream out)
+  boolean run(StudentCompiler compiler, Path root, BufferedReader in, PrintStream out)
       throws IOException, InterruptedException {
     if (help) {
       out.print(USAGE + "\nWhile the servers run, you can type:\n" + ClusterConsole.COMMANDS);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,7 @@ class HttpApiTest {
 
   @Test
   void requestWithAnotherHostNameIsRefused() throws IOException {
-    try (Socket socket = new Socket(HttpApi.HOST, api.port())) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port())) {
       String request = "GET /kv/color HTTP/1.1\r\nHost: other.test\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(UTF_8));
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))

@@ -68,7 +68,7 @@ class RunCommandTest {
   void portInUseIsReportedBeforeTheDataIsDeleted() throws IOException {
     Path journal = Files.createDirectories(root.resolve("reference/s0")).resolve(Journal.FILE);
     Files.writeString(journal, "old");
-    try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName(HttpApi.HOST))) {
+    try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(used.getLocalPort());
       assertThatThrownBy(() -> run("", "--reference", "--fresh", "--port", port))
           .isInstanceOf(UsageException.class)
