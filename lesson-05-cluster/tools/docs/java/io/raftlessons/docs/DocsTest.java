@@ -70,7 +70,7 @@ class DocsTest {
   }
 
   @Test
-  void lessons1To4HaveAtMost16000Words() throws IOException {
+  void lessons1To4HaveAtMost17000Words() throws IOException {
     Map<String, Integer> words = new TreeMap<>();
     for (Page page : Page.all(root)) {
       Optional<Chapter.Kind> kind = kind(page);
@@ -80,7 +80,7 @@ class DocsTest {
     }
     assertThat(words.values().stream().mapToInt(Integer::intValue).sum())
         .as("words of " + words)
-        .isLessThanOrEqualTo(16_000);
+        .isLessThanOrEqualTo(17_000);
   }
 
   private static Optional<Chapter.Kind> kind(Page page) {

@@ -20,6 +20,9 @@ final class LabCommands {
   private static final Pattern COMMAND =
       Pattern.compile("[\\w./-]*/lab(?= |`|$)[^`\n]*", Pattern.MULTILINE);
 
+  private static final Pattern RAFT =
+      Pattern.compile("raft( [123]| run( --reference| --fresh| --help| --port \\d+)*)?");
+
   private final Sources sources;
   private final Set<String> exercises = new TreeSet<>();
   private final Set<String> bugs = new TreeSet<>();
@@ -62,7 +65,8 @@ final class LabCommands {
       case "bug" -> bugs.contains(name) ? "" : "no bug " + name;
       case "hint", "start", "solution" -> exercise(words.subList(1, words.size()));
       case "trace" -> scenarios.contains(name) || name.matches("\\d+") ? "" : "no scenario " + name;
-      case "play" -> play(words.subList(1, words.size()));
+      case "play" -> name.equals("raft") ? "" : play(words.subList(1, words.size()));
+      case "raft" -> RAFT.matcher(String.join(" ", words)).matches() ? "" : "wrong arguments";
       case "reference" -> tests(words.subList(1, words.size()));
       case "watch", "debug" -> problem(words.subList(1, words.size()));
       case "help", "hunt" -> words.size() == 1 ? "" : "too many arguments";
