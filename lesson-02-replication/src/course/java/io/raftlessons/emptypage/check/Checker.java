@@ -45,9 +45,12 @@ public final class Checker {
     return new Verdict(goal, Optional.ofNullable(best).map(failed -> Story.of(factory, failed)));
   }
 
-  /** Prefers short stories, and among those the ones that show every step. */
+  /** Prefers stories with few moves and few servers that show every step. */
   private static int difficulty(Group failed) {
     int moves = failed.moves.size();
-    return moves + (failed.endsInLongMove() ? 12 : 0) + (moves > Story.MAX_MOVES ? 100 : 0);
+    return moves
+        + failed.referee.size()
+        + (failed.endsInLongMove() ? 12 : 0)
+        + (moves > Story.MAX_MOVES ? 100 : 0);
   }
 }

@@ -4,9 +4,9 @@ import java.util.List;
 
 /** A stage of the exercise. Each stage includes the rules of the stages before it. */
 public enum Goal {
-  ELECTION("a leader is elected", 30, 300),
-  REPLICATION("commands are replicated", 40, 1_600),
-  CRASHES("crashes lose nothing", 30, 1_000);
+  ELECTION("a leader is elected", 30, 500),
+  REPLICATION("commands are replicated", 40, 2_400),
+  CRASHES("crashes lose nothing", 30, 1_200);
 
   private final String title;
   private final int points;

@@ -88,6 +88,9 @@ final class PlayedServer implements Server {
     /** The highest term that this server has sent or saved. */
     private int term;
 
+    /** The sender of the last AppendEntries of the current term, or "-". */
+    private String leader = "-";
+
     private Running(Referee referee, int id, Host host, Actor actor) {
       this.referee = referee;
       this.id = id;
@@ -112,6 +115,7 @@ final class PlayedServer implements Server {
       if (envelope.getTerm() > term
           || (envelope.getTerm() == term && envelope.hasAppendEntries())) {
         role = "FOLLOWER";
+        leader = envelope.hasAppendEntries() ? envelope.getFrom() : "-";
       }
       step(envelope, () -> watched().receive(from, Envelopes.unwrap(envelope)));
     }
@@ -135,12 +139,23 @@ final class PlayedServer implements Server {
       }
     }
 
-    /** Returns the fields that the page shows. The vote and the log are known only if saved. */
+    /**
+     * Returns the fields that the page shows. The vote and the log are known only if they are
+     * saved, and the commit index only as far as entries are applied.
+     */
     private String state() {
       Saved saved = referee.saved(id);
       String persistent =
           saved.currentTerm() == 0 && term > 0 ? "currentTerm=" + term : Words.saved(saved);
-      return "role=" + role + " " + persistent + " lastApplied=" + watched().lastApplied();
+      int applied = watched().lastApplied();
+      return String.format(
+          "role=%s %s leader=%s commitIndex=%s lastApplied=%s persisted=%s",
+          role,
+          persistent,
+          role.equals("FOLLOWER") ? leader : "-",
+          applied,
+          applied,
+          saved.log().size());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
@@ -69,7 +71,15 @@ public final class RaftCommand implements LessonCommand {
         first.isEmpty()
             ? List.of(Goal.values())
             : List.of(Goal.values()[Integer.parseInt(first) - 1]);
-    return new Grading(new RaftClass(MY_RAFT, compile()), lastStory, out).grade(goals);
+    Map<String, byte[]> classes = compile();
+    if (classes.values().stream().anyMatch(RaftCommand::usesOurSolution)) {
+      throw new UsageException("your class uses PlainRaft, which is our solution. Write your own");
+    }
+    return new Grading(new RaftClass(MY_RAFT, classes), lastStory, out).grade(goals);
+  }
+
+  private static boolean usesOurSolution(byte[] classFile) {
+    return new String(classFile, ISO_8859_1).contains(PACKAGE + "/PlainRaft");
   }
 
   /** Plays a story by its path. The name {@code raft} means the last story, or else a free play. */

@@ -31,7 +31,7 @@ record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
 
   @Override
   public String lesson() {
-    return "lesson-02-your-own-raft";
+    return "lesson-02-replication";
   }
 
   @Override

@@ -9,12 +9,16 @@ import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.lab.LessonCommand;
+import io.raftlessons.course.play.PlayServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +133,38 @@ class RaftCommandTest {
     assertThatThrownBy(this::lab)
         .isInstanceOf(CompilerErrors.class)
         .hasMessageContainingAll("MyRaft.java:", "undefined++");
+  }
+
+  @Test
+  void classThatUsesOurSolutionIsRefused() throws IOException {
+    write("this.me = me;", "this.me = me; new PlainRaft(me, servers, saved, outside);");
+    assertThatThrownBy(this::lab)
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("uses PlainRaft");
+  }
+
+  @Test
+  void playOpensTheLastStoryAndLeavesOtherNamesAlone() throws Exception {
+    write("votes.clear();", "");
+    assertThat(lab("1")).contains("./lab play raft opens this story");
+    assertThat(play("figure8")).isEmpty();
+    try (PlayServer page = play("raft").orElseThrow();
+        InputStream html = URI.create(page.get()).toURL().openStream()) {
+      assertThat(new String(html.readAllBytes(), UTF_8))
+          .contains("Your own Raft, stage 1", "\"deliver s");
+    }
+  }
+
+  private Optional<PlayServer> play(String name) {
+    return StudentImplementation.whileTesting(
+        root,
+        () -> {
+          try {
+            return new RaftCommand(root.resolve("raft.script")).play(name, 0);
+          } catch (IOException e) {
+            throw new AssertionError(e);
+          }
+        });
   }
 
   @Test
