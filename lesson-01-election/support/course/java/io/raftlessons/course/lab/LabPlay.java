@@ -119,7 +119,7 @@ final class LabPlay {
               .getMethod("start", String.class, int.class)
               .invoke(null, name, port);
     } catch (InvocationTargetException e) {
-      throw known(e.getCause());
+      throw known(e.getTargetException());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
