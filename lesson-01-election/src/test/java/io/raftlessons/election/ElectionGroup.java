@@ -52,7 +52,11 @@ final class ElectionGroup {
       wakeAt = effects.wakeAt();
       if (core.role() == Role.LEADER) {
         String other = leaderOf.putIfAbsent(core.currentTerm(), core.self());
-        assertThat(other).as("leader of term %d", core.currentTerm()).isIn(null, core.self());
+        assertThat(other)
+            .withFailMessage(
+                "%s and %s both lead term %d, but a term may have only one leader.",
+                other, core.self(), core.currentTerm())
+            .isIn(null, core.self());
       }
       for (Envelope message : CoreFixture.sent(effects)) {
         network.add(new InTransit(now + MS, message));

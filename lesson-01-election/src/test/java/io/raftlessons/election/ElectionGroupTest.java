@@ -32,7 +32,12 @@ class ElectionGroupTest {
     for (int servers = 2; servers <= 7; servers++) {
       ElectionGroup group = new ElectionGroup(servers);
       group.run(20 * T);
-      assertThat(group.leaders()).as("%d servers", servers).hasSize(1);
+      assertThat(group.leaders())
+          .withFailMessage(
+              "%d servers started together and ran for 20 timeouts.\n"
+                  + "They have %d leaders, but should have one.",
+              servers, group.leaders().size())
+          .hasSize(1);
     }
   }
 

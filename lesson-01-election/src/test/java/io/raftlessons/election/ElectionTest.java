@@ -72,6 +72,10 @@ class ElectionTest {
       Effects effects = server.becomeCandidate();
 
       assertThat(kinds(effects))
+          .withFailMessage(
+              "s1 became a candidate and did %s.\n"
+                  + "It should save its vote, send two requests after the sync, and change its role.",
+              kinds(effects))
           .containsExactly("SaveHardState", "SendAfterSync", "SendAfterSync", "RoleChanged");
       assertThat(effects.of(SaveHardState.class))
           .containsExactly(new SaveHardState(hardState(5, "s1")));
@@ -99,7 +103,11 @@ class ElectionTest {
           .extracting(Envelope::getTo)
           .as("receivers of vote requests (s4 is not a voter)")
           .containsExactly("s2", "s3");
-      assertThat(server.timer()).as("election timeout of the candidate").isBetween(T, 2 * T - 1);
+      assertThat(server.timer())
+          .withFailMessage(
+              "s1 became a candidate. Its timer expires in %d ms, but should restart with 150 to 300 ms.",
+              server.timer() / 1_000_000)
+          .isBetween(T, 2 * T - 1);
     }
 
     @Test
@@ -126,7 +134,12 @@ class ElectionTest {
       server.wakeUp();
 
       assertThat(server.core.role()).isEqualTo(Role.CANDIDATE);
-      assertThat(server.core.currentTerm()).isEqualTo(2);
+      assertThat(server.core.currentTerm())
+          .withFailMessage(
+              "The timer of s1 expired twice, without pre-votes.\n"
+                  + "It is in term %d, but should be in term 2.",
+              server.core.currentTerm())
+          .isEqualTo(2);
       assertThat(server.effects.of(SaveHardState.class))
           .containsExactly(new SaveHardState(hardState(2, "s1")));
       assertThat(server.sent(BodyCase.REQUEST_VOTE)).hasSize(2);
@@ -145,7 +158,12 @@ class ElectionTest {
 
       for (int i = 0; i < 5; i++) {
         server.wakeUp();
-        assertThat(server.core.role()).isEqualTo(Role.FOLLOWER);
+        assertThat(server.core.role())
+            .withFailMessage(
+                "The timer of candidate s1 expired.\n"
+                    + "It is %s, but should ask for pre-votes as FOLLOWER.",
+                server.core.role())
+            .isEqualTo(Role.FOLLOWER);
         assertThat(server.core.currentTerm()).isEqualTo(1);
         assertThat(server.sent(BodyCase.PRE_VOTE)).extracting(Envelope::getTerm).containsOnly(2L);
       }
@@ -345,7 +363,10 @@ class ElectionTest {
         server.receive(vote("s2", 1, true));
       }
       assertThat(server.core.role())
-          .as("it has two of five votes: its own and that of s2, which arrived four times")
+          .withFailMessage(
+              "s1 got the vote of s2 four times, so it has two of five votes.\n"
+                  + "It is %s, but should stay CANDIDATE.",
+              server.core.role())
           .isEqualTo(Role.CANDIDATE);
       server.receive(vote("s3", 1, false));
       server.receive(vote("s4", 1, false));
@@ -400,9 +421,13 @@ class ElectionTest {
     void onlyTheWinnerSendsHeartbeatsAndDoesSoAtOnce() {
       ElectionFixture server = started(3);
       server.becomeCandidate();
-      assertThat(server.sent(BodyCase.APPEND_ENTRIES)).isEmpty();
+      assertThat(server.sent(BodyCase.APPEND_ENTRIES))
+          .withFailMessage("s1 has no majority yet. It sent heartbeats, but only a leader may.")
+          .isEmpty();
       server.persisted(hardState(1, "s1"));
-      assertThat(server.sent(BodyCase.APPEND_ENTRIES)).isEmpty();
+      assertThat(server.sent(BodyCase.APPEND_ENTRIES))
+          .withFailMessage("s1 has only its own vote. It sent heartbeats, but only a leader may.")
+          .isEmpty();
 
       server.pass(T / 3).receive(vote("s3", 1, true));
 

@@ -46,6 +46,10 @@ class LeaderLivenessTest {
       server.run(2 * T);
 
       assertThat(server.core.describe())
+          .withFailMessage(
+              "Leader s1 heard nobody for three timeouts.\nIt has %s.\n"
+                  + "It should be a FOLLOWER of term 1 that keeps its vote and knows no leader.",
+              server.core.describe())
           .startsWith("role=FOLLOWER currentTerm=1 votedFor=s1 leader=-");
       long end = server.now + 10 * T;
       while (server.effects.wakeAt() <= end) {
@@ -205,7 +209,11 @@ class LeaderLivenessTest {
       server.receive(vote("s3", 5, false));
       assertThat(server.core.currentTerm()).isEqualTo(5);
       server.receive(requestVote("s3", 5));
-      assertThat(server.granted()).isFalse();
+      assertThat(server.granted())
+          .withFailMessage(
+              "s1 has just heard a leader, and got a RequestVote.\n"
+                  + "It granted the vote, but should refuse it.")
+          .isFalse();
       assertThat(server.core.votedFor()).isEmpty();
 
       server.receive(requestVoteByTransfer("s3", 5));

@@ -106,7 +106,10 @@ class PreVoteTest {
       server.receive(preVoteGranted("s3", first));
       server.receive(preVoteGranted("s4", second));
       assertThat(server.core.role())
-          .as("it has two of five grants of this round, and two of an older round")
+          .withFailMessage(
+              "s1 has two of five grants in this round, and got two of an older round.\n"
+                  + "It is %s, but should stay FOLLOWER.",
+              server.core.role())
           .isEqualTo(Role.FOLLOWER);
       server.receive(preVoteGranted("s5", second));
       assertThat(server.core.role()).isEqualTo(Role.CANDIDATE);
@@ -233,7 +236,10 @@ class PreVoteTest {
       assertThat(reply.getTerm()).as("term of the grant: the requested one").isEqualTo(5);
       assertThat(reply.getPreVoteReply().getRound()).as("round of the request").isEqualTo(7);
       assertThat(server.core.describe()).isEqualTo(before);
-      assertThat(server.effects.wakeAt()).as("election timer").isEqualTo(deadline);
+      assertThat(server.effects.wakeAt())
+          .withFailMessage(
+              "s1 granted a pre-vote. It moved its election timer, but should leave it unchanged.")
+          .isEqualTo(deadline);
     }
 
     /** A pre-vote is not a vote, so a server may grant it to several others. */

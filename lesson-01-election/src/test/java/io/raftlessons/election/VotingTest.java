@@ -49,6 +49,10 @@ class VotingTest {
           "A server without a vote and without a leader refused s2, whose log equals its own. It must grant the vote.");
       assertThat(server.granted()).isTrue();
       assertThat(kinds(server.effects))
+          .withFailMessage(
+              "s1 granted a vote and did %s.\n"
+                  + "It should save the vote, answer after the sync, and report its new term.",
+              kinds(server.effects))
           .containsExactly("SaveHardState", "SendAfterSync", "RoleChanged");
       assertThat(server.effects.of(SaveHardState.class))
           .containsExactly(new SaveHardState(hardState(1, "s2")));
@@ -138,7 +142,12 @@ class VotingTest {
       server.receive(requestVote("s3", 1));
 
       assertThat(server.granted()).isFalse();
-      assertThat(server.core.votedFor()).isEqualTo("s1");
+      assertThat(server.core.votedFor())
+          .withFailMessage(
+              "Candidate s1 heard the leader of its own term.\n"
+                  + "Its vote is \"%s\", but should stay \"s1\".",
+              server.core.votedFor())
+          .isEqualTo("s1");
     }
 
     /**
@@ -189,7 +198,12 @@ class VotingTest {
         timeouts.add(server.effects.wakeAt() - server.now);
         server.wakeUp();
       }
-      assertThat(timeouts).hasSize(50);
+      assertThat(timeouts)
+          .withFailMessage(
+              "The timer of s1 expired 50 times.\n"
+                  + "It used %d different timeouts, but should draw a new one each time.",
+              timeouts.size())
+          .hasSize(50);
       assertThat(timeouts.last()).isLessThan(2 * T);
       assertThat(timeouts.first()).isGreaterThanOrEqualTo(T);
     }
@@ -301,11 +315,21 @@ class VotingTest {
       HarmlessFailure.throwIf(
           granted && !voter.grantedPreVote(),
           "The voter refused the pre-vote, but this log is up to date.");
-      assertThat(voter.grantedPreVote()).isEqualTo(granted);
+      assertThat(voter.grantedPreVote())
+          .withFailMessage(
+              "The log of s1 ends at index 5 in term 2, the candidate's at index %d in term %d.\n"
+                  + "s1 should %s the pre-vote, but does not.",
+              lastIndex, lastTerm, granted ? "grant" : "refuse")
+          .isEqualTo(granted);
       voter.receive(requestVote("s2", 4, lastTerm, lastIndex));
       HarmlessFailure.throwIf(
           granted && !voter.granted(), "The voter refused the vote, but this log is up to date.");
-      assertThat(voter.granted()).isEqualTo(granted);
+      assertThat(voter.granted())
+          .withFailMessage(
+              "The log of s1 ends at index 5 in term 2, the candidate's at index %d in term %d.\n"
+                  + "s1 should %s the vote, but does not.",
+              lastIndex, lastTerm, granted ? "grant" : "refuse")
+          .isEqualTo(granted);
       assertThat(voter.core.votedFor()).isEqualTo(granted ? "s2" : "");
       assertThat(voter.core.currentTerm()).isEqualTo(4);
     }
@@ -328,7 +352,11 @@ class VotingTest {
 
       log.append(3, 6);
       voter.receive(preVote("s2", 4, 2, 5));
-      assertThat(voter.grantedPreVote()).isFalse();
+      assertThat(voter.grantedPreVote())
+          .withFailMessage(
+              "The log of s1 has grown beyond the candidate's.\n"
+                  + "s1 granted the pre-vote, but should refuse it.")
+          .isFalse();
       voter.receive(requestVote("s2", 4, 2, 5));
       assertThat(voter.granted()).isFalse();
 

@@ -4,7 +4,7 @@ import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.Effect.SendAfterSync;
@@ -23,11 +23,19 @@ class AppendEntriesTest {
   private ReplicationFixture f = group(3).term(4).log(1, 1, 2).start();
 
   private void log(long... terms) {
-    assertThat(f.terms()).containsExactly(Arrays.stream(terms).boxed().toArray(Long[]::new));
+    assertThat(f.terms())
+        .withFailMessage(
+            "%s\nIts log has the terms %s, but should have %s.",
+            f.got(), f.terms(), Arrays.toString(terms))
+        .containsExactly(Arrays.stream(terms).boxed().toArray(Long[]::new));
   }
 
   private void refused(long prev, long hintIndex, long hintTerm) {
+    assertThat(f.reply().getSuccess())
+        .withFailMessage("%s\nIt accepted the message, but should refuse it.", f.got())
+        .isFalse();
     assertThat(f.reply())
+        .as("fields of the refusal")
         .isEqualTo(
             AppendEntriesReply.newBuilder()
                 .setPrevLogIndex(prev)
@@ -39,7 +47,11 @@ class AppendEntriesTest {
   }
 
   private void accepted(long prev, long count) {
+    assertThat(f.reply().getSuccess())
+        .withFailMessage("%s\nIt refused the message, but should accept it.", f.got())
+        .isTrue();
     assertThat(f.reply())
+        .as("fields of the acknowledgement")
         .isEqualTo(
             AppendEntriesReply.newBuilder()
                 .setSuccess(true)
@@ -209,7 +221,12 @@ class AppendEntriesTest {
     HarmlessFailure.throwIf(
         f.replication.commitIndex() < 1,
         "A heartbeat with leaderCommit 3 has verified entry 1, but the follower has not committed it.");
-    assertThat(f.replication.commitIndex()).isEqualTo(1);
+    assertThat(f.replication.commitIndex())
+        .withFailMessage(
+            "s1 has three entries, and got a heartbeat with prevLogIndex 1 and leaderCommit 3.\n"
+                + "Its commitIndex is %d, but should be 1.",
+            f.replication.commitIndex())
+        .isEqualTo(1);
     f.append(4, 1, 1, 3, entry(2, 1));
     HarmlessFailure.throwIf(
         f.replication.commitIndex() < 2,
@@ -246,7 +263,12 @@ class AppendEntriesTest {
   @Test
   void acknowledgementWaitsForTheDisk() {
     f.append(4, 3, 2, 0, entry(4, 4));
-    assertThat(kinds(f.effects)).containsExactly("SendAfterSync", "WriteLog", "RoleChanged");
+    assertThat(kinds(f.effects))
+        .withFailMessage(
+            "s1 got a new entry and did %s.\n"
+                + "It should answer after the sync, write the entry, and report its leader.",
+            kinds(f.effects))
+        .containsExactly("SendAfterSync", "WriteLog", "RoleChanged");
   }
 
   /** The write of the first message may still be in flight when the duplicate arrives. */
@@ -287,8 +309,10 @@ class AppendEntriesTest {
   @Test
   void conflictWithACommittedEntryStopsTheServer() {
     f.append(4, 3, 2, 3);
-    assertThatThrownBy(() -> f.append(4, 2, 1, 3, entry(3, 4)))
-        .as("conflict with entry 3, which is committed")
+    assertThat(catchThrowable(() -> f.append(4, 2, 1, 3, entry(3, 4))))
+        .withFailMessage(
+            "s1 got an entry that conflicts with its committed entry 3.\n"
+                + "It should throw an IllegalStateException, but does not.")
         .isInstanceOf(IllegalStateException.class);
     log(1, 1, 2);
   }

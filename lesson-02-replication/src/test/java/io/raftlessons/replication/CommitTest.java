@@ -41,7 +41,11 @@ class CommitTest {
   @Test
   void newLeaderAppendsANoopAndSendsItToAll() {
     ReplicationFixture f = group(3).log(1, 2).start().lead();
-    assertThat(f.terms()).containsExactly(1L, 2L, 3L);
+    assertThat(f.terms())
+        .withFailMessage(
+            "s1 won term 3. Its log has the terms %s, but should have [1, 2, 3], ending with a no-op.",
+            f.terms())
+        .containsExactly(1L, 2L, 3L);
     Entry noop = f.log.get(3);
     assertThat(noop.getType()).isEqualTo(Entry.Type.NOOP);
     assertThat(f.unsynced.element().entries()).containsExactly(noop);
@@ -123,7 +127,11 @@ class CommitTest {
     ReplicationFixture f = group(4).start().lead();
     f.persist();
     f.hasAll("s2");
-    assertThat(commit(f)).isZero();
+    assertThat(commit(f))
+        .withFailMessage(
+            "Two of four servers have entry 1. The commitIndex is %d, but should stay 0.",
+            commit(f))
+        .isZero();
     f.hasAll("s2");
     assertThat(commit(f)).as("the same follower has answered twice").isZero();
     f.hasAll("s4");
@@ -209,7 +217,12 @@ class CommitTest {
     s1.success("s2", 1, 1);
     s1.success("s3", 1, 1);
     assertThat(s1.replication.progress("s3").matchIndex()).isEqualTo(2);
-    assertThat(commit(s1)).isZero();
+    assertThat(commit(s1))
+        .withFailMessage(
+            "s1 leads term 4, and three of five servers have entry 2 of term 2.\n"
+                + "Its commitIndex is %d, but should stay 0.",
+            commit(s1))
+        .isZero();
     assertThat(s1.handedOut).isEmpty();
 
     // Figure 8 (d): S5 is elected and replaces entry 2:2 by 2:3. No client was told that 2:2 was

@@ -108,7 +108,12 @@ class LogRepairTest {
     start(LEADER, 7, terms("1 1 1 2 2 2 3 3 3 3 3"), 1 << 20);
     exchange(leader.heartbeat());
     sameLogs();
-    assertThat(rejections).isLessThanOrEqualTo(2);
+    assertThat(rejections)
+        .withFailMessage(
+            "The leader repaired log (f) of Figure 7.\n"
+                + "It needed %d rejections, but should need at most 2.",
+            rejections)
+        .isLessThanOrEqualTo(2);
   }
 
   /** A long conflict within one term costs one round trip, not one per entry. */
@@ -189,7 +194,11 @@ class LogRepairTest {
     assertThat(probe.getPrevLogIndex()).isEqualTo(4);
     f.rejection("s2", 10, 4, 4);
     f.rejection("s2", 10, 2, 1);
-    assertThat(f.sentTo("s2")).isEmpty();
+    assertThat(f.sentTo("s2"))
+        .withFailMessage(
+            "The leader got a rejection again that it has already handled.\n"
+                + "It sent another message, but should ignore the rejection.")
+        .isEmpty();
     f.success("s2", 4, probe.getEntriesCount());
     f.rejection("s2", 4, 0, 0);
     f.rejection("s2", 10, 0, 0);

@@ -64,7 +64,11 @@ class ReadsTest {
     }
     assertThat(f.unsynced).as("writes to the log").isEmpty();
     f.answersRound("s4", 1);
-    assertThat(f.readAnswers()).isEmpty();
+    assertThat(f.readAnswers())
+        .withFailMessage(
+            "Two of five servers have confirmed the read.\n"
+                + "The leader answered it, but should wait for a third.")
+        .isEmpty();
     f.answersRound("s4", 1);
     assertThat(f.readAnswers()).as("answers after the same follower answered twice").isEmpty();
     f.answersRound("s9", 1);
@@ -73,7 +77,12 @@ class ReadsTest {
     HarmlessFailure.throwIf(
         f.readAnswers().isEmpty(),
         "A majority has answered the round of a read, but the leader has not confirmed the read.");
-    assertThat(f.readAnswers()).containsExactly(new ReadReady(7, 1));
+    assertThat(f.readAnswers())
+        .withFailMessage(
+            "Three of five servers have confirmed read 7, the last of them in this step.\n"
+                + "The leader answered %s, but should answer this read with index 1.",
+            f.readAnswers())
+        .containsExactly(new ReadReady(7, 1));
     f.answersRound("s3", 1);
     assertThat(f.readAnswers()).as("answers after the read was already answered").isEmpty();
   }
@@ -225,7 +234,11 @@ class ReadsTest {
     ReplicationFixture f = group(3).log(1, 1).start().lead();
     f.read(1);
     assertThat(committedInOwnTerm(f)).isFalse();
-    assertThat(f.sentTo("s2")).as("messages before the first commit of the term").isEmpty();
+    assertThat(f.sentTo("s2"))
+        .withFailMessage(
+            "s1 got a read before the first commit of its term.\n"
+                + "It started a round, but should wait for that commit.")
+        .isEmpty();
     f.receive(answer(f, "s2", 1, 0));
     assertThat(f.replication.commitIndex()).isZero();
     assertThat(f.readAnswers()).isEmpty();

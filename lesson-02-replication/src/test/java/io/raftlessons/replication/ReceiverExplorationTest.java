@@ -38,7 +38,7 @@ class ReceiverExplorationTest {
   /** A message; the entries are given by their terms. */
   private record Message(int prev, long prevTerm, List<Long> entries, long commit) {}
 
-  /** One of the tested cases. A failed assertion prints it. */
+  /** One of the tested cases. */
   private record Case(List<Long> follower, List<Message> messages) {}
 
   @Points(value = 10, section = Section.EXPLORATION)
@@ -114,16 +114,23 @@ class ReceiverExplorationTest {
         terms = merged(terms, message);
         commit = Math.max(commit, Math.min(message.commit(), prev + count));
       }
-      assertThat(f.terms()).as("log in %s", c).isEqualTo(terms);
+      expect(f, "the terms of its log", f.terms(), terms);
       HarmlessFailure.throwIf(
           f.replication.commitIndex() < commit,
           "The follower has not committed all entries that the leader has committed and its messages have verified.");
-      assertThat(f.replication.commitIndex()).as("commitIndex in %s", c).isEqualTo(commit);
+      expect(f, "its commitIndex", f.replication.commitIndex(), commit);
       AppendEntriesReply reply = f.reply();
-      assertThat(reply.getSuccess()).as("success in %s", c).isEqualTo(matches);
-      assertThat(reply.getPrevLogIndex()).as("prevLogIndex in %s", c).isEqualTo(prev);
-      assertThat(reply.getCount()).as("count in %s", c).isEqualTo(count);
+      expect(f, "success in its reply", reply.getSuccess(), matches);
+      expect(f, "prevLogIndex in its reply", reply.getPrevLogIndex(), (long) prev);
+      expect(f, "count in its reply", reply.getCount(), (long) count);
     }
+  }
+
+  private static void expect(ReplicationFixture f, String what, Object actual, Object expected) {
+    assertThat(actual)
+        .withFailMessage(
+            () -> "%s\nThen %s should be %s, not %s.".formatted(f.got(), what, expected, actual))
+        .isEqualTo(expected);
   }
 
   /** Returns the expected log after the message (Figure 2, AppendEntries steps 3 and 4). */

@@ -30,11 +30,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * A server with an election and a replicated log. The test controls its time, network, disk and
@@ -139,6 +141,12 @@ final class ReplicationFixture {
   long now = 10_000 * MS;
   long clockMillis = 1_000;
   Effects effects;
+
+  /** The last AppendEntries that the server received, and its log and commitIndex before it. */
+  private AppendEntries lastRequest = AppendEntries.getDefaultInstance();
+
+  private long[] termsBefore = {};
+  private long commitBefore;
   private final Election election;
   private HardState hardState;
   private final List<String> peers;
@@ -233,7 +241,27 @@ final class ReplicationFixture {
   }
 
   Effects receive(Envelope message) {
+    if (message.hasAppendEntries()) {
+      lastRequest = message.getAppendEntries();
+      termsBefore =
+          LongStream.rangeClosed(log.boundary() + 1, log.lastIndex()).map(log::termAt).toArray();
+      commitBefore = replication.commitIndex();
+    }
     return keep(core.onMessage(now, message));
+  }
+
+  /** Describes the last AppendEntries and the state that it met, for the message of a failure. */
+  String got() {
+    return String.format(
+        "%s had entries of the terms %s and commitIndex %d.\n"
+            + "It got AppendEntries prevLog=%d:%d entries=%s leaderCommit=%d (index:term).",
+        core.self(),
+        Arrays.toString(termsBefore),
+        commitBefore,
+        lastRequest.getPrevLogIndex(),
+        lastRequest.getPrevLogTerm(),
+        lastRequest.getEntriesList().stream().map(e -> e.getIndex() + ":" + e.getTerm()).toList(),
+        lastRequest.getLeaderCommit());
   }
 
   Effects step(Consumer<Step> call) {

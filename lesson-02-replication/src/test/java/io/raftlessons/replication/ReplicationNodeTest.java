@@ -42,7 +42,10 @@ class ReplicationNodeTest {
     CompletableFuture<Applied> a = f.apply("a");
     CompletableFuture<Applied> b = f.apply("b");
     f.host.settle();
-    assertThat(a).as("answer before the commit").isNotDone();
+    assertThat(a)
+        .withFailMessage(
+            "No follower has the command yet. The leader answered its client, but should wait for the commit.")
+        .isNotDone();
     assertThat(f.machine.applied).isEmpty();
     f.acknowledge(2);
     f.host.settle();

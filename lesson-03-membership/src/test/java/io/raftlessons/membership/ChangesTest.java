@@ -80,7 +80,12 @@ class ChangesTest {
     MembershipFixture f = group(3).start().leadSettled();
     long first = f.addNonvoter("s4");
     long second = f.remove("s3");
-    assertThat(f.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
+    assertThat(f.latest())
+        .withFailMessage(
+            "s1 got two changes, and the first is not committed.\n"
+                + "It uses %s, but should use s1 s2 s3 s4(nonvoter).",
+            f.latest())
+        .isEqualTo("s1 s2 s3 s4(nonvoter)");
     assertThat(f.log.lastIndex()).isEqualTo(3);
     f.persist();
     assertThat(f.log.lastIndex()).isEqualTo(3);
@@ -208,8 +213,17 @@ class ChangesTest {
     f.append(2, 1, 1, 0, configuration(2, 2, voters(4)));
     assertThat(f.latest()).isEqualTo("s1 s2 s3 s4");
     f.append(3, 1, 1, 0, command(2, 3));
-    assertThat(f.latest()).isEqualTo("s1 s2 s3");
-    assertThat(f.history.members()).containsExactly("s1", "s2", "s3");
+    assertThat(f.latest())
+        .withFailMessage(
+            "A new leader overwrote the entry that added s4. s1 uses %s, but should use s1 s2 s3.",
+            f.latest())
+        .isEqualTo("s1 s2 s3");
+    assertThat(f.history.members())
+        .withFailMessage(
+            "A new leader overwrote the entry that added s4.\n"
+                + "The members are %s, but should be [s1, s2, s3].",
+            f.history.members())
+        .containsExactly("s1", "s2", "s3");
     assertThat(f.announced).containsExactly("2/0", "1/0");
   }
 
@@ -360,7 +374,12 @@ class ChangesTest {
     long first = f.remove("s3");
     long second = f.remove("s9");
     assertThat(f.answer(first)).isEmpty();
-    assertThat(f.answer(second)).isEmpty();
+    assertThat(f.answer(second))
+        .withFailMessage(
+            "The first of two changes waits for room in the log.\n"
+                + "The second got the answer \"%s\", but should wait, too.",
+            f.answer(second))
+        .isEmpty();
     assertThat(f.latest()).isEqualTo("s1 s2 s3");
     f.replicate();
     assertThat(f.latest()).isEqualTo("s1 s2");

@@ -40,7 +40,11 @@ class DisksTest {
     MembershipFixture f = group(3).start();
     f.campaign();
     f.receive(from(vote("s2", 2), 7, 1));
-    assertThat(f.core.role()).isEqualTo(Role.CANDIDATE);
+    assertThat(f.core.role())
+        .withFailMessage(
+            "s1 got a vote from the emptied disk of s2.\n" + "It is %s, but should stay CANDIDATE.",
+            f.core.role())
+        .isEqualTo(Role.CANDIDATE);
     f.receive(vote("s2", 2));
     assertThat(f.core.role()).isEqualTo(Role.LEADER);
   }
@@ -67,7 +71,12 @@ class DisksTest {
     f.persist();
     f.receive(from(f.success("s3", 1), 3, 5));
     f.receive(from(f.success("s3", 2), 3, 4));
-    assertThat(f.replication.commitIndex()).isZero();
+    assertThat(f.replication.commitIndex())
+        .withFailMessage(
+            "s3 answered from an older copy of its disk.\n"
+                + "The commitIndex of s1 is %d, but should stay 0.",
+            f.replication.commitIndex())
+        .isZero();
     assertThat(requireNonNull(f.refused().get("s3")).getWhy())
         .isEqualTo(
             "its disk was restored to an older state: this is its start number 4, but it has been heard with number 5");

@@ -276,7 +276,10 @@ class FollowerReadsTest {
     for (String follower : List.of("s2", "s4")) {
       f.ask(follower, 9);
       assertThat(f.toldTo(follower))
-          .as("answers to %s before a quorum has confirmed the read", follower)
+          .withFailMessage(
+              "%s asked s1 for a read index.\n"
+                  + "s1 answered at once, but should wait for a quorum.",
+              follower)
           .isEmpty();
     }
     f.answer("s2", first);

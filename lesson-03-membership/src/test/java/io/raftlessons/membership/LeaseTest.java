@@ -74,7 +74,9 @@ class LeaseTest {
     assertServedByLease(f);
     f.now++;
     assertThat(servedByLease(f))
-        .as("served by lease an election timeout after the leader has sent the message")
+        .withFailMessage(
+            "The lease has ended, counted from the sending of the heartbeat.\n"
+                + "s1 served a read by lease, but should not.")
         .isFalse();
   }
 
@@ -211,7 +213,11 @@ class LeaseTest {
     f.answer("s2", f.replication.newestReadRound());
     assertThat(f.transfer.underWay()).as("transfer under way after its timeout").isFalse();
     f.answer("s2", f.heartbeat());
-    assertThat(servedByLease(f)).as("served by lease after the transfer has failed").isFalse();
+    assertThat(servedByLease(f))
+        .withFailMessage(
+            "s1 sent TimeoutNow in this term, and the transfer failed.\n"
+                + "It served a read by lease, but should not.")
+        .isFalse();
     f.hear("s3", f.core.currentTerm() + 1);
     f.leadSettled();
     f.answer("s2", f.heartbeat());

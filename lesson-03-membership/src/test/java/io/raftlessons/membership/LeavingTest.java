@@ -39,7 +39,12 @@ class LeavingTest {
     assertThat(f.latest()).isEqualTo("s2 s3");
     f.persist();
     f.hasAll("s2");
-    assertThat(f.core.role()).isEqualTo(Role.LEADER);
+    assertThat(f.core.role())
+        .withFailMessage(
+            "Of the new voters s2 and s3, only s2 has the removal of s1.\n"
+                + "s1 is %s, but should stay LEADER.",
+            f.core.role())
+        .isEqualTo(Role.LEADER);
     assertThat(f.answer(remove)).as("answer when one of two voters has the entry").isEmpty();
     f.hasAll("s3");
     assertThat(f.answer(remove)).isEqualTo("3: s2 s3");
@@ -81,7 +86,12 @@ class LeavingTest {
     f.has("s2", 3);
     f.has("s3", 3);
     assertThat(f.replication.commitIndex()).isEqualTo(3);
-    assertThat(f.core.role()).isEqualTo(Role.LEADER);
+    assertThat(f.core.role())
+        .withFailMessage(
+            "s1 committed the entry before its own removal.\n"
+                + "It is %s, but should stay LEADER.",
+            f.core.role())
+        .isEqualTo(Role.LEADER);
   }
 
   /**
@@ -112,7 +122,12 @@ class LeavingTest {
     assertThat(f.core.role()).isEqualTo(Role.LEADER);
     f.has("s3", 4);
     assertThat(f.core.role()).isEqualTo(Role.FOLLOWER);
-    assertThat(f.toldToCampaign()).containsExactly("s3");
+    assertThat(f.toldToCampaign())
+        .withFailMessage(
+            "The removed leader sent TimeoutNow to %s.\n"
+                + "It should choose s3, the voter with the longest log.",
+            f.toldToCampaign())
+        .containsExactly("s3");
     assertThat(f.transfer.saidIn(2)).isTrue();
   }
 
@@ -216,7 +231,11 @@ class LeavingTest {
     f.replicate();
     f.receive(requestVote("s3", 9, 2, 3));
     f.receive(preVote("s3", 9, 2, 3));
-    assertThat(f.core.role()).isEqualTo(Role.LEADER);
+    assertThat(f.core.role())
+        .withFailMessage(
+            "The removed s3 asked s1 for a vote in term 9.\n" + "s1 is %s, but should stay LEADER.",
+            f.core.role())
+        .isEqualTo(Role.LEADER);
     assertThat(f.core.currentTerm()).isEqualTo(2);
   }
 

@@ -336,7 +336,12 @@ final class MembershipFixture {
         receive(vote(peer, core.currentTerm()));
       }
     }
-    assertThat(core.role()).isEqualTo(Role.LEADER);
+    assertThat(core.role())
+        .withFailMessage(
+            "s1 campaigned and got the vote of every voter that it knows.\n"
+                + "It is %s, but should be LEADER.",
+            core.role())
+        .isEqualTo(Role.LEADER);
     return this;
   }
 

@@ -54,7 +54,12 @@ class StagingTest {
   @Test
   void newVoterIsNonvoterUntilItHasCaughtUp() {
     long add = f.addVoter("s4");
-    assertThat(f.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
+    assertThat(f.latest())
+        .withFailMessage(
+            "s1 was asked to add s4, which has no entries.\n"
+                + "It uses %s, but should use s1 s2 s3 s4(nonvoter).",
+            f.latest())
+        .isEqualTo("s1 s2 s3 s4(nonvoter)");
     f.persist();
     f.hasAll("s2");
     assertThat(f.latest())
@@ -167,7 +172,10 @@ class StagingTest {
     f.persist();
     f.hasAll("s2");
     assertThat(f.latest())
-        .as("configuration when s4 was not heard for an election timeout")
+        .withFailMessage(
+            "s4 was silent for an election timeout.\n"
+                + "s1 uses %s, but should use s1 s2 s4(nonvoter).",
+            f.latest())
         .isEqualTo("s1 s2 s4(nonvoter)");
     f.propose("a");
     f.persist();
@@ -220,7 +228,11 @@ class StagingTest {
     full.hasAll("s4");
     assertThat(full.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
     full.replicate();
-    assertThat(full.latest()).isEqualTo("s1 s2 s3 s4");
+    assertThat(full.latest())
+        .withFailMessage(
+            "s4 has caught up, and the log has room again. s1 uses %s, but should use s1 s2 s3 s4.",
+            full.latest())
+        .isEqualTo("s1 s2 s3 s4");
     full.replicate();
     assertThat(full.answer(add)).isEqualTo("5: s1 s2 s3 s4");
   }
@@ -285,6 +297,10 @@ class StagingTest {
       f.has("s4", end);
     }
     assertThat(f.answer(add))
+        .withFailMessage(
+            "s4 was too slow in ten rounds. The answer is \"%s\", but should be\n"
+                + "\"TOO_SLOW (NONVOTER 4): s4 did not catch up in 10 rounds and stays a nonvoter\".",
+            f.answer(add))
         .isEqualTo("TOO_SLOW (NONVOTER 4): s4 did not catch up in 10 rounds and stays a nonvoter");
     f.replicate();
     assertThat(f.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
@@ -354,7 +370,12 @@ class StagingTest {
       commit();
       f.pass(T);
     }
-    assertThat(f.answer(add)).isEqualTo("TIMEOUT (NONVOTER 3): s4 is no voter yet");
+    assertThat(f.answer(add))
+        .withFailMessage(
+            "s4 never answered, and the deadline has passed. The answer is \"%s\", but should be\n"
+                + "\"TIMEOUT (NONVOTER 3): s4 is no voter yet\".",
+            f.answer(add))
+        .isEqualTo("TIMEOUT (NONVOTER 3): s4 is no voter yet");
     assertThat(f.replication.commitIndex()).isEqualTo(f.log.lastIndex());
     long remove = f.remove("s4");
     commit();

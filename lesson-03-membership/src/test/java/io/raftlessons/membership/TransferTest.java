@@ -59,11 +59,24 @@ class TransferTest {
     f.propose("a");
     f.propose("b");
     f.transferTo("s3");
-    assertThat(f.toldToCampaign()).isEmpty();
+    assertThat(f.toldToCampaign())
+        .withFailMessage(
+            "The target s3 lacks two entries.\n" + "s1 sent TimeoutNow to %s, but should wait.",
+            f.toldToCampaign())
+        .isEmpty();
     f.has("s3", 3);
-    assertThat(f.toldToCampaign()).isEmpty();
+    assertThat(f.toldToCampaign())
+        .withFailMessage(
+            "The target s3 lacks one entry.\n" + "s1 sent TimeoutNow to %s, but should wait.",
+            f.toldToCampaign())
+        .isEmpty();
     f.has("s2", 4);
-    assertThat(f.toldToCampaign()).isEmpty();
+    assertThat(f.toldToCampaign())
+        .withFailMessage(
+            "Only s2, not the target s3, has the whole log.\n"
+                + "s1 sent TimeoutNow to %s, but should wait.",
+            f.toldToCampaign())
+        .isEmpty();
     f.has("s3", 4);
     assertThat(f.toldToCampaign()).containsExactly("s3");
   }
@@ -94,7 +107,11 @@ class TransferTest {
     f.pass(49 * MS);
     assertThat(f.toldToCampaign()).isEmpty();
     f.pass(MS);
-    assertThat(f.toldToCampaign()).containsExactly("s3");
+    assertThat(f.toldToCampaign())
+        .withFailMessage(
+            "A heartbeat is due during the transfer. s1 sent TimeoutNow to %s, but should send it to s3.",
+            f.toldToCampaign())
+        .containsExactly("s3");
     f.pass(50 * MS);
     assertThat(f.toldToCampaign()).containsExactly("s3");
   }
@@ -233,6 +250,8 @@ class TransferTest {
     assertThat(f.core.role()).isEqualTo(Role.CANDIDATE);
     assertThat(f.core.currentTerm()).isEqualTo(3);
     assertThat(f.sent(BodyCase.REQUEST_VOTE))
+        .withFailMessage(
+            "s1 got TimeoutNow. It should send two RequestVotes with leadershipTransfer set, but does not.")
         .hasSize(2)
         .allMatch(m -> m.getRequestVote().getLeadershipTransfer());
   }
@@ -250,7 +269,12 @@ class TransferTest {
     long term = f.core.currentTerm();
     f.receive(message);
     assertThat(f.core.role()).as("role after a TimeoutNow that must be ignored").isEqualTo(role);
-    assertThat(f.core.currentTerm()).isEqualTo(term);
+    assertThat(f.core.currentTerm())
+        .withFailMessage(
+            "s1 got a TimeoutNow that it must ignore.\n"
+                + "It is in term %d, but should stay in term %d.",
+            f.core.currentTerm(), term)
+        .isEqualTo(term);
     assertThat(f.effects.list()).isEmpty();
   }
 
