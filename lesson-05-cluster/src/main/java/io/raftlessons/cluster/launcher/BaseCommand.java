@@ -62,7 +62,7 @@ abstract class BaseCommand {
   }
 
   /** Warns the user who starts nodes of settings that have no effect, or perhaps another one. */
-  final void warnOfForeignVariables() {
+  final void warnOfSettings() {
     config().warnings().forEach(warning -> out().println("warning: " + warning));
     ConfigLoader.foreignVariables(environment)
         .forEach(variable -> out().println("warning: " + variable));

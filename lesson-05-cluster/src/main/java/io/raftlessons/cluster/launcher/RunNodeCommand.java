@@ -49,7 +49,7 @@ final class RunNodeCommand extends BaseCommand {
       out().println(String.join(" ", options));
       return 0;
     }
-    warnOfForeignVariables();
+    warnOfSettings();
     config.thisNode(); // Fails if the settings do not name the node.
     if (config.embedsS3()) {
       log()

@@ -63,7 +63,7 @@ final class UpCommand extends BaseCommand {
     ClusterConfig config = config();
     if (!background) {
       ReachablePorts.warning(config).ifPresent(text -> out().println("warning: " + text));
-      warnOfForeignVariables();
+      warnOfSettings();
     }
     if (detach) {
       startDetached(config, NodeCommand.launcher(config, nodes, mine, chaos));
