@@ -10,6 +10,7 @@ import io.raftlessons.course.submissions.AllowedInSubmissions;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * Runs a student's tests against every bug of a lesson. The tests are in files named {@code
  * My...Test.java} beside the student's classes. A test counts only if it passes in every run on the
  * reference. A test that fails on the reference would also fail on every bug, and would detect none
- * of them.
+ * of them. A test that repeats a public test does not count either.
  */
 public final class Hunt {
   static final int BONUS = 20;
@@ -122,7 +123,16 @@ public final class Hunt {
     List<String> problems = new ArrayList<>();
     List<Bug> bugs = lesson.bugs();
     Map<String, byte[]> classes = compile(exercises, files, problems);
-    Set<String> counted = greenOnTheReference(classes, methods(classes), problems);
+    Set<String> own = methods(classes, problems);
+    CopiedTests.in(lesson, classes)
+        .forEach(
+            (copy, original) -> {
+              if (own.remove(copy)) {
+                problems.add(
+                    copy + " repeats the public test " + original + ". Test a case of your own");
+              }
+            });
+    Set<String> counted = greenOnTheReference(classes, own, problems);
     long deadline = System.nanoTime() + total.toNanos();
     List<Bug> detected = new ArrayList<>();
     try (MutantCompiler compiler = new MutantCompiler()) {
@@ -192,24 +202,32 @@ public final class Hunt {
   }
 
   /**
-   * Returns the names of the test methods in the format that bugs use. This method does not run any
-   * code of the classes.
+   * Returns the names of the test methods that the student has written, in the format that bugs
+   * use. This method does not run any code of the classes.
+   *
+   * @param problems receives a line for each class that inherits public tests
    */
-  private static Set<String> methods(Map<String, byte[]> classes) {
+  private static Set<String> methods(Map<String, byte[]> classes, List<String> problems) {
     ClassLoader loader = new MutantLoader(classes, Hunt.class.getClassLoader());
     Set<String> tests = new TreeSet<>();
     for (String name : classes.keySet()) {
       try {
-        ReflectionSupport.findMethods(
+        String outer = name.replace("io.raftlessons.", "").replaceAll("\\$.*", "");
+        boolean inherits = false;
+        for (Method method :
+            ReflectionSupport.findMethods(
                 Class.forName(name, false, loader),
-                method -> AnnotationSupport.isAnnotated(method, Testable.class),
-                HierarchyTraversalMode.TOP_DOWN)
-            .forEach(
-                method ->
-                    tests.add(
-                        name.replace("io.raftlessons.", "").replaceAll("\\$.*", "")
-                            + "#"
-                            + method.getName()));
+                candidate -> AnnotationSupport.isAnnotated(candidate, Testable.class),
+                HierarchyTraversalMode.TOP_DOWN)) {
+          if (classes.containsKey(method.getDeclaringClass().getName())) {
+            tests.add(outer + "#" + method.getName());
+          } else {
+            inherits = true;
+          }
+        }
+        if (inherits) {
+          problems.add("the public tests that " + outer + " inherits");
+        }
       } catch (ClassNotFoundException e) {
         throw new IllegalStateException(e);
       }

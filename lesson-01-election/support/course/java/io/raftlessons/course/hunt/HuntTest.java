@@ -30,6 +30,8 @@ class HuntTest {
             void halfIsNoQuorum() {
               Electorate four = Electorate.fixed(CoreFixture.servers(4));
               assertThat(four.isQuorum(CoreFixture.servers(2)::contains)).isFalse();
+              assertThat(four.members()).extracting(String::length).containsOnly(2);
+              assertThat(four.members()).extracting(String::length, String::isEmpty).hasSize(4);
             }
             @org.junit.jupiter.api.Test
             void anOldPreVoteIsAnswered() {
@@ -69,16 +71,87 @@ class HuntTest {
     assertThat(result.problems()).singleElement().asString().contains("uses java.io.File");
   }
 
+  @Test
+  void publicTestsDoNotCountUnderOtherNames() throws Exception {
+    Path original = Path.of("src/test/java/io/raftlessons/core/ElectorateTest.java");
+    String renamed =
+        Files.readString(original)
+            .replace("ElectorateTest", "MyQuorumTest")
+            .replaceAll("void (\\w+)", "void my$1")
+            .replaceAll("\\belectorate\\b", "group")
+            .replace("%d of %d", "mine: %d, %d");
+
+    Hunt.Result result = hunt("core/MyQuorumTest.java", renamed);
+
+    assertThat(result.counted()).isEmpty();
+    assertThat(result.points()).isZero();
+    assertThat(result.problems())
+        .allMatch(problem -> problem.contains("repeats the public test"))
+        .contains(
+            "core.MyQuorumTest#myaQuorumIsMoreThanHalf repeats the public test"
+                + " core.ElectorateTest#aQuorumIsMoreThanHalf. Test a case of your own");
+  }
+
+  @Test
+  void publicTestDoesNotCountWithAnAddedAssertion() throws Exception {
+    Hunt.Result result =
+        hunt(
+            "election/MyRestartTest.java",
+            """
+            package io.raftlessons.election;
+            import static org.assertj.core.api.Assertions.assertThat;
+            import io.raftlessons.core.CoreFixture;
+            class MyRestartTest {
+            @org.junit.jupiter.api.Test
+            void restart() {
+              var node = ElectionFixture.group(3).stored(4, "s2").start();
+              node.passMinimumTimeout().receive(CoreFixture.requestVote("s3", 4));
+              assertThat(node.granted()).isFalse();
+              node.receive(CoreFixture.requestVote("s2", 4));
+              assertThat(node.granted()).isTrue();
+              assertThat(node).isNotNull();
+            }
+            }
+            """);
+
+    assertThat(result.problems()).singleElement().asString().contains("repeats the public test");
+  }
+
+  @Test
+  void publicTestsDoNotCountIfTheyAreInheritedOrCalled() throws Exception {
+    Hunt.Result result =
+        hunt(
+            "core/MyQuorumTest.java",
+            """
+            package io.raftlessons.core;
+            class MyQuorumTest extends ElectorateTest {
+              @org.junit.jupiter.api.Test
+              void calls() {
+                aQuorumIsMoreThanHalf(4, 3);
+              }
+            }
+            """);
+
+    assertThat(result.counted()).isEmpty();
+    assertThat(result.problems())
+        .hasSize(2)
+        .contains("the public tests that core.MyQuorumTest inherits");
+  }
+
   private Hunt.Result hunt(String methods) throws Exception {
-    Path file = exercises.resolve("io/raftlessons/core/MyQuorumTest.java");
-    Files.createDirectories(file.resolveSibling(""));
-    Files.writeString(
-        file,
+    return hunt(
+        "core/MyQuorumTest.java",
         "\uFEFFpackage io.raftlessons.core;\r\n" // as an editor on Windows saves it
             + "import static org.assertj.core.api.Assertions.assertThat;\n"
             + "class MyQuorumTest {\n"
             + methods
             + "}\n");
+  }
+
+  private Hunt.Result hunt(String name, String text) throws Exception {
+    Path file = exercises.resolve("io/raftlessons").resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, text);
     try (ZooJvm jvm = new ZooJvm(Lesson.current().directory(), Duration.ofSeconds(60))) {
       return new Hunt(Lesson.current(), jvm).run(exercises, List.of(file), Duration.ofMinutes(10));
     }

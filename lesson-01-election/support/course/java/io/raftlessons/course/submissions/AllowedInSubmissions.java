@@ -122,9 +122,15 @@ public final class AllowedInSubmissions {
           "io.raftlessons.cluster.services.protocol.wire",
           "io.raftlessons.cluster.services.wire",
           "org.assertj.core.api",
+          "org.assertj.core.api.iterable",
+          "org.assertj.core.data",
           "org.junit.jupiter.api",
+          "org.junit.jupiter.api.function",
           "org.junit.jupiter.params",
           "org.junit.jupiter.params.provider");
+
+  /** The result of AssertJ's {@code extracting}. Other classes of its package use reflection. */
+  private static final String TUPLE = "org.assertj.core.groups.Tuple";
 
   private final boolean tests;
 
@@ -172,7 +178,7 @@ public final class AllowedInSubmissions {
       case "java.lang" -> !LANG_REFUSED.contains(outer);
       case "java.util" -> !UTIL_REFUSED.contains(outer);
       default ->
-          (tests && PACKAGES_OF_TESTS.contains(inPackage))
+          (tests && (PACKAGES_OF_TESTS.contains(inPackage) || type.equals(TUPLE)))
               || (PACKAGES.contains(inPackage)
                   && (tests || !inPackage.startsWith("io.raftlessons") || isLesson(type)));
     };
