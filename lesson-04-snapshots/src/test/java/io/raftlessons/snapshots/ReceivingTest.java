@@ -12,6 +12,7 @@ import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.Effect.SendAfterSync;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.membership.Configurations;
@@ -23,6 +24,7 @@ import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.Envelope.BodyCase;
 import io.raftlessons.wire.SnapshotMeta;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -297,6 +299,22 @@ class ReceivingTest {
     f.step(s -> f.snapshots.chunkStored(s, last));
     assertThat(f.effects.of(Restore.class)).isEmpty();
     assertThat(f.replication.commitIndex()).isEqualTo(6);
+    HarmlessFailure.throwIf(
+        !f.snapshots.latest().equals(Optional.of(meta(5, 4))),
+        "The log has overtaken a complete snapshot. The follower must keep it as its newest snapshot.");
+
+    SnapshotsFixture level = start(1, 1);
+    level.install("s2", 4, meta(5, 4), 0, 3);
+    level.stored();
+    level.install("s2", 4, meta(5, 4), 3, 3);
+    level.stored();
+    level.install("s2", 4, meta(5, 4), 6, 1);
+    StoreChunk end = level.only(StoreChunk.class);
+    level.append(4, 3, 1, 5, entry(4, 4), entry(5, 4));
+    level.step(s -> level.snapshots.chunkStored(s, end));
+    HarmlessFailure.throwIf(
+        !level.effects.of(Restore.class).isEmpty(),
+        "The follower has committed entry 5, and restores a snapshot that ends at entry 5. It must only keep the snapshot.");
   }
 
   /**

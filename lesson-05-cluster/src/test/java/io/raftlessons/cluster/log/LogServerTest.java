@@ -196,6 +196,11 @@ class LogServerTest {
     assertThat(storedBy(store("a", 2, 1, "y")).getState())
         .as("answer to record 2 after the refusal")
         .isEqualTo(Stored.State.OPEN);
+    step.now = 299 + 299;
+    assertThat(sealedFor("n2").getSealed())
+        .withFailMessage(
+            "The writer's last record arrived at time 299, and the election timeout is 300. The copy let n2 seal it at time 598, but it must refuse.")
+        .isFalse();
     step.now = 299 + 301;
     assertThat(sealedFor("n2").getSealed())
         .as("sealed by n2, 301 after the writer was heard")
@@ -284,6 +289,13 @@ class LogServerTest {
     storedBy(store("a", 1, 1, "x"));
     server.trim(step, 0, 9);
     assertThat(copy().tail()).as("tail of a copy with one record").isEqualTo(2);
+    ReadRecords second = ReadRecords.newBuilder().setFirst(2).setEnd(3).build();
+    Sent answer =
+        answerTo(SegmentMessage.newBuilder().setSegment("a").setReadRecords(second).build());
+    assertThat(answer.message().getRecords().getInSnapshots())
+        .withFailMessage(
+            "The copy has deleted record 1, and never had record 2. It must not answer that it has deleted record 2.")
+        .isFalse();
     restartAfterTrimming();
     assertThat(copy().tail()).as("tail of a copy with one record after a restart").isEqualTo(2);
   }

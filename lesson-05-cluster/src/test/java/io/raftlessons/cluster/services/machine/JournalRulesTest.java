@@ -23,6 +23,7 @@ import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
+import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +101,12 @@ class JournalRulesTest {
         .as("invocations that continue, when the service has missed the awaited result")
         .containsExactly(id);
     assertThat(replica.statusOf(id).getStatus().name()).isEqualTo("READY");
+
+    PersistentMap<String, Integer> arrived = PersistentMap.<String, Integer>empty().with("a", 3);
+    assertThat(TestedServices.RULES.create().isOver(arrived, List.of("a"), 3))
+        .withFailMessage(
+            "The service knows entries 0 to 2, and the awaited result is entry 3. The suspension must be over.")
+        .isTrue();
   }
 
   @Points(1)
@@ -123,6 +130,10 @@ class JournalRulesTest {
     assertThat(replica.takeReady())
         .as("invocations that continue, when a second cancellation arrives")
         .containsExactly(id);
+    assertThat(TestedServices.RULES.create().wakes(List.of("a"), "b"))
+        .withFailMessage(
+            "A handler waits for result a, and result b arrives. The handler must stay suspended.")
+        .isFalse();
   }
 
   @Test
