@@ -394,6 +394,15 @@
           <threads>2</threads>
           <timestampedReports>false</timestampedReports>
         </configuration>
+        <!-- Changes the methods that students write, and runs only the graded rule tests and scenarios. See docs/instructor.md. -->
+        <executions><execution><id>exercises</id><configuration>
+          <targetClasses combine.self="override"><param>io.raftlessons.${mutate}.*Reference*</param></targetClasses>
+          <targetTests combine.self="override"><param>io.raftlessons.*Test*</param></targetTests>
+          <excludedTestClasses><param>*SimulationTest*</param><param>*ExplorationTest*</param><param>io.raftlessons.browser.*</param></excludedTestClasses>
+          <includedGroups><param>graded</param></includedGroups>
+          <!-- The earlier lessons, which Maven builds too, have no such classes. -->
+          <failWhenNoMutations>false</failWhenNoMutations>
+        </configuration></execution></executions>
       </plugin></plugins></build>
     </profile>
     <profile>
