@@ -68,9 +68,16 @@ final class MembershipFixture {
     private boolean checkQuorum;
     private long joined;
     private long term;
+    private long startedAt = 10_000 * MS;
 
     private Setup(List<Entry> entries) {
       this.entries = entries;
+    }
+
+    /** Sets the time at which the server starts, in nanoseconds. */
+    Setup startedAt(long time) {
+      startedAt = time;
+      return this;
     }
 
     /** Sets the log on disk. */
@@ -119,7 +126,7 @@ final class MembershipFixture {
    */
   final List<String> announced = new ArrayList<>();
 
-  long now = 10_000 * MS;
+  long now;
   Effects effects;
   private final Election election;
   private final Map<Long, String> answers = new TreeMap<>();
@@ -142,6 +149,7 @@ final class MembershipFixture {
   }
 
   private MembershipFixture(Setup setup) {
+    now = setup.startedAt;
     RaftConfig config = RaftConfig.builder("s1").checkQuorum(setup.checkQuorum).build();
     store.write(1, setup.entries);
     HardState disk =

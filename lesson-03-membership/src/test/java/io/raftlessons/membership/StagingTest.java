@@ -326,6 +326,16 @@ class StagingTest {
     assertThat(f.latest())
         .as("configuration after a tenth round that was shorter than an election timeout")
         .isEqualTo("s1 s2 s3 s4");
+
+    MembershipFixture early = group(3).startedAt(0).start().leadSettled();
+    early.addVoter("s4");
+    early.persist();
+    early.hasAll("s2");
+    early.has("s4", 1);
+    assertThat(early.latest())
+        .withFailMessage(
+            "The leader's clock starts at 0, and s4 lacks entries. The leader gave s4 a vote, but it must start the first round.")
+        .isEqualTo("s1 s2 s3 s4(nonvoter)");
   }
 
   @Test
