@@ -150,11 +150,16 @@ class CommitTest {
       f.propose(data);
     }
     f.persist();
-    f.success("s2", 1, 3);
-    assertCommits(
-        f,
-        4,
-        "The leader of three servers has entries 1 to 5 on disk, and s2 acknowledges entries 2 to 4");
+    // The core repeats the end of a step after each commit, so the test looks after the first time.
+    f.step(
+        step -> {
+          f.replication.progress("s2").acknowledged(4);
+          f.replication.endOfStep(step);
+          assertCommits(
+              f,
+              4,
+              "The leader and s2 have entries 1 to 4 on disk, and advanceCommit is called once");
+        });
   }
 
   @Test

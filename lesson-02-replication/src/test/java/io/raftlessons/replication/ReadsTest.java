@@ -56,6 +56,9 @@ class ReadsTest {
   void readIsSentToAllFollowersAndConfirmedByAMajority() {
     ReplicationFixture f = group(5).start().leadSettled();
     f.read(7);
+    assertThat(f.readAnswers())
+        .withFailMessage("The leader confirmed a read before any follower had answered its round.")
+        .isEmpty();
     for (String peer : List.of("s2", "s3", "s4", "s5")) {
       AppendEntries question = f.onlySentTo(peer);
       assertThat(question.getReadRound()).isEqualTo(1);
@@ -125,6 +128,9 @@ class ReadsTest {
     ReplicationFixture f = group(3).start().leadSettled();
     f.heartbeat();
     f.read(1);
+    assertThat(f.readAnswers())
+        .withFailMessage("The leader confirmed a read before any follower had answered its round.")
+        .isEmpty();
     f.answersRound("s2", 0);
     f.hasAll("s3");
     assertThat(f.readAnswers()).isEmpty();
