@@ -22,6 +22,6 @@ class ChapterStoryTest {
     Story story = Checker.check(forgetsItsVote, Goal.CRASHES).story().orElseThrow();
     story.lines().forEach(System.out::println);
     assertThat(story.rule()).isEqualTo(Rule.ONE_VOTE_PER_TERM);
-    assertThat(story.moves()).hasSizeLessThan(8).anyMatch(move -> move.contains("restarts"));
+    assertThat(story.moves()).hasSize(5).element(2).asString().startsWith("s0: crashes");
   }
 }
