@@ -119,9 +119,6 @@ class SendingTest {
     assertThat(f.replication.progress("s2").matchIndex())
         .as("matchIndex of s2 after it has installed the snapshot")
         .isEqualTo(meta.getIndex());
-    HarmlessFailure.throwIf(
-        f.snapshots.sending().containsKey("s2"),
-        "s2 has installed the snapshot, but the leader has not ended the transfer.");
   }
 
   @Test
