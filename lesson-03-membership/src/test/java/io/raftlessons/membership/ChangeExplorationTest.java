@@ -100,21 +100,30 @@ class ChangeExplorationTest {
       List<Configuration> all = configurations(f.log.lastIndex());
       long commit = f.replication.commitIndex();
       assertThat(all.size() - configurations(commit).size())
-          .as("uncommitted configurations, after %s", events)
+          .withFailMessage(
+              "After %s, s1 has several uncommitted configurations, but may have only one.", events)
           .isLessThanOrEqualTo(1);
       if (all.size() > before.size()) {
         changes++;
         assertThat(commit)
-            .as("commitIndex when the leader appends a configuration, after %s", events)
+            .withFailMessage(
+                "After %s, s1 appended a configuration with commitIndex %d.\n"
+                    + "It should wait until its no-op is committed.",
+                events, commit)
             .isGreaterThanOrEqualTo(NO_OP);
       }
       assertThat(f.history.latest())
-          .as("configuration in use, after %s", events)
+          .withFailMessage(
+              "After %s, s1 uses %s.\nIt should use the newest configuration in its log, %s.",
+              events, f.latest(), Configurations.text(all.get(all.size() - 1)))
           .isEqualTo(all.get(all.size() - 1));
       if (commit > commitBefore && leadsBefore) {
         Configuration counted = before.get(before.size() - 1);
         assertThat(has(counted, commit))
-            .as("voters that have entry %d on disk, after %s", commit, events)
+            .withFailMessage(
+                "After %s, s1 committed entry %d, which only the voters %s have on disk.\n"
+                    + "It should wait for a majority of %s.",
+                events, commit, has(counted, commit), voters(counted))
             .hasSizeGreaterThan(voters(counted).size() / 2);
       }
     }

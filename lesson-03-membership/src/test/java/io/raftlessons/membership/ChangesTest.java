@@ -3,6 +3,7 @@ package io.raftlessons.membership;
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
 import static io.raftlessons.core.CoreFixture.requestVote;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.MembershipFixture.command;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
@@ -86,15 +87,39 @@ class ChangesTest {
                 + "It uses %s, but should use s1 s2 s3 s4(nonvoter).",
             f.latest())
         .isEqualTo("s1 s2 s3 s4(nonvoter)");
-    assertThat(f.log.lastIndex()).isEqualTo(3);
+    expect(
+        "s1 got two changes, and the first is not committed.",
+        "The last index of s1",
+        f.log.lastIndex(),
+        3);
     f.persist();
-    assertThat(f.log.lastIndex()).isEqualTo(3);
+    expect(
+        "s1 got two changes, and only s1 has the first on disk.",
+        "The last index of s1",
+        f.log.lastIndex(),
+        3);
     f.hasAll("s2");
-    assertThat(f.answer(first)).isEqualTo("3: s1 s2 s3 s4(nonvoter)");
-    assertThat(f.latest()).isEqualTo("s1 s2 s4(nonvoter)");
-    assertThat(f.answer(second)).isEmpty();
+    expect(
+        "s1 got two changes, and a majority has only the first.",
+        "The answer to the first change",
+        f.answer(first),
+        "3: s1 s2 s3 s4(nonvoter)");
+    expect(
+        "s1 got two changes, and a majority has only the first.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s4(nonvoter)");
+    expect(
+        "s1 got two changes, and a majority has only the first.",
+        "The answer to the second change",
+        f.answer(second),
+        "");
     f.replicate();
-    assertThat(f.answer(second)).isEqualTo("4: s1 s2 s4(nonvoter)");
+    expect(
+        "s1 got two changes, and all servers have both.",
+        "The answer to the second change",
+        f.answer(second),
+        "4: s1 s2 s4(nonvoter)");
   }
 
   /**
@@ -112,14 +137,28 @@ class ChangesTest {
     long remove = f.remove("s4");
     f.persist();
     f.hasAll("s2");
-    assertThat(f.log.lastIndex())
-        .as("last index when two of four servers have the no-op")
-        .isEqualTo(2);
-    assertThat(f.latest()).isEqualTo("s1 s2 s3 s4");
+    expect(
+        "The new leader s1 was asked to remove s4. Two of four servers have its no-op.",
+        "The last index of s1",
+        f.log.lastIndex(),
+        2);
+    expect(
+        "The new leader s1 was asked to remove s4. Two of four servers have its no-op.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4");
     f.hasAll("s3");
-    assertThat(f.latest()).isEqualTo("s1 s2 s3");
+    expect(
+        "The removal of s4 waited for the no-op, which three of four servers have.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3");
     f.replicate();
-    assertThat(f.answer(remove)).isEqualTo("3: s1 s2 s3");
+    expect(
+        "All servers have the removal of s4.",
+        "The answer to the change",
+        f.answer(remove),
+        "3: s1 s2 s3");
   }
 
   /**
@@ -158,11 +197,17 @@ class ChangesTest {
     long remove = f.remove("s3");
     f.persist();
     f.hasAll("s3");
-    assertThat(f.answer(remove))
-        .as("answer when the removed s3 has the entry, but s2 does not")
-        .isEmpty();
+    expect(
+        "The removed s3 has acknowledged its removal, but s2 has not.",
+        "The answer to the change",
+        f.answer(remove),
+        "");
     f.hasAll("s2");
-    assertThat(f.answer(remove)).isEqualTo("3: s1 s2");
+    expect(
+        "The new voters s1 and s2 have the removal of s3 on disk.",
+        "The answer to the change",
+        f.answer(remove),
+        "3: s1 s2");
   }
 
   /**
@@ -177,12 +222,24 @@ class ChangesTest {
   void followerUsesConfigurationBeforeItIsCommitted() {
     MembershipFixture f = group(3).start();
     f.append(2, 1, 1, 0, configuration(2, 2, voters(5)));
-    assertThat(f.history.members()).hasSize(5);
+    expect(
+        "Follower s1 got an uncommitted configuration of five voters.",
+        "The number of its members",
+        f.history.members().size(),
+        5);
     f.campaign();
     f.receive(MembershipFixture.vote("s2", 3));
-    assertThat(f.core.role()).as("role with two of five votes").isEqualTo(Role.CANDIDATE);
+    expect(
+        "s1 has two votes, and its newest configuration has five voters.",
+        "The role of s1",
+        f.core.role(),
+        Role.CANDIDATE);
     f.receive(MembershipFixture.vote("s4", 3));
-    assertThat(f.core.role()).isEqualTo(Role.LEADER);
+    expect(
+        "s1 has three votes, and its newest configuration has five voters.",
+        "The role of s1",
+        f.core.role(),
+        Role.LEADER);
   }
 
   /**
@@ -211,7 +268,11 @@ class ChangesTest {
   void truncatedConfigurationIsNoLongerUsed() {
     MembershipFixture f = group(3).start();
     f.append(2, 1, 1, 0, configuration(2, 2, voters(4)));
-    assertThat(f.latest()).isEqualTo("s1 s2 s3 s4");
+    expect(
+        "Follower s1 got an uncommitted entry that adds s4.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4");
     f.append(3, 1, 1, 0, command(2, 3));
     assertThat(f.latest())
         .withFailMessage(
@@ -224,7 +285,11 @@ class ChangesTest {
                 + "The members are %s, but should be [s1, s2, s3].",
             f.history.members())
         .containsExactly("s1", "s2", "s3");
-    assertThat(f.announced).containsExactly("2/0", "1/0");
+    expect(
+        "s1 got a configuration at index 2, and a new leader overwrote it.",
+        "The list of announced configurations (latest/committed index)",
+        f.announced,
+        List.of("2/0", "1/0"));
   }
 
   /**
@@ -373,19 +438,39 @@ class ChangesTest {
     f.propose("x".repeat(40));
     long first = f.remove("s3");
     long second = f.remove("s9");
-    assertThat(f.answer(first)).isEmpty();
+    expect(
+        "s1 was asked to remove s3, but its log has no room.",
+        "The answer to the first change",
+        f.answer(first),
+        "");
     assertThat(f.answer(second))
         .withFailMessage(
             "The first of two changes waits for room in the log.\n"
                 + "The second got the answer \"%s\", but should wait, too.",
             f.answer(second))
         .isEmpty();
-    assertThat(f.latest()).isEqualTo("s1 s2 s3");
+    expect(
+        "s1 was asked to remove s3, but its log has no room.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3");
     f.replicate();
-    assertThat(f.latest()).isEqualTo("s1 s2");
+    expect(
+        "The removal of s3 waited for room in the log, and the log has room again.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2");
     f.replicate();
-    assertThat(f.answer(first)).isEqualTo("4: s1 s2");
-    assertThat(f.answer(second)).isEqualTo("4 unchanged: s1 s2");
+    expect(
+        "All servers have the removal of s3. The second change removes the unknown s9.",
+        "The answer to the first change",
+        f.answer(first),
+        "4: s1 s2");
+    expect(
+        "All servers have the removal of s3. The second change removes the unknown s9.",
+        "The answer to the second change",
+        f.answer(second),
+        "4 unchanged: s1 s2");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.ReadLevel.LINEARIZABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -284,21 +285,39 @@ class FollowerReadsTest {
     }
     f.answer("s2", first);
     f.answer("s3", first);
-    assertThat(f.answers())
-        .as("results of the leader's own read")
-        .containsExactly(new ReadReady(1, 2));
+    expect(
+        "Three of five voters have confirmed the round of the leader's own read.",
+        "The list of read results",
+        f.answers(),
+        List.of(new ReadReady(1, 2)));
     assertThat(f.sent(BodyCase.READ_INDEX_REPLY))
-        .as("answers to requests that arrived after this round had started")
+        .withFailMessage(
+            "s2 and s4 asked for a read index after the confirmed round had started.\n"
+                + "s1 answered, but should wait for the next round.")
         .isEmpty();
     long second = f.sent(BodyCase.APPEND_ENTRIES).get(0).getAppendEntries().getReadRound();
     f.answer("s2", second);
     assertThat(f.sent(BodyCase.READ_INDEX_REPLY))
-        .as("answers when two of five voters have confirmed the round")
+        .withFailMessage(
+            "Two of five voters have confirmed the round for s2 and s4.\n"
+                + "s1 answered, but should wait for a quorum.")
         .isEmpty();
     f.answer("s3", second);
-    assertThat(f.toldTo("s2")).containsExactly(reply(9, true, 2));
-    assertThat(f.toldTo("s4")).containsExactly(reply(9, true, 2));
-    assertThat(f.answers()).as("results for callers of the leader").isEmpty();
+    expect(
+        "Three of five voters have confirmed the round for s2 and s4.",
+        "The list of answers to s2",
+        f.toldTo("s2"),
+        List.of(reply(9, true, 2)));
+    expect(
+        "Three of five voters have confirmed the round for s2 and s4.",
+        "The list of answers to s4",
+        f.toldTo("s4"),
+        List.of(reply(9, true, 2)));
+    expect(
+        "Three of five voters have confirmed the round for s2 and s4.",
+        "The list of results for the leader's own callers",
+        f.answers(),
+        List.of());
   }
 
   @Points(1)
@@ -309,15 +328,29 @@ class FollowerReadsTest {
   void repeatedRequestIsAnsweredOnce() {
     ReadFixture f = ReadFixture.of(3, ReadOptions.DEFAULTS).leadSettled();
     f.ask("s2", 9);
-    assertThat(f.toldTo("s2")).as("answers to s2 before a quorum has confirmed the read").isEmpty();
+    expect(
+        "s2 asked s1 for a read index, and no quorum has confirmed the read.",
+        "The list of answers to s2",
+        f.toldTo("s2"),
+        List.of());
     long round = f.sent(BodyCase.APPEND_ENTRIES).get(0).getAppendEntries().getReadRound();
     f.ask("s2", 9);
-    assertThat(f.sent(BodyCase.APPEND_ENTRIES)).isEmpty();
+    assertThat(f.sent(BodyCase.APPEND_ENTRIES))
+        .withFailMessage(
+            "s2 repeated a request that still waits.\n"
+                + "s1 sent new AppendEntries, but should ignore the repetition.")
+        .isEmpty();
     f.answer("s3", round);
-    assertThat(f.toldTo("s2")).containsExactly(reply(9, true, 2));
+    expect(
+        "s2 sent request 9 twice, and a quorum has confirmed the read.",
+        "The list of answers to s2",
+        f.toldTo("s2"),
+        List.of(reply(9, true, 2)));
     f.ask("s2", 9);
     assertThat(f.sent(BodyCase.APPEND_ENTRIES))
-        .as("messages of a new round, because the answer may have been lost")
+        .withFailMessage(
+            "s2 repeated an answered request, so the answer may have been lost.\n"
+                + "s1 sent no AppendEntries, but should start a new round.")
         .isNotEmpty();
   }
 
@@ -344,13 +377,19 @@ class FollowerReadsTest {
     ReadFixture f = ReadFixture.of(3, ReadOptions.DEFAULTS).leadSettled();
     f.ask("s2", 9);
     f.step(Step::becomeFollower);
-    assertThat(f.toldTo("s2"))
-        .as("answer to a request that no quorum has confirmed")
-        .containsExactly(reply(9, false, 0));
+    expect(
+        "s1 stepped down while request 9 of s2 waited.\n"
+            + "It must refuse with an answer that is not ready.",
+        "The list of answers to s2",
+        f.toldTo("s2"),
+        List.of(reply(9, false, 0)));
     f.ask("s3", 4);
-    assertThat(f.toldTo("s3"))
-        .as("answer from a server that is not the leader")
-        .containsExactly(reply(4, false, 0));
+    expect(
+        "s3 asked the follower s1 for a read index.\n"
+            + "s1 must refuse with an answer that is not ready.",
+        "The list of answers to s3",
+        f.toldTo("s3"),
+        List.of(reply(4, false, 0)));
   }
 
   @Points(1)
@@ -361,19 +400,32 @@ class FollowerReadsTest {
   void leaderRefusesRequestOfNonmember() {
     ReadFixture f = ReadFixture.of(3, ReadOptions.DEFAULTS).leadSettled();
     f.ask("s9", 1);
-    assertThat(f.toldTo("s9"))
-        .as("answer to a server that is not a member")
-        .containsExactly(reply(1, false, 0));
+    expect(
+        "s9 is not a member, and asked s1 for a read index.\n"
+            + "s1 must refuse with an answer that is not ready.",
+        "The list of answers to s9",
+        f.toldTo("s9"),
+        List.of(reply(1, false, 0)));
     f.step(s -> f.membership.change(s, 1, new Change.RemoveServer("s3"), 0, Long.MAX_VALUE));
     f.ask("s3", 2);
-    assertThat(f.toldTo("s3")).containsExactly(reply(2, false, 0));
+    expect(
+        "The removed s3 asked s1 for a read index.\n"
+            + "s1 must refuse with an answer that is not ready.",
+        "The list of answers to s3",
+        f.toldTo("s3"),
+        List.of(reply(2, false, 0)));
     Configuration withNonvoter =
         Configurations.ofVoters(List.of("s1", "s2", "s3")).toBuilder()
             .addServers(Configurations.nonvoter("s4", "s4"))
             .build();
     ReadFixture other = ReadFixture.of(withNonvoter, ReadOptions.DEFAULTS, 1).leadSettled();
     other.ask("s4", 3);
-    assertThat(other.toldTo("s4")).as("refusals of a nonvoter, which is a member").isEmpty();
+    expect(
+        "The nonvoter s4 asked s1 for a read index.\n"
+            + "s4 is a member, so its request must wait for a quorum.",
+        "The list of answers to s4",
+        other.toldTo("s4"),
+        List.of());
   }
 
   @Test

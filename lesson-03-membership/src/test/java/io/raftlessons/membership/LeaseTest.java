@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.ReadFixture.LEASE;
 import static io.raftlessons.membership.ReadFixture.LEASES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -92,12 +93,18 @@ class LeaseTest {
     f.now += T - 1;
     assertServedByLease(f);
     f.now++;
-    assertThat(servedByLease(f)).as("served by lease after an election timeout").isFalse();
+    assertThat(servedByLease(f))
+        .withFailMessage(
+            "s1 sent its last heartbeat an election timeout ago.\n"
+                + "It served a read by lease, but should not.")
+        .isFalse();
     ReadFixture careful = ReadFixture.of(3, ReadOptions.withLeases(0.25)).leadSettled();
     careful.answer("s2", careful.heartbeat());
     careful.now += T * 4 / 5;
     assertThat(servedByLease(careful))
-        .as("served by lease when a fast clock may have measured an election timeout")
+        .withFailMessage(
+            "Clocks may drift by a quarter, and 4/5 of an election timeout have passed.\n"
+                + "s1 served a read by lease, but should not.")
         .isFalse();
   }
 
@@ -156,7 +163,11 @@ class LeaseTest {
     long round = f.heartbeat();
     f.answer("s4", round);
     f.answer("s5", round);
-    assertThat(servedByLease(f)).as("served by lease when two nonvoters have answered").isFalse();
+    assertThat(servedByLease(f))
+        .withFailMessage(
+            "Only two nonvoters have answered the heartbeat.\n"
+                + "s1 served a read by lease, but should wait for a quorum of voters.")
+        .isFalse();
     f.answer("s2", round);
     assertServedByLease(f);
   }
@@ -179,8 +190,16 @@ class LeaseTest {
         Envelope.newBuilder()
             .setAppendEntriesReply(
                 AppendEntriesReply.newBuilder().setPrevLogIndex(1).setReadRound(round)));
-    assertThat(f.replication.commitIndex()).isZero();
-    assertThat(servedByLease(f)).as("served by lease before the first commit").isFalse();
+    expect(
+        "No follower has acknowledged the no-op of the new leader s1.",
+        "The commitIndex of s1",
+        f.replication.commitIndex(),
+        0);
+    assertThat(servedByLease(f))
+        .withFailMessage(
+            "s1 has not committed an entry of its term.\n"
+                + "It served a read by lease, but should not.")
+        .isFalse();
   }
 
   @Test
@@ -205,13 +224,25 @@ class LeaseTest {
     f.answer("s2", f.heartbeat());
     assertServedByLease(f);
     f.step(s -> f.membership.transfer(s, 1, "s3"));
-    assertThat(f.sent(BodyCase.TIMEOUT_NOW)).hasSize(1);
+    expect(
+        "s1 was asked to transfer leadership to s3, which has the whole log.",
+        "The number of TimeoutNow messages",
+        f.sent(BodyCase.TIMEOUT_NOW).size(),
+        1);
     f.answer("s2", f.heartbeat());
-    assertThat(servedByLease(f)).as("served by lease during the transfer").isFalse();
+    assertThat(servedByLease(f))
+        .withFailMessage(
+            "s1 sent TimeoutNow, and the transfer is under way.\n"
+                + "It served a read by lease, but should not.")
+        .isFalse();
     f.answer("s2", f.heartbeat());
     f.pass(T);
     f.answer("s2", f.replication.newestReadRound());
-    assertThat(f.transfer.underWay()).as("transfer under way after its timeout").isFalse();
+    assertThat(f.transfer.underWay())
+        .withFailMessage(
+            "s3 did not take over within an election timeout.\n"
+                + "s1 continues the transfer, but should end it.")
+        .isFalse();
     f.answer("s2", f.heartbeat());
     assertThat(servedByLease(f))
         .withFailMessage(

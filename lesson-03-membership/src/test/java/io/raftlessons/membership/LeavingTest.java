@@ -3,6 +3,7 @@ package io.raftlessons.membership;
 import static io.raftlessons.core.CoreFixture.T;
 import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.requestVote;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
 import static io.raftlessons.membership.MembershipFixture.nonvoter;
@@ -18,6 +19,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,7 +38,7 @@ class LeavingTest {
   void leaderThatRemovesItselfDoesNotCountItself() {
     MembershipFixture f = group(3).start().leadSettled();
     long remove = f.remove("s1");
-    assertThat(f.latest()).isEqualTo("s2 s3");
+    expect("Leader s1 was asked to remove itself.", "The configuration of s1", f.latest(), "s2 s3");
     f.persist();
     f.hasAll("s2");
     assertThat(f.core.role())
@@ -45,10 +47,22 @@ class LeavingTest {
                 + "s1 is %s, but should stay LEADER.",
             f.core.role())
         .isEqualTo(Role.LEADER);
-    assertThat(f.answer(remove)).as("answer when one of two voters has the entry").isEmpty();
+    expect(
+        "Of the new voters s2 and s3, only s2 has the removal of s1.",
+        "The answer to the change",
+        f.answer(remove),
+        "");
     f.hasAll("s3");
-    assertThat(f.answer(remove)).isEqualTo("3: s2 s3");
-    assertThat(f.core.role()).isEqualTo(Role.FOLLOWER);
+    expect(
+        "s2 and s3 have acknowledged the removal of s1.",
+        "The answer to the change",
+        f.answer(remove),
+        "3: s2 s3");
+    expect(
+        "s2 and s3 have acknowledged the removal of s1.",
+        "The role of s1",
+        f.core.role(),
+        Role.FOLLOWER);
   }
 
   /**
@@ -80,12 +94,18 @@ class LeavingTest {
     MembershipFixture f = group(3).start().leadSettled();
     f.propose("a");
     f.remove("s1");
-    assertThat(f.latest())
-        .as("configuration while an earlier command is uncommitted")
-        .isEqualTo("s2 s3");
+    expect(
+        "s1 was asked to remove itself while a command is uncommitted.",
+        "The configuration of s1",
+        f.latest(),
+        "s2 s3");
     f.has("s2", 3);
     f.has("s3", 3);
-    assertThat(f.replication.commitIndex()).isEqualTo(3);
+    expect(
+        "The new voters s2 and s3 have acknowledged entry 3.",
+        "The commitIndex of s1",
+        f.replication.commitIndex(),
+        3);
     assertThat(f.core.role())
         .withFailMessage(
             "s1 committed the entry before its own removal.\n"
@@ -119,16 +139,27 @@ class LeavingTest {
     f.propose("b");
     f.has("s5", 5);
     f.has("s2", 3);
-    assertThat(f.core.role()).isEqualTo(Role.LEADER);
+    expect(
+        "Only one of the three new voters has the removal of s1.",
+        "The role of s1",
+        f.core.role(),
+        Role.LEADER);
     f.has("s3", 4);
-    assertThat(f.core.role()).isEqualTo(Role.FOLLOWER);
+    expect(
+        "Two of the three new voters have the removal of s1.",
+        "The role of s1",
+        f.core.role(),
+        Role.FOLLOWER);
     assertThat(f.toldToCampaign())
         .withFailMessage(
             "The removed leader sent TimeoutNow to %s.\n"
                 + "It should choose s3, the voter with the longest log.",
             f.toldToCampaign())
         .containsExactly("s3");
-    assertThat(f.transfer.saidIn(2)).isTrue();
+    assertThat(f.transfer.saidIn(2))
+        .withFailMessage(
+            "s1 sent TimeoutNow in term 2. transfer.saidIn(2) is false, but should be true.")
+        .isTrue();
   }
 
   /** If two servers started an election at the same time, they could split the votes. */
@@ -143,11 +174,22 @@ class LeavingTest {
     long transfer = f.transferTo("s3");
     f.hasAll("s2");
     f.hasAll("s3");
-    assertThat(f.core.role()).isEqualTo(Role.FOLLOWER);
+    expect(
+        "The removal of s1 was committed during a transfer to s3.",
+        "The role of s1",
+        f.core.role(),
+        Role.FOLLOWER);
     assertThat(f.toldToCampaign())
-        .as("servers that were told to start an election")
+        .withFailMessage(
+            "The removal of s1 was committed during a transfer to s3.\n"
+                + "s1 sent TimeoutNow to %s, but should send it only to s3.",
+            f.toldToCampaign())
         .containsOnly("s3");
-    assertThat(f.answer(transfer)).isEqualTo("done");
+    expect(
+        "The removal of s1 was committed during a transfer to s3.",
+        "The answer to the transfer",
+        f.answer(transfer),
+        "done");
   }
 
   @Points(1)
@@ -160,11 +202,27 @@ class LeavingTest {
     long demote = f.demote("s1");
     f.persist();
     f.hasAll("s2");
-    assertThat(f.answer(demote)).isEmpty();
+    expect(
+        "Of the voters s2 and s3, only s2 has the demotion of s1.",
+        "The answer to the change",
+        f.answer(demote),
+        "");
     f.hasAll("s3");
-    assertThat(f.answer(demote)).isEqualTo("3: s1(nonvoter) s2 s3");
-    assertThat(f.core.role()).as("role of a member without a vote").isEqualTo(Role.FOLLOWER);
-    assertThat(f.toldToCampaign()).containsExactly("s2");
+    expect(
+        "s2 and s3 have acknowledged the demotion of s1.",
+        "The answer to the change",
+        f.answer(demote),
+        "3: s1(nonvoter) s2 s3");
+    expect(
+        "s2 and s3 have acknowledged the demotion of s1.",
+        "The role of s1",
+        f.core.role(),
+        Role.FOLLOWER);
+    expect(
+        "s2 and s3 have acknowledged the demotion of s1.",
+        "The list of servers that got TimeoutNow",
+        f.toldToCampaign(),
+        List.of("s2"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.servers;
+import static io.raftlessons.course.Expectations.expect;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -357,7 +358,11 @@ final class MembershipFixture {
   MembershipFixture leadSettled() {
     lead();
     replicate();
-    assertThat(replication.commitIndex()).isEqualTo(log.lastIndex());
+    expect(
+        "All servers have the log of the new leader s1.",
+        "Its commitIndex",
+        replication.commitIndex(),
+        log.lastIndex());
     return this;
   }
 
@@ -497,6 +502,8 @@ final class MembershipFixture {
   }
 
   private void answer(long request, String text) {
-    assertThat(answers.put(request, text)).as("earlier answer to request " + request).isNull();
+    assertThat(answers.put(request, text))
+        .withFailMessage("s1 answered request %d twice, but should answer it once.", request)
+        .isNull();
   }
 }

@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.vote;
+import static io.raftlessons.course.Expectations.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.CoreFixture;
@@ -160,7 +161,7 @@ final class ReadFixture {
         keep(core.onMessage(now, vote(peer, core.currentTerm(), true)));
       }
     }
-    assertThat(core.role()).isEqualTo(Role.LEADER);
+    expect("s1 campaigned and got the votes of a majority.", "Its role", core.role(), Role.LEADER);
     return this;
   }
 
@@ -168,7 +169,11 @@ final class ReadFixture {
   ReadFixture leadSettled() {
     lead();
     history.members().stream().filter(peer -> !peer.equals("s1")).forEach(peer -> answer(peer, 0));
-    assertThat(replication.commitIndex()).isEqualTo(log.lastIndex());
+    expect(
+        "All servers have the log of the new leader s1.",
+        "Its commitIndex",
+        replication.commitIndex(),
+        log.lastIndex());
     return this;
   }
 
@@ -195,7 +200,11 @@ final class ReadFixture {
   long heartbeat() {
     pass(50 * MS);
     List<Envelope> sent = sent(BodyCase.APPEND_ENTRIES);
-    assertThat(sent).hasSize(replication.followers().size());
+    expect(
+        "A heartbeat of leader s1 is due.",
+        "The number of its AppendEntries",
+        sent.size(),
+        replication.followers().size());
     return sent.get(0).getAppendEntries().getReadRound();
   }
 

@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
 import static io.raftlessons.membership.MembershipFixture.nonvoter;
@@ -41,8 +42,13 @@ class StagingTest {
     commit();
     long add = f.addVoter("s4");
     commit();
-    assertThat(f.history.committedIndex()).isEqualTo(f.history.latestIndex());
-    assertThat(f.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
+    String situation = "All voters have the addition of s4, and s4 has no entries.";
+    expect(
+        situation,
+        "The index of the committed configuration",
+        f.history.committedIndex(),
+        f.history.latestIndex());
+    expect(situation, "The configuration of s1", f.latest(), "s1 s2 s3 s4(nonvoter)");
     return add;
   }
 
@@ -62,18 +68,34 @@ class StagingTest {
         .isEqualTo("s1 s2 s3 s4(nonvoter)");
     f.persist();
     f.hasAll("s2");
-    assertThat(f.latest())
-        .as("configuration while s4 has no entries")
-        .isEqualTo("s1 s2 s3 s4(nonvoter)");
-    assertThat(f.answer(add)).isEmpty();
+    expect(
+        "The addition of s4 is committed, and s4 has no entries.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4(nonvoter)");
+    expect(
+        "The addition of s4 is committed, and s4 has no entries.",
+        "The answer to the change",
+        f.answer(add),
+        "");
     f.hasAll("s4");
-    assertThat(f.latest())
-        .as("configuration as soon as s4 has the whole log")
-        .isEqualTo("s1 s2 s3 s4");
-    assertThat(f.member("s4").getStorage()).as("recorded disk of the new voter").isEqualTo(4);
-    assertThat(f.answer(add)).isEmpty();
+    expect(
+        "The new server s4 has acknowledged the whole log.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4");
+    expect(
+        "The new server s4 has acknowledged the whole log.",
+        "The disk that s1 recorded for s4",
+        f.member("s4").getStorage(),
+        4);
+    expect("The promotion of s4 is not committed.", "The answer to the change", f.answer(add), "");
     f.replicate();
-    assertThat(f.answer(add)).isEqualTo("4: s1 s2 s3 s4");
+    expect(
+        "All servers have the promotion of s4.",
+        "The answer to the change",
+        f.answer(add),
+        "4: s1 s2 s3 s4");
   }
 
   /**
@@ -143,19 +165,31 @@ class StagingTest {
       f.pass(T / 2);
       f.has("s4", end);
     }
-    assertThat(f.answer(add))
-        .as("answer while the promotion of s4 waits for another change")
-        .isEmpty();
-    assertThat(f.latest())
-        .as("configuration while the removal of s3 is not committed")
-        .isEqualTo("s1 s2 s4(nonvoter)");
+    expect(
+        "s4 has caught up, and its promotion waits for the uncommitted removal of s3.",
+        "The answer to the change",
+        f.answer(add),
+        "");
+    expect(
+        "s4 has caught up, and its promotion waits for the uncommitted removal of s3.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s4(nonvoter)");
     f.persist();
     f.hasAll("s2");
-    assertThat(f.latest())
-        .as("configuration: s4 has caught up, although it lacks the newest entry")
-        .isEqualTo("s1 s2 s4");
+    expect(
+        "The removal of s3 is committed. "
+            + "s4 has caught up, although it lacks the newest entry.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s4");
     f.replicate();
-    assertThat(f.answer(add)).endsWith(": s1 s2 s4");
+    assertThat(f.answer(add))
+        .withFailMessage(
+            "All servers have the promotion of s4.\n"
+                + "The answer is \"%s\", but should name the voters s1 s2 s4.",
+            f.answer(add))
+        .endsWith(": s1 s2 s4");
   }
 
   /** If the leader promoted a silent server, the group would have a voter that is down. */
@@ -182,15 +216,23 @@ class StagingTest {
     f.hasAll("s2");
     f.pass(5 * T);
     f.has("s4", f.log.lastIndex() - 1);
-    assertThat(f.latest())
-        .as("configuration when s4 is heard again but has not caught up")
-        .isEqualTo("s1 s2 s4(nonvoter)");
+    expect(
+        "s4 was silent, and answers again without the newest entry.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s4(nonvoter)");
     f.hasAll("s4");
-    assertThat(f.latest())
-        .as("configuration as soon as s4 has the whole log again")
-        .isEqualTo("s1 s2 s4");
+    expect(
+        "s4 was silent, and then acknowledged the whole log.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s4");
     f.replicate();
-    assertThat(f.answer(add)).isEqualTo("7: s1 s2 s4");
+    expect(
+        "All servers have the promotion of s4.",
+        "The answer to the change",
+        f.answer(add),
+        "7: s1 s2 s4");
   }
 
   /** While a server does not answer, its rounds do not count as slow, however long this takes. */
@@ -226,7 +268,11 @@ class StagingTest {
     full.hasAll("s2");
     full.propose("x".repeat(150));
     full.hasAll("s4");
-    assertThat(full.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
+    expect(
+        "s4 has caught up, but the log has no room for its promotion.",
+        "The configuration of s1",
+        full.latest(),
+        "s1 s2 s3 s4(nonvoter)");
     full.replicate();
     assertThat(full.latest())
         .withFailMessage(
@@ -234,7 +280,11 @@ class StagingTest {
             full.latest())
         .isEqualTo("s1 s2 s3 s4");
     full.replicate();
-    assertThat(full.answer(add)).isEqualTo("5: s1 s2 s3 s4");
+    expect(
+        "All servers have the promotion of s4.",
+        "The answer to the change",
+        full.answer(add),
+        "5: s1 s2 s3 s4");
   }
 
   @Test
@@ -290,7 +340,11 @@ class StagingTest {
   void tooSlowServerStaysNonvoter() {
     long add = staged();
     for (int round = 1; round <= 10; round++) {
-      assertThat(f.answer(add)).as("round " + round).isEmpty();
+      expect(
+          "s4 starts round " + round + " of its ten rounds to catch up.",
+          "The answer to the change",
+          f.answer(add),
+          "");
       long end = f.log.lastIndex();
       f.propose("more");
       f.pass(T);
@@ -303,10 +357,19 @@ class StagingTest {
             f.answer(add))
         .isEqualTo("TOO_SLOW (NONVOTER 4): s4 did not catch up in 10 rounds and stays a nonvoter");
     f.replicate();
-    assertThat(f.latest()).isEqualTo("s1 s2 s3 s4(nonvoter)");
+    expect(
+        "s4 got the whole log after its addition had failed as too slow.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4(nonvoter)");
     long again = f.addVoter("s4");
     f.replicate();
-    assertThat(f.answer(again)).endsWith(": s1 s2 s3 s4");
+    assertThat(f.answer(again))
+        .withFailMessage(
+            "s4 has the whole log and was added again.\n"
+                + "The answer is \"%s\", but should name the voters s1 s2 s3 s4.",
+            f.answer(again))
+        .endsWith(": s1 s2 s3 s4");
   }
 
   @Points(1)
@@ -323,9 +386,11 @@ class StagingTest {
       f.has("s4", end);
     }
     f.hasAll("s4");
-    assertThat(f.latest())
-        .as("configuration after a tenth round that was shorter than an election timeout")
-        .isEqualTo("s1 s2 s3 s4");
+    expect(
+        "s4 finished its tenth round in less than an election timeout.",
+        "The configuration of s1",
+        f.latest(),
+        "s1 s2 s3 s4");
 
     MembershipFixture early = group(3).startedAt(0).start().leadSettled();
     early.addVoter("s4");
@@ -375,7 +440,11 @@ class StagingTest {
     long add = f.change(new Change.AddVoter("s4", "s4"), 0, deadline);
     commit();
     while (f.now < deadline) {
-      assertThat(f.answer(add)).isEmpty();
+      expect(
+          "s4 has not answered, and the deadline of its addition has not passed.",
+          "The answer to the change",
+          f.answer(add),
+          "");
       f.propose("more");
       commit();
       f.pass(T);
@@ -386,10 +455,19 @@ class StagingTest {
                 + "\"TIMEOUT (NONVOTER 3): s4 is no voter yet\".",
             f.answer(add))
         .isEqualTo("TIMEOUT (NONVOTER 3): s4 is no voter yet");
-    assertThat(f.replication.commitIndex()).isEqualTo(f.log.lastIndex());
+    expect(
+        "All three voters have the whole log, and the nonvoter s4 is silent.",
+        "The commitIndex of s1",
+        f.replication.commitIndex(),
+        f.log.lastIndex());
     long remove = f.remove("s4");
     commit();
-    assertThat(f.answer(remove)).endsWith(": s1 s2 s3");
+    assertThat(f.answer(remove))
+        .withFailMessage(
+            "All voters have the removal of the silent s4.\n"
+                + "The answer is \"%s\", but should name the voters s1 s2 s3.",
+            f.answer(remove))
+        .endsWith(": s1 s2 s3");
   }
 
   @Test

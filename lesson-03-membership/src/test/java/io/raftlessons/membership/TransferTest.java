@@ -2,6 +2,7 @@ package io.raftlessons.membership;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.T;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.membership.MembershipFixture.configuration;
 import static io.raftlessons.membership.MembershipFixture.group;
 import static io.raftlessons.membership.MembershipFixture.groupOfUnknownDisks;
@@ -19,6 +20,7 @@ import io.raftlessons.replication.Proposal;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests leadership transfer (thesis 3.10). */
@@ -78,7 +80,11 @@ class TransferTest {
             f.toldToCampaign())
         .isEmpty();
     f.has("s3", 4);
-    assertThat(f.toldToCampaign()).containsExactly("s3");
+    expect(
+        "The target s3 has acknowledged the whole log.",
+        "The list of servers that got TimeoutNow",
+        f.toldToCampaign(),
+        List.of("s3"));
   }
 
   /**
@@ -105,7 +111,11 @@ class TransferTest {
     MembershipFixture f = leader();
     f.transferTo("s3");
     f.pass(49 * MS);
-    assertThat(f.toldToCampaign()).isEmpty();
+    expect(
+        "s1 has sent TimeoutNow to s3, and no heartbeat is due yet.",
+        "The list of servers that got TimeoutNow",
+        f.toldToCampaign(),
+        List.of());
     f.pass(MS);
     assertThat(f.toldToCampaign())
         .withFailMessage(
@@ -113,7 +123,11 @@ class TransferTest {
             f.toldToCampaign())
         .containsExactly("s3");
     f.pass(50 * MS);
-    assertThat(f.toldToCampaign()).containsExactly("s3");
+    expect(
+        "A second heartbeat is due during the transfer to s3.",
+        "The list of servers that got TimeoutNow",
+        f.toldToCampaign(),
+        List.of("s3"));
   }
 
   /** Thesis 3.10: if the target does not take over, the leader must accept commands again. */
@@ -247,8 +261,13 @@ class TransferTest {
     MembershipFixture f = group(3).start();
     f.append(2, 1, 1, 0);
     f.receive(timeoutNow("s2", 2));
-    assertThat(f.core.role()).isEqualTo(Role.CANDIDATE);
-    assertThat(f.core.currentTerm()).isEqualTo(3);
+    expect(
+        "s1 got TimeoutNow from its leader in term 2.",
+        "The role of s1",
+        f.core.role(),
+        Role.CANDIDATE);
+    expect(
+        "s1 got TimeoutNow from its leader in term 2.", "The term of s1", f.core.currentTerm(), 3);
     assertThat(f.sent(BodyCase.REQUEST_VOTE))
         .withFailMessage(
             "s1 got TimeoutNow. It should send two RequestVotes with leadershipTransfer set, but does not.")
@@ -268,14 +287,18 @@ class TransferTest {
     Role role = f.core.role();
     long term = f.core.currentTerm();
     f.receive(message);
-    assertThat(f.core.role()).as("role after a TimeoutNow that must be ignored").isEqualTo(role);
+    expect("s1 got a TimeoutNow that it must ignore.", "The role of s1", f.core.role(), role);
     assertThat(f.core.currentTerm())
         .withFailMessage(
             "s1 got a TimeoutNow that it must ignore.\n"
                 + "It is in term %d, but should stay in term %d.",
             f.core.currentTerm(), term)
         .isEqualTo(term);
-    assertThat(f.effects.list()).isEmpty();
+    expect(
+        "s1 got a TimeoutNow that it must ignore.",
+        "The list of effects",
+        f.effects.list(),
+        List.of());
   }
 
   @Test
@@ -325,9 +348,11 @@ class TransferTest {
     // that added the server again.
     MembershipFixture returned = groupOfUnknownDisks(2).joined(7).start();
     returned.receive(timeoutNow("s2", returned.core.currentTerm()));
-    assertThat(returned.core.role())
-        .as("role of a server that may not campaign (history.mayCampaign) after a TimeoutNow")
-        .isEqualTo(Role.FOLLOWER);
+    expect(
+        "s1 got TimeoutNow, but history.mayCampaign does not let it campaign.",
+        "The role of s1",
+        returned.core.role(),
+        Role.FOLLOWER);
   }
 
   @Test
