@@ -6,6 +6,7 @@ import static io.raftlessons.core.CoreFixture.hardState;
 import static io.raftlessons.core.CoreFixture.preVoteGranted;
 import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.core.CoreFixture.vote;
+import static io.raftlessons.course.Expectations.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.ChangingElectorate;
@@ -143,9 +144,6 @@ final class ElectionFixture {
     return this;
   }
 
-  /**
-   * Advances the clock by the minimum election timeout, so that no leader counts as heard recently.
-   */
   /** Fails if something has moved the election timer. */
   void assertTimerExpiresAt(long deadline, String cause) {
     assertThat(effects.wakeAt())
@@ -163,6 +161,9 @@ final class ElectionFixture {
         .isBetween(T, 2 * T - 1);
   }
 
+  /**
+   * Advances the clock by the minimum election timeout, so that no leader counts as heard recently.
+   */
   ElectionFixture passMinimumTimeout() {
     return pass(T);
   }
@@ -205,9 +206,11 @@ final class ElectionFixture {
     HarmlessFailure.throwIf(
         core.role() == Role.FOLLOWER,
         "The election timer has expired, and all pre-votes are granted. The server must become a candidate.");
-    assertThat(core.role())
-        .as("role after the election timeout, when all pre-votes are granted")
-        .isEqualTo(Role.CANDIDATE);
+    expect(
+        "The timer of s1 expired, and it got all pre-votes.",
+        "Its role",
+        core.role(),
+        Role.CANDIDATE);
     return effects;
   }
 
@@ -219,7 +222,7 @@ final class ElectionFixture {
         receive(vote(peer, core.currentTerm(), true));
       }
     }
-    assertThat(core.role()).as("role after all votes are granted").isEqualTo(Role.LEADER);
+    expect("s1 campaigned and got all votes.", "Its role", core.role(), Role.LEADER);
     return this;
   }
 
@@ -240,14 +243,14 @@ final class ElectionFixture {
    */
   boolean granted() {
     List<Envelope> replies = sent(BodyCase.REQUEST_VOTE_REPLY);
-    assertThat(replies).hasSize(1);
+    expect("s1 got a RequestVote.", "The number of its replies", replies.size(), 1);
     return replies.get(0).getRequestVoteReply().getGranted();
   }
 
   /** Returns whether the last step granted a pre-vote. Fails unless it answered exactly one. */
   boolean grantedPreVote() {
     List<Envelope> replies = sent(BodyCase.PRE_VOTE_REPLY);
-    assertThat(replies).hasSize(1);
+    expect("s1 got a PreVote.", "The number of its replies", replies.size(), 1);
     return replies.get(0).getPreVoteReply().getGranted();
   }
 

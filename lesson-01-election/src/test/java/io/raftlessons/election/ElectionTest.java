@@ -8,6 +8,7 @@ import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.sent;
 import static io.raftlessons.core.CoreFixture.vote;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +26,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -77,17 +79,47 @@ class ElectionTest {
                   + "It should save its vote, send two requests after the sync, and change its role.",
               kinds(effects))
           .containsExactly("SaveHardState", "SendAfterSync", "SendAfterSync", "RoleChanged");
-      assertThat(effects.of(SaveHardState.class))
-          .containsExactly(new SaveHardState(hardState(5, "s1")));
-      assertThat(effects.of(RoleChanged.class))
-          .containsExactly(new RoleChanged(Role.CANDIDATE, 5, ""));
-      assertThat(sent(effects)).extracting(Envelope::getTo).containsExactly("s2", "s3");
+      expect(
+          "s1 was in term 4 and became a candidate.",
+          "The list of saved states",
+          effects.of(SaveHardState.class),
+          List.of(new SaveHardState(hardState(5, "s1"))));
+      expect(
+          "s1 was in term 4 and became a candidate.",
+          "The list of reported role changes",
+          effects.of(RoleChanged.class),
+          List.of(new RoleChanged(Role.CANDIDATE, 5, "")));
+      expect(
+          "s1 was in term 4 and became a candidate.",
+          "The list of servers that got a RequestVote",
+          sent(effects).stream().map(Envelope::getTo).toList(),
+          List.of("s2", "s3"));
       for (Envelope request : sent(effects)) {
-        assertThat(request.getTerm()).isEqualTo(5);
-        assertThat(request.getFrom()).isEqualTo("s1");
-        assertThat(request.getRequestVote().getLastLogTerm()).isEqualTo(3);
-        assertThat(request.getRequestVote().getLastLogIndex()).isEqualTo(17);
-        assertThat(request.getRequestVote().getLeadershipTransfer()).isFalse();
+        expect(
+            "s1 was in term 4 and became a candidate.",
+            "The term of its request",
+            request.getTerm(),
+            5);
+        expect(
+            "s1 was in term 4 and became a candidate.",
+            "The sender of its request",
+            request.getFrom(),
+            "s1");
+        expect(
+            "s1 asked for votes. Its log ends at index 17 in term 3.",
+            "The lastLogTerm of the request",
+            request.getRequestVote().getLastLogTerm(),
+            3);
+        expect(
+            "s1 asked for votes. Its log ends at index 17 in term 3.",
+            "The lastLogIndex of the request",
+            request.getRequestVote().getLastLogIndex(),
+            17);
+        expect(
+            "s1 campaigned because its timer expired.",
+            "The leadershipTransfer flag of its request",
+            request.getRequestVote().getLeadershipTransfer(),
+            false);
       }
     }
 
@@ -99,10 +131,11 @@ class ElectionTest {
     void candidateAsksOnlyVotersAndRestartsItsTimer() {
       ElectionFixture server = group(3).nonvoter("s4").start().passMinimumTimeout();
       server.campaign(false);
-      assertThat(server.sent(BodyCase.REQUEST_VOTE))
-          .extracting(Envelope::getTo)
-          .as("receivers of vote requests (s4 is not a voter)")
-          .containsExactly("s2", "s3");
+      expect(
+          "s1 became a candidate. s2 and s3 are voters, and s4 is not.",
+          "The list of servers that got a RequestVote",
+          server.sent(BodyCase.REQUEST_VOTE).stream().map(Envelope::getTo).toList(),
+          List.of("s2", "s3"));
       assertThat(server.timer())
           .withFailMessage(
               "s1 became a candidate. Its timer expires in %d ms, but should restart with 150 to 300 ms.",
@@ -133,16 +166,27 @@ class ElectionTest {
 
       server.wakeUp();
 
-      assertThat(server.core.role()).isEqualTo(Role.CANDIDATE);
+      expect(
+          "The timer of s1 expired twice, without pre-votes.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
       assertThat(server.core.currentTerm())
           .withFailMessage(
               "The timer of s1 expired twice, without pre-votes.\n"
                   + "It is in term %d, but should be in term 2.",
               server.core.currentTerm())
           .isEqualTo(2);
-      assertThat(server.effects.of(SaveHardState.class))
-          .containsExactly(new SaveHardState(hardState(2, "s1")));
-      assertThat(server.sent(BodyCase.REQUEST_VOTE)).hasSize(2);
+      expect(
+          "The timer of s1 expired twice, without pre-votes.",
+          "The list of saved states",
+          server.effects.of(SaveHardState.class),
+          List.of(new SaveHardState(hardState(2, "s1"))));
+      expect(
+          "The timer of s1 expired twice, without pre-votes.",
+          "The number of its new RequestVotes",
+          server.sent(BodyCase.REQUEST_VOTE).size(),
+          2);
     }
 
     /** Thesis 9.6: a candidate that times out asks for pre-votes before it enters another term. */
@@ -154,7 +198,11 @@ class ElectionTest {
     void candidateThatTimesOutAsksForPreVotesAndKeepsItsTerm() {
       ElectionFixture server = started(3);
       server.becomeCandidate();
-      assertThat(server.core.currentTerm()).isEqualTo(1);
+      expect(
+          "s1 became a candidate for the first time.",
+          "The term of s1",
+          server.core.currentTerm(),
+          1);
 
       for (int i = 0; i < 5; i++) {
         server.wakeUp();
@@ -164,12 +212,26 @@ class ElectionTest {
                     + "It is %s, but should ask for pre-votes as FOLLOWER.",
                 server.core.role())
             .isEqualTo(Role.FOLLOWER);
-        assertThat(server.core.currentTerm()).isEqualTo(1);
-        assertThat(server.sent(BodyCase.PRE_VOTE)).extracting(Envelope::getTerm).containsOnly(2L);
+        expect(
+            "The timer of s1 expired in term 1, and no server granted it a pre-vote.",
+            "The term of s1",
+            server.core.currentTerm(),
+            1);
+        assertThat(server.sent(BodyCase.PRE_VOTE))
+            .extracting(Envelope::getTerm)
+            .withFailMessage(
+                "The timer of s1 expired in term 1.\n"
+                    + "It asked for pre-votes for the terms %s, but should ask for term 2.",
+                server.sent(BodyCase.PRE_VOTE).stream().map(Envelope::getTerm).toList())
+            .containsOnly(2L);
       }
 
       server.becomeCandidate();
-      assertThat(server.core.currentTerm()).isEqualTo(2);
+      expect(
+          "s1 was in term 1 and got all pre-votes.",
+          "The term of s1",
+          server.core.currentTerm(),
+          2);
     }
 
     @Test
@@ -272,20 +334,24 @@ class ElectionTest {
       server.becomeCandidate();
       server.receive(vote("s2", 5, true));
       server.receive(vote("s3", 5, true));
-      assertThat(server.core.role())
-          .as("s2 and s3 voted for it, but its own vote is not on disk yet")
-          .isEqualTo(Role.CANDIDATE);
+      expect(
+          "s2 and s3 voted for s1, but its own vote is not on disk yet.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
       server.persisted(hardState(4, "s1"));
-      assertThat(server.core.role())
-          .as("s2 and s3 voted for it in term 5, but its own vote on disk is of term 4")
-          .isEqualTo(Role.CANDIDATE);
+      expect(
+          "s2 and s3 voted for s1 in term 5, but its own vote on disk is of term 4.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
 
       server.persist();
 
       HarmlessFailure.throwIf(
           server.core.role() != Role.LEADER,
           "The candidate has all three votes, and its own is on disk. It must become the leader.");
-      assertThat(server.core.leader()).isEqualTo("s1");
+      expect("s1 won the election.", "The leader that s1 knows", server.core.leader(), "s1");
     }
 
     @Test
@@ -327,9 +393,11 @@ class ElectionTest {
         for (int i = 2; i < 1 + needed; i++) {
           server.receive(vote("s" + i, 1, true));
         }
-        assertThat(server.core.role())
-            .as("it has %d of %d votes, including its own (%s)", needed, servers, members)
-            .isEqualTo(Role.CANDIDATE);
+        expect(
+            "s1 has " + needed + " of " + servers + " votes, including its own (" + members + ").",
+            "The role of s1",
+            server.core.role(),
+            Role.CANDIDATE);
         server.receive(vote("s" + (1 + needed), 1, true));
       }
       HarmlessFailure.throwIf(
@@ -371,9 +439,11 @@ class ElectionTest {
       server.receive(vote("s3", 1, false));
       server.receive(vote("s4", 1, false));
       server.receive(vote("stranger", 1, true));
-      assertThat(server.core.role())
-          .as("it has two of five votes, two refusals, and a vote of a server outside the group")
-          .isEqualTo(Role.CANDIDATE);
+      expect(
+          "s1 got two of five votes, two refusals, and the vote of a nonmember.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
     }
 
     @Points(1)
@@ -387,13 +457,15 @@ class ElectionTest {
       server.persist();
       server.becomeCandidate();
       server.persist();
-      assertThat(server.core.currentTerm()).isEqualTo(2);
+      expect("s1 became a candidate twice.", "The term of s1", server.core.currentTerm(), 2);
 
       server.receive(vote("s2", 1, true));
 
-      assertThat(server.core.role())
-          .as("it has its own vote of term 2, and a vote of s2 of term 1")
-          .isEqualTo(Role.CANDIDATE);
+      expect(
+          "s1 has its own vote of term 2, and got a vote of s2 of term 1.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
     }
 
     /** Votes of an earlier candidacy must not count in the next one. */
@@ -431,13 +503,21 @@ class ElectionTest {
 
       server.pass(T / 3).receive(vote("s3", 1, true));
 
-      assertThat(server.sent(BodyCase.APPEND_ENTRIES))
-          .extracting(Envelope::getTo)
-          .as("receivers of the first heartbeats of the new leader")
-          .containsExactly("s2", "s3");
-      assertThat(server.effects.of(RoleChanged.class))
-          .containsExactly(new RoleChanged(Role.LEADER, 1, "s1"));
-      assertThat(server.timer()).as("time until the new leader checks its quorum").isEqualTo(T);
+      expect(
+          "s1 has just won the election of term 1.",
+          "The list of servers that got a heartbeat",
+          server.sent(BodyCase.APPEND_ENTRIES).stream().map(Envelope::getTo).toList(),
+          List.of("s2", "s3"));
+      expect(
+          "s1 has just won the election of term 1.",
+          "The list of reported role changes",
+          server.effects.of(RoleChanged.class),
+          List.of(new RoleChanged(Role.LEADER, 1, "s1")));
+      expect(
+          "s1 has just won the election of term 1.",
+          "The time until its quorum check, in nanoseconds,",
+          server.timer(),
+          T);
     }
 
     @Test

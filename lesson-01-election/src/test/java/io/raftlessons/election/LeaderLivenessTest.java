@@ -7,6 +7,7 @@ import static io.raftlessons.core.CoreFixture.heartbeatReply;
 import static io.raftlessons.core.CoreFixture.requestVote;
 import static io.raftlessons.core.CoreFixture.requestVoteByTransfer;
 import static io.raftlessons.core.CoreFixture.vote;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +23,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +44,11 @@ class LeaderLivenessTest {
       ElectionFixture server = started(3).becomeLeader();
 
       server.run(T);
-      assertThat(server.core.role()).isEqualTo(Role.LEADER);
+      expect(
+          "s1 won the election one election timeout ago.",
+          "The role of s1",
+          server.core.role(),
+          Role.LEADER);
       server.run(2 * T);
 
       assertThat(server.core.describe())
@@ -54,9 +60,15 @@ class LeaderLivenessTest {
       long end = server.now + 10 * T;
       while (server.effects.wakeAt() <= end) {
         server.wakeUp();
-        assertThat(server.sent(BodyCase.APPEND_ENTRIES)).isEmpty();
+        assertThat(server.sent(BodyCase.APPEND_ENTRIES))
+            .withFailMessage("s1 stepped down. It sent heartbeats, but only a leader may.")
+            .isEmpty();
       }
-      assertThat(server.core.currentTerm()).isEqualTo(1);
+      expect(
+          "s1 stepped down in term 1, and no server granted it a pre-vote.",
+          "The term of s1",
+          server.core.currentTerm(),
+          1);
     }
 
     @Points(1)
@@ -71,15 +83,19 @@ class LeaderLivenessTest {
         server.receive(heartbeatReply("s2", 1));
         server.receive(heartbeatReply("s4", 1));
       }
-      assertThat(server.core.role())
-          .as("three of five servers are in contact: the leader, s2 and s4")
-          .isEqualTo(Role.LEADER);
+      expect(
+          "Leader s1 hears s2 and s4, so three of five servers are in contact.",
+          "The role of s1",
+          server.core.role(),
+          Role.LEADER);
 
       ElectionFixture alone = group(3).checkQuorum(false).start().becomeLeader();
       alone.run(20 * T);
-      assertThat(alone.core.role())
-          .as("no server answers, but config.checkQuorum() is false")
-          .isEqualTo(Role.LEADER);
+      expect(
+          "Leader s1 hears nobody, but config.checkQuorum() is false.",
+          "The role of s1",
+          alone.core.role(),
+          Role.LEADER);
     }
 
     /** Only members of the group count for the quorum. */
@@ -95,7 +111,11 @@ class LeaderLivenessTest {
         server.receive(heartbeatReply("s2", 1));
         server.receive(heartbeatReply("stranger", 1));
       }
-      assertThat(server.core.role()).isEqualTo(Role.FOLLOWER);
+      expect(
+          "s1 led five servers. For three timeouts it heard only s2 and a nonmember.",
+          "The role of s1",
+          server.core.role(),
+          Role.FOLLOWER);
     }
 
     @Test
@@ -207,17 +227,29 @@ class LeaderLivenessTest {
       ElectionFixture server = started(3);
       server.receive(heartbeat("s2", 4));
       server.receive(vote("s3", 5, false));
-      assertThat(server.core.currentTerm()).isEqualTo(5);
+      expect(
+          "s1 was in term 4 and got a reply of term 5.",
+          "The term of s1",
+          server.core.currentTerm(),
+          5);
       server.receive(requestVote("s3", 5));
       assertThat(server.granted())
           .withFailMessage(
               "s1 has just heard a leader, and got a RequestVote.\n"
                   + "It granted the vote, but should refuse it.")
           .isFalse();
-      assertThat(server.core.votedFor()).isEmpty();
+      expect(
+          "s1 has just heard its leader, and refused a vote to s3.",
+          "The vote of s1",
+          server.core.votedFor(),
+          "");
 
       server.receive(requestVoteByTransfer("s3", 5));
-      assertThat(server.granted()).as("the leader asked for this election").isTrue();
+      assertThat(server.granted())
+          .withFailMessage(
+              "s3 asked for a vote in an election that the leader wants (leadershipTransfer).\n"
+                  + "s1 refused, but should grant it.")
+          .isTrue();
       server.receive(requestVote("s3", 5));
       if (!server.granted()) {
         server.passMinimumTimeout().receive(requestVote("s3", 5));
@@ -262,12 +294,18 @@ class LeaderLivenessTest {
 
       server.campaign(true);
 
-      assertThat(server.core.describe())
-          .isEqualTo("role=CANDIDATE currentTerm=5 votedFor=s1 leader=-");
-      assertThat(server.sent(BodyCase.REQUEST_VOTE))
-          .extracting(m -> m.getRequestVote().getLeadershipTransfer())
-          .as("leadership_transfer in the requests of a campaign that the leader asked for")
-          .containsExactly(true, true);
+      expect(
+          "The leader of term 4 asked s1 to campaign.",
+          "The state of s1",
+          server.core.describe(),
+          "role=CANDIDATE currentTerm=5 votedFor=s1 leader=-");
+      expect(
+          "The leader of term 4 asked s1 to campaign.",
+          "The leadershipTransfer flag in its two requests",
+          server.sent(BodyCase.REQUEST_VOTE).stream()
+              .map(m -> m.getRequestVote().getLeadershipTransfer())
+              .toList(),
+          List.of(true, true));
     }
 
     /**

@@ -7,6 +7,7 @@ import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.preVoteGranted;
 import static io.raftlessons.core.CoreFixture.preVoteReply;
 import static io.raftlessons.core.CoreFixture.requestVote;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,17 +41,38 @@ class PreVoteTest {
 
       server.wakeUp();
 
-      assertThat(server.sent(BodyCase.PRE_VOTE))
-          .extracting(Envelope::getTo)
-          .as("receivers of pre-vote requests (s4 is not a voter)")
-          .containsExactly("s2", "s3");
-      assertThat(kinds(server.effects)).containsExactly("SendNow", "SendNow");
+      expect(
+          "The timer of s1 expired. s2 and s3 are voters, and s4 is not.",
+          "The list of servers that got a PreVote",
+          server.sent(BodyCase.PRE_VOTE).stream().map(Envelope::getTo).toList(),
+          List.of("s2", "s3"));
+      expect(
+          "The timer of s1 expired in term 4.",
+          "The list of effects",
+          kinds(server.effects),
+          List.of("SendNow", "SendNow"));
       for (SendNow send : server.effects.of(SendNow.class)) {
-        assertThat(send.envelope().getTerm()).isEqualTo(5);
-        assertThat(send.envelope().getPreVote().getLastLogTerm()).isEqualTo(3);
-        assertThat(send.envelope().getPreVote().getLastLogIndex()).isEqualTo(17);
+        expect(
+            "The timer of s1 expired in term 4.",
+            "The term of its PreVote",
+            send.envelope().getTerm(),
+            5);
+        expect(
+            "s1 asked for pre-votes. Its log ends at index 17 in term 3.",
+            "The lastLogTerm of the request",
+            send.envelope().getPreVote().getLastLogTerm(),
+            3);
+        expect(
+            "s1 asked for pre-votes. Its log ends at index 17 in term 3.",
+            "The lastLogIndex of the request",
+            send.envelope().getPreVote().getLastLogIndex(),
+            17);
       }
       assertThat(server.core.describe())
+          .withFailMessage(
+              "s1 asked for pre-votes, and has %s.\n"
+                  + "It should stay a FOLLOWER of term 4 that voted for s2 and knows no leader.",
+              server.core.describe())
           .startsWith("role=FOLLOWER currentTerm=4 votedFor=s2 leader=-");
     }
 
@@ -66,15 +89,23 @@ class PreVoteTest {
       for (int i = 2; i < 1 + needed; i++) {
         server.receive(preVoteGranted("s" + i, request));
       }
-      assertThat(server.core.role())
-          .as("%d of %d voters would vote for it, including itself", needed, servers)
-          .isEqualTo(Role.FOLLOWER);
+      expect(
+          "s1 has " + needed + " of " + servers + " pre-votes, including its own.",
+          "The role of s1",
+          server.core.role(),
+          Role.FOLLOWER);
       server.receive(preVoteGranted("s" + (1 + needed), request));
-      assertThat(server.core.role())
-          .as("%d of %d voters would vote for it, including itself", needed + 1, servers)
-          .isEqualTo(Role.CANDIDATE);
+      expect(
+          "s1 has " + (needed + 1) + " of " + servers + " pre-votes, including its own.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
       server.receive(preVoteGranted("s" + servers, request));
-      assertThat(server.core.currentTerm()).as("term after a late grant").isEqualTo(1);
+      expect(
+          "s1 became a candidate in term 1, and then got another pre-vote.",
+          "The term of s1",
+          server.core.currentTerm(),
+          1);
     }
 
     @Test
@@ -101,7 +132,13 @@ class PreVoteTest {
       server.receive(preVoteGranted("s2", first));
       server.wakeUp();
       Envelope second = server.sent(BodyCase.PRE_VOTE).get(0);
-      assertThat(second.getPreVote().getRound()).isGreaterThan(first.getPreVote().getRound());
+      assertThat(second.getPreVote().getRound())
+          .withFailMessage(
+              "The timer of s1 expired twice. "
+                  + "It asked for pre-votes in round %d and then in round %d.\n"
+                  + "The second round should have a higher number.",
+              first.getPreVote().getRound(), second.getPreVote().getRound())
+          .isGreaterThan(first.getPreVote().getRound());
 
       server.receive(preVoteGranted("s3", first));
       server.receive(preVoteGranted("s4", second));
@@ -112,7 +149,11 @@ class PreVoteTest {
               server.core.role())
           .isEqualTo(Role.FOLLOWER);
       server.receive(preVoteGranted("s5", second));
-      assertThat(server.core.role()).isEqualTo(Role.CANDIDATE);
+      expect(
+          "s1 has three of five grants in its newest round.",
+          "The role of s1",
+          server.core.role(),
+          Role.CANDIDATE);
     }
 
     @Test
@@ -141,10 +182,20 @@ class PreVoteTest {
         server.pass(later).receive(heartbeat("s3", 1));
         server.receive(preVoteGranted("s2", request));
 
-        assertThat(server.core.role())
-            .as("a grant arrives after a heartbeat that came %d ns after the request", later)
-            .isEqualTo(Role.FOLLOWER);
-        assertThat(server.core.leader()).isEqualTo("s3");
+        expect(
+            "s1 asked for pre-votes, heard the leader s3 "
+                + later
+                + " ns later, and then got a grant.",
+            "The role of s1",
+            server.core.role(),
+            Role.FOLLOWER);
+        expect(
+            "s1 asked for pre-votes, heard the leader s3 "
+                + later
+                + " ns later, and then got a grant.",
+            "The leader that s1 knows",
+            server.core.leader(),
+            "s3");
       }
     }
 
@@ -227,15 +278,37 @@ class PreVoteTest {
 
       server.receive(preVote("s2", 5, 0, 0));
 
-      assertThat(kinds(server.effects)).containsExactly("SendNow");
+      expect(
+          "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",
+          "The list of effects",
+          kinds(server.effects),
+          List.of("SendNow"));
       Envelope reply = server.sent(BodyCase.PRE_VOTE_REPLY).get(0);
-      assertThat(reply.getTo()).isEqualTo("s2");
+      expect(
+          "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",
+          "The receiver of the reply",
+          reply.getTo(),
+          "s2");
       assertThat(reply.getPreVoteReply().getGranted())
-          .as("granted, because no leader was heard recently")
+          .withFailMessage(
+              "s1 has heard no leader recently, and s2 asked for a pre-vote with an equal log.\n"
+                  + "s1 refused, but should grant it.")
           .isTrue();
-      assertThat(reply.getTerm()).as("term of the grant: the requested one").isEqualTo(5);
-      assertThat(reply.getPreVoteReply().getRound()).as("round of the request").isEqualTo(7);
-      assertThat(server.core.describe()).isEqualTo(before);
+      expect(
+          "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",
+          "The term of the grant",
+          reply.getTerm(),
+          5);
+      expect(
+          "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",
+          "The round of the grant",
+          reply.getPreVoteReply().getRound(),
+          7);
+      expect(
+          "s1 is in term 4. s2 asked it for a pre-vote for term 5, in round 7.",
+          "The state of s1",
+          server.core.describe(),
+          before);
       assertThat(server.effects.wakeAt())
           .withFailMessage(
               "s1 granted a pre-vote. It moved its election timer, but should leave it unchanged.")
@@ -262,12 +335,23 @@ class PreVoteTest {
     void preVoteForAnOldTermIsRefusedWithTheCurrentTerm(long term) {
       ElectionFixture server = group(3).stored(4, "").start().passMinimumTimeout();
       server.receive(preVote("s2", term, term - 1, term - 1));
-      assertThat(server.grantedPreVote()).isFalse();
+      assertThat(server.grantedPreVote())
+          .withFailMessage(
+              "s1 is in term 4, and s2 asked for a pre-vote for term %d.\n"
+                  + "s1 granted it, but should refuse.",
+              term)
+          .isFalse();
       Envelope reply = server.sent(BodyCase.PRE_VOTE_REPLY).get(0);
-      assertThat(reply.getTerm())
-          .as("term of the refusal: that of the server that refuses")
-          .isEqualTo(4);
-      assertThat(reply.getPreVoteReply().getRound()).as("round of the request").isEqualTo(7);
+      expect(
+          "s1 is in term 4 and refused a pre-vote of round 7.",
+          "The term of the refusal",
+          reply.getTerm(),
+          4);
+      expect(
+          "s1 is in term 4 and refused a pre-vote of round 7.",
+          "The round of the refusal",
+          reply.getPreVoteReply().getRound(),
+          7);
     }
 
     @Points(1)
@@ -280,16 +364,26 @@ class PreVoteTest {
       server.receive(heartbeat("s3", 4));
       server.pass(T - 1).receive(preVote("s2", 9, 8, 9));
       assertThat(server.grantedPreVote())
-          .as("granted, although a leader was heard recently")
+          .withFailMessage(
+              "s1 heard its leader less than an election timeout ago.\n"
+                  + "It granted a pre-vote to s2, but should refuse.")
           .isFalse();
-      assertThat(server.sent(BodyCase.PRE_VOTE_REPLY).get(0).getTerm())
-          .as("term of the refusal: that of the server that refuses")
-          .isEqualTo(4);
+      expect(
+          "s1 is in term 4 and refused a pre-vote for term 9.",
+          "The term of the refusal",
+          server.sent(BodyCase.PRE_VOTE_REPLY).get(0).getTerm(),
+          4);
       server.pass(1).receive(preVote("s2", 9, 8, 9));
       assertThat(server.grantedPreVote())
-          .as("granted, one minimum election timeout after the last heartbeat")
+          .withFailMessage(
+              "s1 heard its leader a whole minimum election timeout ago.\n"
+                  + "It refused a pre-vote to s2, but should grant it.")
           .isTrue();
-      assertThat(server.core.currentTerm()).isEqualTo(4);
+      expect(
+          "s1 was in term 4 and granted a pre-vote for term 9.",
+          "The term of s1",
+          server.core.currentTerm(),
+          4);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.preVote;
 import static io.raftlessons.core.CoreFixture.requestVote;
 import static io.raftlessons.core.CoreFixture.vote;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.election.ElectionFixture.group;
 import static io.raftlessons.election.ElectionFixture.started;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +23,8 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
+import java.util.Arrays;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
@@ -47,18 +50,31 @@ class VotingTest {
       HarmlessFailure.throwIf(
           !server.granted(),
           "A server without a vote and without a leader refused s2, whose log equals its own. It must grant the vote.");
-      assertThat(server.granted()).isTrue();
+      assertThat(server.granted())
+          .withFailMessage("s2 asked s1 for its first vote. s1 refused, but should grant it.")
+          .isTrue();
       assertThat(kinds(server.effects))
           .withFailMessage(
               "s1 granted a vote and did %s.\n"
                   + "It should save the vote, answer after the sync, and report its new term.",
               kinds(server.effects))
           .containsExactly("SaveHardState", "SendAfterSync", "RoleChanged");
-      assertThat(server.effects.of(SaveHardState.class))
-          .containsExactly(new SaveHardState(hardState(1, "s2")));
+      expect(
+          "s1 granted its vote to s2 in term 1.",
+          "The list of saved states",
+          server.effects.of(SaveHardState.class),
+          List.of(new SaveHardState(hardState(1, "s2"))));
       SendAfterSync reply = server.effects.of(SendAfterSync.class).get(0);
-      assertThat(reply.envelope().getTo()).isEqualTo("s2");
-      assertThat(reply.envelope().getTerm()).isEqualTo(1);
+      expect(
+          "s1 granted its vote to s2 in term 1.",
+          "The receiver of the reply",
+          reply.envelope().getTo(),
+          "s2");
+      expect(
+          "s1 granted its vote to s2 in term 1.",
+          "The term of the reply",
+          reply.envelope().getTerm(),
+          1);
     }
 
     /** The term is already on disk, but the vote is not. */
@@ -85,9 +101,21 @@ class VotingTest {
 
       server.receive(requestVote("s3", 1));
 
-      assertThat(server.granted()).as("vote for s3 in a term in which s2 has the vote").isFalse();
-      assertThat(server.core.votedFor()).isEqualTo("s2");
-      assertThat(server.effects.of(SaveHardState.class)).isEmpty();
+      assertThat(server.granted())
+          .withFailMessage(
+              "s1 voted for s2, and s3 asked for a vote in the same term.\n"
+                  + "s1 granted it, but should refuse.")
+          .isFalse();
+      expect(
+          "s1 voted for s2, and s3 asked for a vote in the same term.",
+          "The vote of s1",
+          server.core.votedFor(),
+          "s2");
+      expect(
+          "s1 voted for s2, and s3 asked for a vote in the same term.",
+          "The list of saved states",
+          server.effects.of(SaveHardState.class),
+          List.of());
     }
 
     @Test
@@ -141,7 +169,12 @@ class VotingTest {
 
       server.receive(requestVote("s3", 1));
 
-      assertThat(server.granted()).isFalse();
+      assertThat(server.granted())
+          .withFailMessage(
+              "s1 voted for itself and stepped down. "
+                  + "Then s3 asked for a vote in the same term.\n"
+                  + "s1 granted it, but should refuse.")
+          .isFalse();
       assertThat(server.core.votedFor())
           .withFailMessage(
               "Candidate s1 heard the leader of its own term.\n"
@@ -180,10 +213,20 @@ class VotingTest {
       for (long seed = 0; seed < 1000; seed++) {
         ElectionFixture server = group(3).seed(seed).start();
         long timeout = server.effects.wakeAt() - server.now;
-        assertThat(timeout).isBetween(T, 2 * T - 1);
+        assertThat(timeout)
+            .withFailMessage(
+                "s1 started and drew an election timeout of %d ms, but should draw 150 to 300 ms.",
+                timeout / MS)
+            .isBetween(T, 2 * T - 1);
         tenths[(int) ((timeout - T) * 10 / T)]++;
       }
-      assertThat(IntStream.of(tenths).boxed()).allSatisfy(n -> assertThat(n).isBetween(60, 140));
+      assertThat(IntStream.of(tenths).boxed())
+          .withFailMessage(
+              "1000 servers drew an election timeout. "
+                  + "The tenths of the range got %s of them.\n"
+                  + "Each tenth should get 60 to 140.",
+              Arrays.toString(tenths))
+          .allSatisfy(n -> assertThat(n).isBetween(60, 140));
     }
 
     @Points(1)
@@ -204,8 +247,18 @@ class VotingTest {
                   + "It used %d different timeouts, but should draw a new one each time.",
               timeouts.size())
           .hasSize(50);
-      assertThat(timeouts.last()).isLessThan(2 * T);
-      assertThat(timeouts.first()).isGreaterThanOrEqualTo(T);
+      assertThat(timeouts.last())
+          .withFailMessage(
+              "The timer of s1 expired 50 times.\n"
+                  + "Its longest timeout was %d ms, but should be less than 300 ms.",
+              timeouts.last() / MS)
+          .isLessThan(2 * T);
+      assertThat(timeouts.first())
+          .withFailMessage(
+              "The timer of s1 expired 50 times.\n"
+                  + "Its shortest timeout was %d ms, but should be at least 150 ms.",
+              timeouts.first() / MS)
+          .isGreaterThanOrEqualTo(T);
     }
   }
 
@@ -248,8 +301,16 @@ class VotingTest {
       ElectionFixture server = group(3).stored(3, "").log(3, 3).start().passMinimumTimeout();
       long deadline = server.effects.wakeAt();
       server.receive(requestVote("s2", 4, 2, 9));
-      assertThat(server.granted()).isFalse();
-      assertThat(server.core.currentTerm()).isEqualTo(4);
+      assertThat(server.granted())
+          .withFailMessage(
+              "s2 asked for a vote with a log that ends in an older term.\n"
+                  + "s1 granted it, but should refuse.")
+          .isFalse();
+      expect(
+          "s1 was in term 3 and refused a vote request of term 4.",
+          "The term of s1",
+          server.core.currentTerm(),
+          4);
       server.assertTimerExpiresAt(deadline, "the refused vote");
     }
 
@@ -263,7 +324,11 @@ class VotingTest {
       long deadline = server.effects.wakeAt();
       server.receive(heartbeat("s2", 3));
       server.assertTimerExpiresAt(deadline, "the message of an old leader");
-      assertThat(server.core.leader()).isEmpty();
+      expect(
+          "s1 is in term 4 and got a heartbeat of term 3.",
+          "The leader that s1 knows",
+          server.core.leader(),
+          "");
     }
 
     @Test
@@ -330,8 +395,16 @@ class VotingTest {
                   + "s1 should %s the vote, but does not.",
               lastIndex, lastTerm, granted ? "grant" : "refuse")
           .isEqualTo(granted);
-      assertThat(voter.core.votedFor()).isEqualTo(granted ? "s2" : "");
-      assertThat(voter.core.currentTerm()).isEqualTo(4);
+      expect(
+          "s1 answered the vote request of s2.",
+          "The vote of s1",
+          voter.core.votedFor(),
+          granted ? "s2" : "");
+      expect(
+          "s1 was in term 3 and answered a vote request of term 4.",
+          "The term of s1",
+          voter.core.currentTerm(),
+          4);
     }
 
     /** The voter must compare its log at the moment of the vote, not an earlier state of it. */
@@ -348,7 +421,10 @@ class VotingTest {
       HarmlessFailure.throwIf(
           !voter.grantedPreVote(),
           "The voter refused a pre-vote, but the log of the candidate equals its own.");
-      assertThat(voter.grantedPreVote()).isTrue();
+      assertThat(voter.grantedPreVote())
+          .withFailMessage(
+              "s2 asked for a pre-vote with an equal log. s1 refused, but should grant it.")
+          .isTrue();
 
       log.append(3, 6);
       voter.receive(preVote("s2", 4, 2, 5));
@@ -358,11 +434,19 @@ class VotingTest {
                   + "s1 granted the pre-vote, but should refuse it.")
           .isFalse();
       voter.receive(requestVote("s2", 4, 2, 5));
-      assertThat(voter.granted()).isFalse();
+      assertThat(voter.granted())
+          .withFailMessage(
+              "The log of s1 grew to index 6 in term 3, and that of s2 ends at index 5 in term 2.\n"
+                  + "s1 granted the vote, but should refuse.")
+          .isFalse();
 
       log.append(3, 7);
       voter.receive(requestVote("s3", 4, 3, 6));
-      assertThat(voter.granted()).isFalse();
+      assertThat(voter.granted())
+          .withFailMessage(
+              "The log of s1 grew to index 7 in term 3, and that of s3 ends at index 6 in term 3.\n"
+                  + "s1 granted the vote, but should refuse.")
+          .isFalse();
     }
 
     @Test

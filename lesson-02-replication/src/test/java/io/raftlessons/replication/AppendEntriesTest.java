@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.kinds;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +17,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntriesReply;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the receiver of AppendEntries, in the order of the steps in Figure 2. */
@@ -34,30 +36,32 @@ class AppendEntriesTest {
     assertThat(f.reply().getSuccess())
         .withFailMessage("%s\nIt accepted the message, but should refuse it.", f.got())
         .isFalse();
-    assertThat(f.reply())
-        .as("fields of the refusal")
-        .isEqualTo(
-            AppendEntriesReply.newBuilder()
-                .setPrevLogIndex(prev)
-                .setCount(f.reply().getCount())
-                .setHintIndex(hintIndex)
-                .setHintTerm(hintTerm)
-                .setLastIndex(f.log.lastIndex())
-                .build());
+    expect(
+        f.got(),
+        "Its refusal",
+        f.reply(),
+        AppendEntriesReply.newBuilder()
+            .setPrevLogIndex(prev)
+            .setCount(f.reply().getCount())
+            .setHintIndex(hintIndex)
+            .setHintTerm(hintTerm)
+            .setLastIndex(f.log.lastIndex())
+            .build());
   }
 
   private void accepted(long prev, long count) {
     assertThat(f.reply().getSuccess())
         .withFailMessage("%s\nIt refused the message, but should accept it.", f.got())
         .isTrue();
-    assertThat(f.reply())
-        .as("fields of the acknowledgement")
-        .isEqualTo(
-            AppendEntriesReply.newBuilder()
-                .setSuccess(true)
-                .setPrevLogIndex(prev)
-                .setCount(count)
-                .build());
+    expect(
+        f.got(),
+        "Its acknowledgement",
+        f.reply(),
+        AppendEntriesReply.newBuilder()
+            .setSuccess(true)
+            .setPrevLogIndex(prev)
+            .setCount(count)
+            .build());
   }
 
   @Test
@@ -97,7 +101,7 @@ class AppendEntriesTest {
   void step2_heartbeatIsRefusedIfThePreviousEntryDiffers() {
     f.append(4, 3, 3, 3);
     refused(3, 2, 1);
-    assertThat(f.replication.commitIndex()).isZero();
+    expect(f.got(), "The commitIndex of s1", f.replication.commitIndex(), 0);
   }
 
   @Test
@@ -119,11 +123,13 @@ class AppendEntriesTest {
     accepted(1, 1);
     log(1, 3);
     LogWrite.WriteLog write = f.unsynced.remove();
-    assertThat(write.from()).isEqualTo(2);
-    assertThat(write.entries()).containsExactly(entry(2, 3));
-    assertThat(f.heard)
-        .as("events that LogListeners receive")
-        .containsExactly("truncated 2", "appended [2]");
+    expect(f.got(), "The first index that it writes", write.from(), 2);
+    expect(f.got(), "The list of entries that it writes", write.entries(), List.of(entry(2, 3)));
+    expect(
+        f.got(),
+        "The list of events for its LogListeners",
+        f.heard,
+        List.of("truncated 2", "appended [2]"));
   }
 
   /** Figure 2, AppendEntries step 3: any entry of a message can be the first that conflicts. */
@@ -174,7 +180,9 @@ class AppendEntriesTest {
     f.append(4, 1, 1, 0);
     accepted(1, 0);
     log(1, 1, 2);
-    assertThat(f.unsynced).isEmpty();
+    assertThat(f.unsynced)
+        .withFailMessage("%s\nIt wrote to its log, but should not.", f.got())
+        .isEmpty();
   }
 
   @Test
@@ -231,7 +239,7 @@ class AppendEntriesTest {
     HarmlessFailure.throwIf(
         f.replication.commitIndex() < 2,
         "A message with leaderCommit 3 contains entry 2, but the follower has not committed it.");
-    assertThat(f.replication.commitIndex()).isEqualTo(2);
+    expect(f.got(), "The commitIndex of s1", f.replication.commitIndex(), 2);
   }
 
   @Test

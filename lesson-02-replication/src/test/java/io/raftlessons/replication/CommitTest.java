@@ -2,6 +2,7 @@ package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.kinds;
 import static io.raftlessons.core.CoreFixture.servers;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,16 +48,45 @@ class CommitTest {
             f.terms())
         .containsExactly(1L, 2L, 3L);
     Entry noop = f.log.get(3);
-    assertThat(noop.getType()).isEqualTo(Entry.Type.NOOP);
-    assertThat(f.unsynced.element().entries()).containsExactly(noop);
+    expect(
+        "s1 became the leader with a log that ends at index 2 in term 2.",
+        "The type of entry 3",
+        noop.getType(),
+        Entry.Type.NOOP);
+    expect(
+        "s1 became the leader with a log that ends at index 2 in term 2.",
+        "The list of entries that it writes",
+        f.unsynced.element().entries(),
+        List.of(noop));
     for (String peer : List.of("s2", "s3")) {
       AppendEntries first = f.onlySentTo(peer);
-      assertThat(first.getPrevLogIndex()).isEqualTo(2);
-      assertThat(first.getPrevLogTerm()).isEqualTo(2);
-      assertThat(first.getEntriesList()).containsExactly(noop);
-      assertThat(first.getLeaderCommit()).isZero();
+      expect(
+          "s1 became the leader with a log that ends at index 2 in term 2.",
+          "The prevLogIndex of its first message",
+          first.getPrevLogIndex(),
+          2);
+      expect(
+          "s1 became the leader with a log that ends at index 2 in term 2.",
+          "The prevLogTerm of its first message",
+          first.getPrevLogTerm(),
+          2);
+      expect(
+          "s1 became the leader with a log that ends at index 2 in term 2.",
+          "The list of entries in its first message",
+          first.getEntriesList(),
+          List.of(noop));
+      expect(
+          "s1 became the leader with a log that ends at index 2 in term 2.",
+          "The leaderCommit of its first message",
+          first.getLeaderCommit(),
+          0);
     }
-    assertThat(kinds(f.effects)).containsOnly("SendNow", "WriteLog", "RoleChanged");
+    assertThat(kinds(f.effects))
+        .withFailMessage(
+            "s1 became the leader and did %s.\n"
+                + "It should send at once, write the no-op, and report its role.",
+            kinds(f.effects))
+        .containsOnly("SendNow", "WriteLog", "RoleChanged");
   }
 
   @Test
@@ -83,7 +113,7 @@ class CommitTest {
     ReplicationFixture f = group(3).electorate(electorate).start().lead();
     electorate.nonvoter("s4");
     f.hasAll("s2");
-    assertThat(commit(f)).as("commitIndex: of three voters only s2 has entry 1 on disk").isZero();
+    expect("Of three voters, only s2 has entry 1 on disk.", "The commitIndex of s1", commit(f), 0);
     f.persist();
     assertCommits(f, 1, "Two of three voters have entry 1 on disk");
   }
@@ -108,11 +138,19 @@ class CommitTest {
   @Test
   void singleVoterCommitsWhenTheEntryIsOnItsDisk() {
     ReplicationFixture f = group(1).start().lead();
-    assertThat(commit(f)).isZero();
+    expect(
+        "The only voter s1 appended entry 1, which is not on disk yet.",
+        "The commitIndex of s1",
+        commit(f),
+        0);
     f.persist();
     assertCommits(f, 1, "The only voter has entry 1 on disk");
     f.propose("a");
-    assertThat(commit(f)).isEqualTo(1);
+    expect(
+        "The only voter s1 has entry 1 on disk, but not entry 2.",
+        "The commitIndex of s1",
+        commit(f),
+        1);
     f.persist();
     assertCommits(f, 2, "The only voter has entry 2 on disk");
   }
@@ -133,7 +171,11 @@ class CommitTest {
             commit(f))
         .isZero();
     f.hasAll("s2");
-    assertThat(commit(f)).as("the same follower has answered twice").isZero();
+    expect(
+        "Of four servers, s1 and s2 have entry 1, and s2 acknowledged it twice.",
+        "The commitIndex of s1",
+        commit(f),
+        0);
     f.hasAll("s4");
     assertCommits(f, 1, "Three of four servers have entry 1 on disk");
   }
@@ -198,11 +240,17 @@ class CommitTest {
     f.persist();
     f.success("s2", 1, 1);
     assertCommits(f, 2, "The leader has entries 1 to 3 on disk, and s2 acknowledges entry 2");
-    assertThat(f.replication.progress("s2").matchIndex()).as("matchIndex of s2").isEqualTo(2);
+    expect(
+        "The leader has entries 1 to 3, and s2 acknowledged entry 2.",
+        "The matchIndex of s2",
+        f.replication.progress("s2").matchIndex(),
+        2);
     f.success("s2", 3, 1);
-    assertThat(f.replication.progress("s2").matchIndex())
-        .as("matchIndex of s2 after an answer for entry 4, which the leader does not have")
-        .isEqualTo(2);
+    expect(
+        "s2 acknowledged entry 2, and then entry 4, which the leader does not have.",
+        "The matchIndex of s2",
+        f.replication.progress("s2").matchIndex(),
+        2);
   }
 
   /**
@@ -217,24 +265,36 @@ class CommitTest {
   @Test
   void figure8_entryOfAnEarlierTermIsNotCommittedByCounting() {
     ReplicationFixture s1 = group(5).term(3).log(1, 2).start().lead();
-    assertThat(s1.terms()).containsExactly(1L, 2L, 4L);
+    expect(
+        "s1 had entries of the terms 1 and 2, and became the leader of term 4.",
+        "Its log, as terms,",
+        s1.terms(),
+        List.of(1L, 2L, 4L));
     s1.persist();
     s1.success("s2", 1, 1);
     s1.success("s3", 1, 1);
-    assertThat(s1.replication.progress("s3").matchIndex()).isEqualTo(2);
+    expect(
+        "s3 acknowledged entry 2.",
+        "The matchIndex of s3",
+        s1.replication.progress("s3").matchIndex(),
+        2);
     assertThat(commit(s1))
         .withFailMessage(
             "s1 leads term 4, and three of five servers have entry 2 of term 2.\n"
                 + "Its commitIndex is %d, but should stay 0.",
             commit(s1))
         .isZero();
-    assertThat(s1.handedOut).isEmpty();
+    assertThat(s1.handedOut)
+        .withFailMessage(
+            "A majority has entry 2 of an earlier term, but not the no-op.\n"
+                + "s1 handed out entries to apply, but should wait.")
+        .isEmpty();
 
     // Figure 8 (d): S5 is elected and replaces entry 2:2 by 2:3. No client was told that 2:2 was
     // committed.
     ReplicationFixture s3 = group(5).id("s3").term(4).log(1, 2).start();
     s3.append(5, 1, 1, 0, entry(2, 3));
-    assertThat(s3.terms()).containsExactly(1L, 3L);
+    expect(s3.got(), "Its log, as terms,", s3.terms(), List.of(1L, 3L));
 
     // A leader commits its own entry when three of five servers have it, although s1 lacks it.
     ReplicationFixture s5 = group(5).id("s5").term(3).log(1, 2).start().lead();

@@ -1,5 +1,6 @@
 package io.raftlessons.replication;
 
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static io.raftlessons.replication.ReplicationFixture.log;
@@ -259,10 +260,14 @@ class CompactionTest {
       throw new AssertionError(situation + "It tried to replace a committed entry." + advice, e);
     }
     HarmlessFailure.throwIf(!answer(f).getSuccess(), situation + "It refused." + advice);
-    assertThat(f.log.lastIndex()).isEqualTo(6);
+    expect(f.got(), "The last index of s1", f.log.lastIndex(), 6);
     f.append(3, 1, 1, 4, entry(2, 1));
-    assertThat(answer(f).getSuccess()).isTrue();
-    assertThat(answer(f).getCount()).isEqualTo(1);
+    assertThat(answer(f).getSuccess())
+        .withFailMessage(
+            "%s\nIt refused, but should accept an entry that it has committed and deleted.",
+            f.got())
+        .isTrue();
+    expect(f.got(), "The count in its answer", answer(f).getCount(), 1);
   }
 
   /** The entry at the end of the snapshot is committed, so the logs agree there. */
@@ -274,11 +279,20 @@ class CompactionTest {
   void hintOfARefusalIsNotBeforeTheBoundary() {
     ReplicationFixture f = followerWithCompactedLog();
     f.append(3, 5, 1, 4);
-    assertThat(answer(f).getSuccess()).isFalse();
-    assertThat(answer(f).getHintIndex())
-        .as("hint_index of a server that has no entries before 3")
-        .isEqualTo(3);
-    assertThat(answer(f).getHintTerm()).as("hint_term").isEqualTo(2);
+    assertThat(answer(f).getSuccess())
+        .withFailMessage(
+            "%s\nIt accepted, but should refuse, because its entry 5 has another term.", f.got())
+        .isFalse();
+    expect(
+        "s1 has deleted its entries up to 3:2 (index:term), and refused prevLog=5:1.",
+        "The hintIndex of the refusal",
+        answer(f).getHintIndex(),
+        3);
+    expect(
+        "s1 has deleted its entries up to 3:2 (index:term), and refused prevLog=5:1.",
+        "The hintTerm of the refusal",
+        answer(f).getHintTerm(),
+        2);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.message;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.appendEntries;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,7 +51,11 @@ class LogRepairTest {
   private void exchange(Effects first) {
     List<Envelope> wire = new ArrayList<>(toFollower(first));
     while (!wire.isEmpty()) {
-      assertThat(++messages).as("messages").isLessThan(500);
+      assertThat(++messages)
+          .withFailMessage(
+              "The leader sent 500 messages to repair one follower, and has not finished.\n"
+                  + "Each rejection should bring it closer to the last common entry.")
+          .isLessThan(500);
       Effects answer = follower.receive(wire.remove(0));
       List<Envelope> replies = CoreFixture.sent(answer, BodyCase.APPEND_ENTRIES_REPLY);
       follower.persist();
@@ -68,14 +73,35 @@ class LogRepairTest {
   }
 
   private void sameLogs() {
-    assertThat(follower.terms()).isEqualTo(leader.terms());
+    expect(
+        "The leader has stopped repairing s2.",
+        "The log of s2, as terms,",
+        follower.terms(),
+        leader.terms());
     for (long i = 1; i <= leader.log.lastIndex(); i++) {
-      assertThat(follower.log.get(i)).isEqualTo(leader.log.get(i));
+      assertThat(follower.log.get(i))
+          .withFailMessage(
+              "The leader has stopped repairing s2. "
+                  + "Entry %d of s2 differs, but should equal the leader's.",
+              i)
+          .isEqualTo(leader.log.get(i));
     }
     Progress progress = leader.replication.progress("s2");
-    assertThat(progress.state()).isEqualTo(Progress.State.REPLICATE);
-    assertThat(progress.matchIndex()).isEqualTo(leader.log.lastIndex());
-    assertThat(leader.replication.commitIndex()).isEqualTo(leader.log.lastIndex());
+    expect(
+        "The leader has stopped repairing s2.",
+        "The state of the Progress of s2",
+        progress.state(),
+        Progress.State.REPLICATE);
+    expect(
+        "The leader has stopped repairing s2.",
+        "The matchIndex of s2",
+        progress.matchIndex(),
+        leader.log.lastIndex());
+    expect(
+        "The leader has stopped repairing s2.",
+        "The commitIndex of s1",
+        leader.replication.commitIndex(),
+        leader.log.lastIndex());
   }
 
   private static long[] terms(String text) {
@@ -140,7 +166,11 @@ class LogRepairTest {
     start(LEADER, 7, new long[] {}, 1 << 20);
     exchange(leader.heartbeat());
     sameLogs();
-    assertThat(rejections).isEqualTo(1);
+    expect(
+        "The leader repaired a follower whose log was empty.",
+        "The number of rejections",
+        rejections,
+        1);
   }
 
   /**
@@ -191,7 +221,11 @@ class LogRepairTest {
     ReplicationFixture f = group(3).term(7).log(LEADER).start().lead();
     f.rejection("s2", 10, 4, 4);
     AppendEntries probe = f.onlySentTo("s2");
-    assertThat(probe.getPrevLogIndex()).isEqualTo(4);
+    expect(
+        "s2 rejected prevLogIndex 10, with the hint 4:4 (index:term).",
+        "The prevLogIndex of the next message",
+        probe.getPrevLogIndex(),
+        4);
     f.rejection("s2", 10, 4, 4);
     f.rejection("s2", 10, 2, 1);
     assertThat(f.sentTo("s2"))
@@ -202,8 +236,16 @@ class LogRepairTest {
     f.success("s2", 4, probe.getEntriesCount());
     f.rejection("s2", 4, 0, 0);
     f.rejection("s2", 10, 0, 0);
-    assertThat(f.sentTo("s2")).isEmpty();
-    assertThat(f.replication.progress("s2").nextIndex()).isEqualTo(12);
+    assertThat(f.sentTo("s2"))
+        .withFailMessage(
+            "s2 accepted the repair, and then two old rejections arrived.\n"
+                + "s1 sent another message, but should ignore them.")
+        .isEmpty();
+    expect(
+        "s2 accepted the repair, and then two old rejections arrived.",
+        "The nextIndex of s2",
+        f.replication.progress("s2").nextIndex(),
+        12);
   }
 
   /**

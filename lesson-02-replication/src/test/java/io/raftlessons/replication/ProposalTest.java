@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.MS;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,21 +41,52 @@ class ProposalTest {
   @Test
   void leaderAppendsACommandAndReturnsItsIndexAndTerm() {
     ReplicationFixture f = group(3).term(4).start().lead();
-    assertThat(f.propose("a")).isEqualTo(new Accepted(2, 5));
-    assertThat(f.propose("b")).isEqualTo(new Accepted(3, 5));
-    assertThat(f.log.get(2).getData().toStringUtf8()).isEqualTo("a");
-    assertThat(f.log.get(2).getType()).isEqualTo(Entry.Type.COMMAND);
+    expect(
+        "The leader of term 5 has only its no-op, and got the command a.",
+        "Its answer",
+        f.propose("a"),
+        new Accepted(2, 5));
+    expect(
+        "The leader of term 5 got the commands a and b.",
+        "Its answer for b",
+        f.propose("b"),
+        new Accepted(3, 5));
+    expect(
+        "The leader of term 5 got the commands a and b.",
+        "The data of entry 2",
+        f.log.get(2).getData().toStringUtf8(),
+        "a");
+    expect(
+        "The leader of term 5 got the commands a and b.",
+        "The type of entry 2",
+        f.log.get(2).getType(),
+        Entry.Type.COMMAND);
     ByteString extensions = ByteString.copyFromUtf8("x");
     f.step(s -> f.replication.propose(s, Entry.Type.BARRIER, ByteString.EMPTY, extensions));
-    assertThat(f.log.get(4).getType()).as("type of the entry").isEqualTo(Entry.Type.BARRIER);
-    assertThat(f.log.get(4).getExtensions()).as("extensions of the entry").isEqualTo(extensions);
-    assertThat(f.log.get(4).getTime()).as("log time of the entry").isEqualTo(1_000);
+    expect(
+        "The leader got a barrier with the extensions x, at the time 1000.",
+        "The type of the entry",
+        f.log.get(4).getType(),
+        Entry.Type.BARRIER);
+    assertThat(f.log.get(4).getExtensions())
+        .withFailMessage(
+            "The leader got a barrier with the extensions \"x\".\n"
+                + "The entry has the extensions \"%s\", but should keep the given ones.",
+            f.log.get(4).getExtensions().toStringUtf8())
+        .isEqualTo(extensions);
+    expect(
+        "The leader got a barrier with the extensions x, at the time 1000.",
+        "The log time of the entry",
+        f.log.get(4).getTime(),
+        1_000);
 
     Entry ahead = entry(1, 1).toBuilder().setTime(50_000).build();
     ReplicationFixture next = group(3).stored(List.of(ahead)).start().lead();
-    assertThat(next.log.get(2).getTime())
-        .as("log time of a no-op after an entry of time 50000")
-        .isEqualTo(50_000);
+    expect(
+        "s1 became the leader at the time 1000, and its last entry has the time 50000.",
+        "The log time of its no-op",
+        next.log.get(2).getTime(),
+        50_000);
   }
 
   @Test
@@ -185,17 +217,35 @@ class ProposalTest {
     f.step(Step::becomeFollower);
     f.lead();
     f.persist();
-    assertThat(f.propose(100)).as("first 100 of 250 bytes").isInstanceOf(Accepted.class);
-    assertThat(f.propose(100)).as("next 100 of 250 bytes").isInstanceOf(Accepted.class);
-    assertThat(f.propose(100)).as("third 100 of 250 bytes").isInstanceOf(Refused.class);
-    assertThat(f.log.lastIndex()).as("last index: refused commands are not appended").isEqualTo(6);
+    assertThat(f.propose(100))
+        .withFailMessage(
+            "s1 leads again, and got the first 100 of the 250 bytes that may be uncommitted.\n"
+                + "It refused them, but should not count the bytes of its earlier term.")
+        .isInstanceOf(Accepted.class);
+    assertThat(f.propose(100))
+        .withFailMessage(
+            "s1 leads again, and got the second 100 of the 250 bytes that may be uncommitted.\n"
+                + "It refused them, but should accept them.")
+        .isInstanceOf(Accepted.class);
+    assertThat(f.propose(100))
+        .withFailMessage(
+            "s1 got a third 100 bytes, although only 250 may be uncommitted.\n"
+                + "It accepted them, but should refuse.")
+        .isInstanceOf(Refused.class);
+    expect(
+        "s1 accepted the command at index 6 and refused the next one.",
+        "The last index of s1",
+        f.log.lastIndex(),
+        6);
 
     ReplicationFixture other = group(3).bounds(bounds(MIB, 200)).start().lead();
     ByteString half = ByteString.copyFrom(new byte[101]);
     other.step(s -> other.replication.propose(s, Entry.Type.COMMAND, half, half));
-    assertThat(other.log.lastIndex())
-        .as("last index: the limit applies to data and extensions together")
-        .isEqualTo(1);
+    expect(
+        "s1 got 101 bytes of data and 101 of extensions. " + "The limit for both together is 200.",
+        "The last index of s1",
+        other.log.lastIndex(),
+        1);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.message;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.appendEntries;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,11 +62,25 @@ class ReadsTest {
         .isEmpty();
     for (String peer : List.of("s2", "s3", "s4", "s5")) {
       AppendEntries question = f.onlySentTo(peer);
-      assertThat(question.getReadRound()).isEqualTo(1);
-      assertThat(question.getEntriesList()).isEmpty();
-      assertThat(question.getPrevLogIndex()).isEqualTo(1);
+      expect(
+          "Leader s1 got its first read. All followers have its log, which ends at index 1.",
+          "The readRound of its message",
+          question.getReadRound(),
+          1);
+      expect(
+          "Leader s1 got its first read. All followers have its log, which ends at index 1.",
+          "The list of entries in its message",
+          question.getEntriesList(),
+          List.of());
+      expect(
+          "Leader s1 got its first read. All followers have its log, which ends at index 1.",
+          "The prevLogIndex of its message",
+          question.getPrevLogIndex(),
+          1);
     }
-    assertThat(f.unsynced).as("writes to the log").isEmpty();
+    assertThat(f.unsynced)
+        .withFailMessage("Leader s1 got a read. It wrote to its log, but should not.")
+        .isEmpty();
     f.answersRound("s4", 1);
     assertThat(f.readAnswers())
         .withFailMessage(
@@ -73,9 +88,17 @@ class ReadsTest {
                 + "The leader answered it, but should wait for a third.")
         .isEmpty();
     f.answersRound("s4", 1);
-    assertThat(f.readAnswers()).as("answers after the same follower answered twice").isEmpty();
+    expect(
+        "s1 leads five servers, and only s4 has answered the round of a read, twice.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.answersRound("s9", 1);
-    assertThat(f.readAnswers()).as("answers after a server outside the group answered").isEmpty();
+    expect(
+        "s1 leads five servers. Only s4 and a nonmember have answered the round of a read.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.answersRound("s2", 1);
     HarmlessFailure.throwIf(
         f.readAnswers().isEmpty(),
@@ -87,7 +110,11 @@ class ReadsTest {
             f.readAnswers())
         .containsExactly(new ReadReady(7, 1));
     f.answersRound("s3", 1);
-    assertThat(f.readAnswers()).as("answers after the read was already answered").isEmpty();
+    expect(
+        "s1 has confirmed a read, and then got another answer for its round.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
   }
 
   @Test
@@ -133,18 +160,34 @@ class ReadsTest {
         .isEmpty();
     f.answersRound("s2", 0);
     f.hasAll("s3");
-    assertThat(f.readAnswers()).isEmpty();
+    expect(
+        "s2 and s3 answered messages that s1 had sent before the read.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.answersRound("s2", 1);
     HarmlessFailure.throwIf(
         f.readAnswers().isEmpty(),
         "A majority has answered the round of a read, but the leader has not confirmed the read.");
-    assertThat(f.readAnswers()).containsExactly(new ReadReady(1, 1));
+    expect(
+        "s2 answered the round of read 1, which makes a majority.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of(new ReadReady(1, 1)));
     f.read(2);
     f.answersRound("s2", 1);
     f.answersRound("s3", 1);
-    assertThat(f.readAnswers()).isEmpty();
+    expect(
+        "s1 started round 2 for read 2, and s2 and s3 answered round 1.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.answersRound("s3", 2);
-    assertThat(f.readAnswers()).containsExactly(new ReadReady(2, 1));
+    expect(
+        "s3 answered the round of read 2, which makes a majority.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of(new ReadReady(2, 1)));
   }
 
   /** A late answer to a heartbeat does not undo the answer to a read round. */
@@ -239,25 +282,56 @@ class ReadsTest {
   void readWaitsForTheFirstCommitOfTheTerm() {
     ReplicationFixture f = group(3).log(1, 1).start().lead();
     f.read(1);
-    assertThat(committedInOwnTerm(f)).isFalse();
+    assertThat(committedInOwnTerm(f))
+        .withFailMessage(
+            "No follower has the no-op of the new leader s1.\n"
+                + "s1 counts an entry of its term as committed, but should not.")
+        .isFalse();
     assertThat(f.sentTo("s2"))
         .withFailMessage(
             "s1 got a read before the first commit of its term.\n"
                 + "It started a round, but should wait for that commit.")
         .isEmpty();
     f.receive(answer(f, "s2", 1, 0));
-    assertThat(f.replication.commitIndex()).isZero();
-    assertThat(f.readAnswers()).isEmpty();
+    expect(
+        "The new leader s1 got a read and an answer of s2. Its own no-op is not on disk.",
+        "The commitIndex of s1",
+        f.replication.commitIndex(),
+        0);
+    expect(
+        "The new leader s1 got a read and an answer of s2. Its own no-op is not on disk.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.persist();
-    assertThat(f.replication.commitIndex()).isEqualTo(3);
-    assertThat(committedInOwnTerm(f)).isTrue();
-    assertThat(f.onlySentTo("s2").getReadRound()).isEqualTo(1);
-    assertThat(f.readAnswers()).isEmpty();
+    expect(
+        "s1 and s2 have the no-op at index 3 on disk, and a read waits.",
+        "The commitIndex of s1",
+        f.replication.commitIndex(),
+        3);
+    assertThat(committedInOwnTerm(f))
+        .withFailMessage(
+            "s1 committed its no-op. It counts no entry of its term as committed, but should.")
+        .isTrue();
+    expect(
+        "s1 and s2 have the no-op at index 3 on disk, and a read waits.",
+        "The readRound of the message to s2",
+        f.onlySentTo("s2").getReadRound(),
+        1);
+    expect(
+        "s1 committed its no-op, and no follower has answered the round of the read.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.answersRound("s2", 1);
     HarmlessFailure.throwIf(
         f.readAnswers().isEmpty(),
         "A majority has answered the round of a read, but the leader has not confirmed the read.");
-    assertThat(f.readAnswers()).containsExactly(new ReadReady(1, 3));
+    expect(
+        "s1 committed its no-op, and s2 answered the round of the read.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of(new ReadReady(1, 3)));
   }
 
   /** Figure 8: an entry of an earlier term is not committed, although a majority has it. */
@@ -302,23 +376,39 @@ class ReadsTest {
   void singleVoterConfirmsItsReads() {
     ReplicationFixture f = group(1).start().lead();
     f.read(1);
-    assertThat(f.readAnswers()).as("answers before the no-op is on disk").isEmpty();
+    expect(
+        "The only voter s1 got a read before its no-op was on disk.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.persist();
-    assertThat(f.readAnswers()).containsExactly(new ReadReady(1, 1));
+    expect(
+        "The only voter s1 has its no-op on disk, and a read waits.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of(new ReadReady(1, 1)));
     f.read(2, 3);
-    assertThat(f.readAnswers())
-        .as("two reads of one step, at a leader without followers")
-        .containsExactly(new ReadReady(2, 1), new ReadReady(3, 1));
-    assertThat(f.reads.counts()).as("rounds and reads").isEqualTo(new Reads.Counts(2, 3));
+    expect(
+        "The only voter s1 got two reads in one step.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of(new ReadReady(2, 1), new ReadReady(3, 1)));
+    expect(
+        "The only voter s1 got one read, and then two reads in one step.",
+        "The count of rounds and reads",
+        f.reads.counts(),
+        new Reads.Counts(2, 3));
 
     ReplicationFixture three = group(3).start().leadSettled();
     three.replication.startRoundsWithHeartbeats();
     three.read(1);
     three.heartbeat();
     three.answersRound("s2", 2);
-    assertThat(three.readAnswers())
-        .as("a read of round 1, when s2 answers round 2")
-        .containsExactly(new ReadReady(1, 1));
+    expect(
+        "A read waits for round 1, and s2 answered round 2, which makes a majority.",
+        "The list of read results",
+        three.readAnswers(),
+        List.of(new ReadReady(1, 1)));
   }
 
   @Test
@@ -341,11 +431,15 @@ class ReadsTest {
     ReplicationFixture follower = group(3).start();
     follower.append(4, 0, 0, 0);
     follower.read(2);
-    assertThat(withoutTexts(follower.readAnswers()))
-        .as("a read at a follower")
-        .containsExactly(failed(2, Reason.NOT_LEADER, "s2"));
+    expect(
+        "s1 follows s2 and got a read.",
+        "The list of read results",
+        withoutTexts(follower.readAnswers()),
+        List.of(failed(2, Reason.NOT_LEADER, "s2")));
     assertThat(follower.core.describe())
-        .as("state of a follower without waiting reads")
+        .withFailMessage(
+            "Follower s1 refused a read, and has %s.\nIt should keep no waiting read.",
+            follower.core.describe())
         .doesNotContain("reads");
 
     Gate gate =
@@ -357,16 +451,22 @@ class ReadsTest {
         };
     ReplicationFixture closed = group(3).gate(gate).start().leadSettled();
     closed.read(1);
-    assertThat(closed.readAnswers())
-        .as("a read that the gate refuses")
-        .containsExactly(new ReadFailed(1, Reason.BUSY, "closed for the moment", "s1"));
-    assertThat(closed.sentTo("s2")).as("messages for a refused read").isEmpty();
+    expect(
+        "Leader s1 got a read that the gate refuses.",
+        "The list of read results",
+        closed.readAnswers(),
+        List.of(new ReadFailed(1, Reason.BUSY, "closed for the moment", "s1")));
+    assertThat(closed.sentTo("s2"))
+        .withFailMessage("The gate refused a read. s1 sent a message for it, but should send none.")
+        .isEmpty();
 
     ReplicationFixture full = group(3).start().leadSettled();
     full.read(LongStream.range(0, 20_001).toArray());
-    assertThat(withoutTexts(full.readAnswers()))
-        .as("one read more than the limit")
-        .containsExactly(failed(20_000, Reason.BUSY, "s1"));
+    expect(
+        "Leader s1 got 20001 reads, which is one more than the limit.",
+        "The list of read results",
+        withoutTexts(full.readAnswers()),
+        List.of(failed(20_000, Reason.BUSY, "s1")));
   }
 
   /**
@@ -384,8 +484,16 @@ class ReadsTest {
     f.read(1);
     f.read(2);
     f.append(term + 1, 1, term, 1);
-    assertThat(f.core.role()).isEqualTo(Role.FOLLOWER);
-    assertThat(withoutTexts(f.readAnswers())).containsExactly(lost(1, "s2"), lost(2, "s2"));
+    expect(
+        "s1 had two waiting reads and heard the leader s2 of a later term.",
+        "The role of s1",
+        f.core.role(),
+        Role.FOLLOWER);
+    expect(
+        "s1 had two waiting reads and heard the leader s2 of a later term.",
+        "The list of read results",
+        withoutTexts(f.readAnswers()),
+        List.of(lost(1, "s2"), lost(2, "s2")));
     f.receive(
         message(
             "s3",
@@ -393,12 +501,25 @@ class ReadsTest {
             Envelope.newBuilder()
                 .setAppendEntriesReply(
                     AppendEntriesReply.newBuilder().setSuccess(true).setReadRound(1))));
-    assertThat(f.readAnswers()).isEmpty();
+    expect(
+        "s1 stepped down, and then got a late answer for the round of its failed reads.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
     f.lead();
     f.persist();
     f.hasAll("s3");
-    assertThat(f.readAnswers()).isEmpty();
-    assertThat(f.core.describe()).doesNotContain("round", "reads");
+    expect(
+        "s1 leads again, and got no read in this term.",
+        "The list of read results",
+        f.readAnswers(),
+        List.of());
+    assertThat(f.core.describe())
+        .withFailMessage(
+            "s1 leads again, and has %s.\n"
+                + "It should keep no round and no read of its earlier term.",
+            f.core.describe())
+        .doesNotContain("round", "reads");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.hardState;
 import static io.raftlessons.core.CoreFixture.servers;
 import static io.raftlessons.core.CoreFixture.vote;
+import static io.raftlessons.course.Expectations.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -374,7 +375,7 @@ final class ReplicationFixture {
         receive(vote(peer, core.currentTerm(), true));
       }
     }
-    assertThat(core.role()).isEqualTo(Role.LEADER);
+    expect(core.self() + " campaigned and got all votes.", "Its role", core.role(), Role.LEADER);
     return this;
   }
 
@@ -455,7 +456,11 @@ final class ReplicationFixture {
   /** Returns the only message that the last step sent to a follower. */
   AppendEntries onlySentTo(String peer) {
     List<AppendEntries> sent = sentTo(peer);
-    assertThat(sent).hasSize(1);
+    assertThat(sent)
+        .withFailMessage(
+            "In its last step, the leader sent %d AppendEntries to %s, but should send one.",
+            sent.size(), peer)
+        .hasSize(1);
     return sent.get(0);
   }
 
@@ -471,7 +476,10 @@ final class ReplicationFixture {
 
   private AppendEntriesReply replyWithTime() {
     List<Envelope> replies = CoreFixture.sent(effects, BodyCase.APPEND_ENTRIES_REPLY);
-    assertThat(replies).hasSize(1);
+    assertThat(replies)
+        .withFailMessage(
+            () -> got() + "\nIt sent " + replies.size() + " replies, but should send one.")
+        .hasSize(1);
     return replies.get(0).getAppendEntriesReply();
   }
 

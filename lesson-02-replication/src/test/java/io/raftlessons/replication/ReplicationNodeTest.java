@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import static io.raftlessons.core.CoreFixture.heartbeat;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.NodeFixture.outcome;
 import static io.raftlessons.replication.ReplicationFixture.appendEntries;
 import static io.raftlessons.replication.ReplicationFixture.entry;
@@ -46,15 +47,35 @@ class ReplicationNodeTest {
         .withFailMessage(
             "No follower has the command yet. The leader answered its client, but should wait for the commit.")
         .isNotDone();
-    assertThat(f.machine.applied).isEmpty();
+    expect(
+        "No follower has acknowledged the commands a and b.",
+        "The list of applied commands",
+        f.machine.applied,
+        List.of());
     f.acknowledge(2);
     f.host.settle();
-    assertThat(outcome(a)).isEqualTo("2 A");
-    assertThat(b).isNotDone();
+    expect(
+        "A majority has the command a at index 2.",
+        "Its outcome (index and result)",
+        outcome(a),
+        "2 A");
+    assertThat(b)
+        .withFailMessage(
+            "A majority has the command a, but not b.\n"
+                + "The leader answered b, but should wait for its commit.")
+        .isNotDone();
     f.acknowledge(3);
     f.host.settle();
-    assertThat(outcome(b)).isEqualTo("3 B");
-    assertThat(f.machine.applied).containsExactly("a", "b");
+    expect(
+        "A majority has the command b at index 3.",
+        "Its outcome (index and result)",
+        outcome(b),
+        "3 B");
+    expect(
+        "A majority has the command b at index 3.",
+        "The list of applied commands",
+        f.machine.applied,
+        List.of("a", "b"));
   }
 
   @Test

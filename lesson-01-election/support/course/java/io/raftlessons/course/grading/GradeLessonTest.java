@@ -99,9 +99,8 @@ class GradeLessonTest {
             "Lesson 1: 0 of 1 tests green. The other tests were not run",
             "majority of votes makes a leader (exercise 1.4, rule CAN-2)",
             "  a group of 2 needs 1 more votes:",
-            "  [it has 1 of 2 votes, including its own (all members vote)]",
-            "  expected: CANDIDATE",
-            "  but was: LEADER",
+            "  s1 has 1 of 2 votes, including its own (all members vote).",
+            "  The role of s1 is LEADER, but should be CANDIDATE.",
             "  printed: counted [s1]",
             "  printed: counted [s1]",
             "  printed: counted [s1]");
