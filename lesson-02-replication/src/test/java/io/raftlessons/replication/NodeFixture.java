@@ -159,7 +159,11 @@ final class NodeFixture {
 
   /** Returns the outcome of a read as text: its result, or the exception's name and message. */
   static String readOutcome(CompletableFuture<?> future) {
-    assertThat(future).as("completed").isDone();
+    assertThat(future)
+        .withFailMessage(
+            "The server has what it needs to answer a client.\n"
+                + "The client still waits, but should have its answer.")
+        .isDone();
     return future
         .handle(
             (result, thrown) -> {
