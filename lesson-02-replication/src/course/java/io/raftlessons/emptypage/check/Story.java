@@ -67,6 +67,24 @@ public record Story(
         List.of());
   }
 
+  /**
+   * Reports a call that blocks. The story has no moves, because the play would block, too.
+   *
+   * @param place the student's lines, as {@link WatchedServer#place} returns them
+   */
+  public static Story ofBlockedCall(String place) {
+    return new Story(
+        Rule.CALLS_RETURN,
+        "Your code blocks"
+            + place
+            + ". All servers share one thread, so no time passes and no message arrives until the call returns."
+            + " Do not sleep, wait or read input. To let time pass, count the calls of tick. To wait for an answer, return, and handle the answer in receive.",
+        0,
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
   static Story notRepeatable() {
     return new Story(
         Rule.REPEATABLE,

@@ -148,11 +148,13 @@ public final class WatchedServer {
       call.run();
       leader = running().isLeader();
     } catch (EndlessLoop loop) {
-      throw Rule.CALLS_RETURN.broken("%s is in an endless loop%s.", this, place(loop));
+      throw Rule.CALLS_RETURN.broken(
+          "%s is in an endless loop%s.", this, place(loop.getStackTrace()));
     } catch (StackOverflowError overflow) {
-      throw Rule.CALLS_RETURN.broken("%s is in an endless recursion%s.", this, place(overflow));
+      throw Rule.CALLS_RETURN.broken(
+          "%s is in an endless recursion%s.", this, place(overflow.getStackTrace()));
     } catch (RuntimeException | AssertionError | LinkageError e) {
-      throw Rule.NO_EXCEPTION.broken("%s throws%s: %s", this, place(e), e);
+      throw Rule.NO_EXCEPTION.broken("%s throws%s: %s", this, place(e.getStackTrace()), e);
     }
     if (leader) {
       mayRestartTimer();
@@ -160,10 +162,10 @@ public final class WatchedServer {
     }
   }
 
-  /** Returns the innermost lines of the student's code in a stack trace. */
-  private static String place(Throwable thrown) {
+  /** Returns the innermost lines of the student's code in a stack trace, or "" if it has none. */
+  public static String place(StackTraceElement[] stack) {
     List<String> lines = new ArrayList<>();
-    for (StackTraceElement frame : thrown.getStackTrace()) {
+    for (StackTraceElement frame : stack) {
       String type = frame.getClassName();
       if (type.matches("io\\.raftlessons\\.emptypage\\.(?!RaftServer\\b)\\w+(\\$.*)?")
           && lines.size() < 2) {

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
@@ -20,7 +21,7 @@ final class Grading {
   private final PrintStream out;
 
   /** Whether the solution has printed anything. */
-  private boolean printed;
+  private volatile boolean printed;
 
   Grading(RaftClass solution, StoryFile storyFile, PrintStream out) {
     this.solution = solution;
@@ -29,9 +30,17 @@ final class Grading {
   }
 
   /** Grades stages up to the first one that fails. Returns whether all have passed. */
-  boolean grade(List<Goal> goals) throws IOException {
+  boolean grade(List<Goal> goals) throws IOException, InterruptedException {
     Factory factory = solution.factory();
-    Map<String, String> staticFields = solution.staticFields();
+    Map<String, String> staticFields =
+        BlockingLimit.run(
+            solution::staticFields,
+            place -> {
+              throw new UsageException(
+                  "the initializer of a static field blocks"
+                      + place
+                      + ". Do not sleep, wait or read input");
+            });
     storyFile.delete();
     int points = 0;
     boolean passed = true;
@@ -95,7 +104,7 @@ final class Grading {
         .toList();
   }
 
-  private Verdict checkSilently(Factory factory, Goal goal) {
+  private Verdict checkSilently(Factory factory, Goal goal) throws InterruptedException {
     PrintStream systemOut = System.out;
     PrintStream systemErr = System.err;
     PrintStream hidden =
@@ -114,7 +123,9 @@ final class Grading {
     System.setOut(hidden);
     System.setErr(hidden);
     try {
-      return Checker.check(factory, goal);
+      return BlockingLimit.run(
+          () -> Checker.check(factory, goal),
+          place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
     } finally {
       System.setOut(systemOut);
       System.setErr(systemErr);

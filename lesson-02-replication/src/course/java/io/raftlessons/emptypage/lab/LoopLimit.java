@@ -29,9 +29,15 @@ public final class LoopLimit {
 
   /** Counts a turn of a loop. The code that {@link #addTo} returns calls this method. */
   public static void turn() {
+    BlockingLimit.endIfAbandoned();
     if (++turns > MAX_TURNS_PER_CALL) {
       throw new EndlessLoop();
     }
+  }
+
+  private static void beginCall() {
+    BlockingLimit.endIfAbandoned();
+    turns = 0;
   }
 
   /** Returns a class file that calls {@link #turn} before each backward jump. */
@@ -57,7 +63,7 @@ public final class LoopLimit {
   /** Returns a factory of the same servers, in which each call begins a new count. */
   static Factory perCall(Factory factory) {
     return (me, servers, saved, outside) -> {
-      turns = 0;
+      beginCall();
       return new CountedServer(factory.start(me, servers, saved, outside));
     };
   }
@@ -88,13 +94,13 @@ public final class LoopLimit {
   private record CountedServer(RaftServer server) implements RaftServer {
     @Override
     public void tick() {
-      turns = 0;
+      beginCall();
       server.tick();
     }
 
     @Override
     public void receive(int from, Message message) {
-      turns = 0;
+      beginCall();
       server.receive(from, message);
     }
 
@@ -105,7 +111,7 @@ public final class LoopLimit {
 
     @Override
     public void propose(String command) {
-      turns = 0;
+      beginCall();
       server.propose(command);
     }
   }

@@ -20,7 +20,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code ./lab raft} on copies of PlainRaft with one mistake each. */
 class RaftCommandTest {
@@ -106,6 +110,23 @@ class RaftCommandTest {
   void endlessLoopNamesItsLine() throws IOException {
     write("votes.clear();", "while (me >= 0) { votes.clear(); }");
     assertThat(lab("1")).contains("endless loop in campaign " + lineOf("while (me"));
+  }
+
+  /** The short sleep ends each time, but thousands of runs would take hours. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Thread.sleep(20);",
+        "synchronized (this) { wait(); }",
+        "java.nio.channels.Pipe.open().source().read(java.nio.ByteBuffer.allocate(1));"
+      })
+  @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
+  void blockingCallNamesItsLineAndWhatToDoInstead(String blocking) throws IOException {
+    write(TICK, TICK + "\ntry { " + blocking + " } catch (Exception e) { return; }");
+    assertThat(lab())
+        .containsSubsequence(
+            "FAILED", "waits", "blocks in tick " + lineOf(blocking), "count the calls of tick");
+    assertThat(passed).isFalse();
   }
 
   @Test
