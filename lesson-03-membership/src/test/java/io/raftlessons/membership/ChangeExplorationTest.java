@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -160,7 +161,9 @@ class ChangeExplorationTest {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    assertThat(changes.sum()).isPositive();
+    HarmlessFailure.throwIf(
+        changes.sum() == 0,
+        "The leader makes no change in any run, even after it has committed an entry of its term.");
   }
 
   /**

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.ReplicationConfig;
@@ -81,6 +82,7 @@ class ChangesTest {
     MembershipFixture f = group(3).start().leadSettled();
     long first = f.addNonvoter("s4");
     long second = f.remove("s3");
+    ChangeProgress.expectEntry(f, 3, "s1 got a change, and no other change is open.");
     assertThat(f.latest())
         .withFailMessage(
             "s1 got two changes, and the first is not committed.\n"
@@ -99,6 +101,8 @@ class ChangesTest {
         f.log.lastIndex(),
         3);
     f.hasAll("s2");
+    ChangeProgress.expectAnswer(f, first);
+    ChangeProgress.expectEntry(f, 4, "The first of two changes is committed.");
     expect(
         "s1 got two changes, and a majority has only the first.",
         "The answer to the first change",
@@ -115,6 +119,7 @@ class ChangesTest {
         f.answer(second),
         "");
     f.replicate();
+    ChangeProgress.expectAnswer(f, second);
     expect(
         "s1 got two changes, and all servers have both.",
         "The answer to the second change",
@@ -148,12 +153,14 @@ class ChangesTest {
         f.latest(),
         "s1 s2 s3 s4");
     f.hasAll("s3");
+    ChangeProgress.expectEntry(f, 3, "s1 has committed an entry of its term, and a change waits.");
     expect(
         "The removal of s4 waited for the no-op, which three of four servers have.",
         "The configuration of s1",
         f.latest(),
         "s1 s2 s3");
     f.replicate();
+    ChangeProgress.expectAnswer(f, remove);
     expect(
         "All servers have the removal of s4.",
         "The answer to the change",
@@ -203,6 +210,7 @@ class ChangesTest {
         f.answer(remove),
         "");
     f.hasAll("s2");
+    ChangeProgress.expectAnswer(f, remove);
     expect(
         "The new voters s1 and s2 have the removal of s3 on disk.",
         "The answer to the change",
@@ -235,6 +243,8 @@ class ChangesTest {
         f.core.role(),
         Role.CANDIDATE);
     f.receive(MembershipFixture.vote("s4", 3));
+    HarmlessFailure.throwIf(
+        f.core.role() == Role.CANDIDATE, "s1 has three of five votes. It must become the leader.");
     expect(
         "s1 has three votes, and its newest configuration has five voters.",
         "The role of s1",
@@ -455,12 +465,15 @@ class ChangesTest {
         f.latest(),
         "s1 s2 s3");
     f.replicate();
+    ChangeProgress.expectEntry(f, 4, "A change waits, and the log has room again.");
     expect(
         "The removal of s3 waited for room in the log, and the log has room again.",
         "The configuration of s1",
         f.latest(),
         "s1 s2");
     f.replicate();
+    ChangeProgress.expectAnswer(f, first);
+    ChangeProgress.expectAnswer(f, second);
     expect(
         "All servers have the removal of s3. The second change removes the unknown s9.",
         "The answer to the first change",

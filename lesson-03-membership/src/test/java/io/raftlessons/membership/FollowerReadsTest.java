@@ -12,6 +12,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.ReadEffect.ReadFailed;
@@ -276,6 +277,10 @@ class FollowerReadsTest {
     long first = f.sent(BodyCase.APPEND_ENTRIES).get(0).getAppendEntries().getReadRound();
     for (String follower : List.of("s2", "s4")) {
       f.ask(follower, 9);
+      HarmlessFailure.throwIf(
+          f.toldTo(follower).equals(List.of(reply(9, false, 0))),
+          "%s asked s1 for a read index. s1 leads and refused, but should ask a quorum."
+              .formatted(follower));
       assertThat(f.toldTo(follower))
           .withFailMessage(
               "%s asked s1 for a read index.\n"
@@ -295,6 +300,9 @@ class FollowerReadsTest {
             "s2 and s4 asked for a read index after the confirmed round had started.\n"
                 + "s1 answered, but should wait for the next round.")
         .isEmpty();
+    HarmlessFailure.throwIf(
+        f.sent(BodyCase.APPEND_ENTRIES).isEmpty(),
+        "Two followers wait for a read index. s1 started no round for them, but should.");
     long second = f.sent(BodyCase.APPEND_ENTRIES).get(0).getAppendEntries().getReadRound();
     f.answer("s2", second);
     assertThat(f.sent(BodyCase.READ_INDEX_REPLY))
@@ -303,6 +311,12 @@ class FollowerReadsTest {
                 + "s1 answered, but should wait for a quorum.")
         .isEmpty();
     f.answer("s3", second);
+    for (String follower : List.of("s2", "s4")) {
+      HarmlessFailure.throwIf(
+          f.toldTo(follower).isEmpty(),
+          "A quorum has confirmed s1. %s still waits for its read index, but should get it."
+              .formatted(follower));
+    }
     expect(
         "Three of five voters have confirmed the round for s2 and s4.",
         "The list of answers to s2",

@@ -15,6 +15,7 @@ import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
@@ -38,9 +39,13 @@ class LeavingTest {
   void leaderThatRemovesItselfDoesNotCountItself() {
     MembershipFixture f = group(3).start().leadSettled();
     long remove = f.remove("s1");
+    ChangeProgress.expectEntry(f, 3, "s1 got a change, and no other change is open.");
     expect("Leader s1 was asked to remove itself.", "The configuration of s1", f.latest(), "s2 s3");
     f.persist();
     f.hasAll("s2");
+    HarmlessFailure.throwIf(
+        f.core.role() != Role.LEADER && f.replication.commitIndex() < 3,
+        "The removal of s1 is not committed. s1 stepped down, but should lead until the commit.");
     assertThat(f.core.role())
         .withFailMessage(
             "Of the new voters s2 and s3, only s2 has the removal of s1.\n"
@@ -53,11 +58,15 @@ class LeavingTest {
         f.answer(remove),
         "");
     f.hasAll("s3");
+    ChangeProgress.expectAnswer(f, remove);
     expect(
         "s2 and s3 have acknowledged the removal of s1.",
         "The answer to the change",
         f.answer(remove),
         "3: s2 s3");
+    HarmlessFailure.throwIf(
+        f.core.role() == Role.LEADER,
+        "The removal of s1 is committed. s1 still leads, but should step down.");
     expect(
         "s2 and s3 have acknowledged the removal of s1.",
         "The role of s1",

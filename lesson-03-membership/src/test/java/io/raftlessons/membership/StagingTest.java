@@ -264,6 +264,7 @@ class StagingTest {
         new ReplicationConfig(1 << 20, 100, 1 << 20, 200, 150, 1 << 20, 1 << 20);
     MembershipFixture full = group(3).bounds(tight).start().leadSettled();
     long add = full.addVoter("s4");
+    ChangeProgress.expectEntry(full, 3, "s1 got a change, and no other change is open.");
     full.persist();
     full.hasAll("s2");
     full.propose("x".repeat(150));
@@ -274,12 +275,14 @@ class StagingTest {
         full.latest(),
         "s1 s2 s3 s4(nonvoter)");
     full.replicate();
+    ChangeProgress.expectEntry(full, 5, "s4 has caught up, and the log has room again.");
     assertThat(full.latest())
         .withFailMessage(
             "s4 has caught up, and the log has room again. s1 uses %s, but should use s1 s2 s3 s4.",
             full.latest())
         .isEqualTo("s1 s2 s3 s4");
     full.replicate();
+    ChangeProgress.expectAnswer(full, add);
     expect(
         "All servers have the promotion of s4.",
         "The answer to the change",

@@ -99,8 +99,10 @@ class InstallTest {
     takeSnapshots(group, deposed.id());
     group.cutOff.clear();
     group.run(3_000);
-    assertThat(group.chunks).isPositive();
     assertAllHaveAll(group, "state at the end");
+    HarmlessFailure.throwIf(
+        group.chunks == 0,
+        "The former leader needs deleted entries, but it received no chunk of a snapshot.");
   }
 
   @Points(value = 4, section = Section.SCENARIOS)
@@ -111,11 +113,18 @@ class InstallTest {
   void nextLeaderCompletesTransfer() throws IOException {
     Behind behind = new Behind();
     ManualCluster group = behind.group;
-    assertThat(behind.runToChunk(5)).isTrue();
+    HarmlessFailure.throwIf(
+        !behind.runToChunk(5),
+        "A follower needs a snapshot of many chunks, but the leader sent fewer than five.");
     String first = group.leader().id();
     group.kill(first);
     group.run(4_000);
-    assertThat(group.text(behind.id)).isEqualTo(group.text(group.leader().id()));
+    String own = group.text(behind.id);
+    String leaders = group.text(group.leader().id());
+    HarmlessFailure.throwIf(
+        !own.equals(leaders) && leaders.startsWith(own),
+        "The leader crashed during a transfer. The follower has not caught up with the next leader.");
+    assertThat(own).isEqualTo(leaders);
     group.start(first);
     group.run(2_000);
     assertAllHaveAll(group, "state at the end");
@@ -144,6 +153,9 @@ class InstallTest {
         deaths++;
       }
     }
-    assertThat(deaths).as("deaths").isGreaterThan(20);
+    HarmlessFailure.throwIf(
+        deaths <= 20,
+        "The transfers had chunks for only %d crashes, but more than 20 are expected."
+            .formatted(deaths));
   }
 }

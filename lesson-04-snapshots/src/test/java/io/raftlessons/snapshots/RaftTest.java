@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -63,13 +64,19 @@ class RaftTest {
     group.run(10);
     ManualCluster.Stores stores = group.stores(raft.id());
     assertThat(stores.snapshots.list()).containsExactly(taken.get(2), taken.get(1));
-    assertThat(stores.log.firstIndex()).isEqualTo(taken.get(1).getIndex() + 1);
+    long first = stores.log.firstIndex();
+    long needed = taken.get(1).getIndex() + 1;
+    assertThat(first).as("first index of the log").isLessThanOrEqualTo(needed);
     String text = group.text(raft.id());
     group.kill(raft.id());
     stores.snapshots = new Damaged(stores.snapshots, new TreeSet<>(List.of(taken.get(2).getId())));
     group.start(raft.id());
     group.run(1_000);
     assertThat(group.text(raft.id())).isEqualTo(text);
+    HarmlessFailure.throwIf(
+        first < needed,
+        "The oldest snapshot needs the log from entry %d on, but the server keeps it from entry %d on."
+            .formatted(needed, first));
   }
 
   /**

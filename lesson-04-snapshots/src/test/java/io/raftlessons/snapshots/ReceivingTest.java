@@ -34,16 +34,42 @@ class ReceivingTest {
 
   private static SnapshotsFixture whole(SnapshotsFixture f, SnapshotMeta meta) {
     f.install("s2", 4, meta, 0, 3);
+    writtenChunk(f);
     f.stored();
     f.install("s2", 4, meta, 3, 3);
+    writtenChunk(f);
     f.stored();
     f.install("s2", 4, meta, 6, 1);
+    writtenChunk(f);
     f.stored();
     return f;
   }
 
+  private static boolean saysInstalled(SnapshotsFixture f) {
+    return f.answers().stream().anyMatch(answer -> answer.getInstalled());
+  }
+
+  /** Returns the chunk that the follower writes. A follower that only waits endangers no data. */
+  private static StoreChunk writtenChunk(SnapshotsFixture f) {
+    HarmlessFailure.throwIf(
+        f.effects.of(StoreChunk.class).isEmpty() && !saysInstalled(f),
+        "The follower received the next chunk of a snapshot that it needs. It must write the chunk.");
+    return f.only(StoreChunk.class);
+  }
+
+  /** Returns the offset in the follower's answer. A silent follower endangers no data. */
+  private static long answeredOffset(SnapshotsFixture f) {
+    HarmlessFailure.throwIf(
+        f.answers().isEmpty(),
+        "The follower received a request and has nothing to write. It must answer with its offset.");
+    return f.answer().getOffset();
+  }
+
   private static SnapshotsFixture restored(SnapshotsFixture f, SnapshotMeta meta) {
     whole(f, meta);
+    HarmlessFailure.throwIf(
+        f.effects.of(Restore.class).isEmpty() && !saysInstalled(f),
+        "The follower has stored the last chunk of a snapshot that it needs. It must restore the snapshot.");
     assertThat(f.only(Restore.class).meta()).isEqualTo(meta);
     f.step(s -> f.snapshots.restored(s, meta));
     return f;
@@ -199,9 +225,11 @@ class ReceivingTest {
     f.append(4, 4, 1, 4);
     f.install("s2", 4, meta(3, 1), 0, 3);
     assertThat(f.effects.of(StoreChunk.class)).isEmpty();
-    assertThat(f.answer().getInstalled()).isTrue();
     assertThat(f.replication.commitIndex()).isEqualTo(4);
     assertThat(f.log.lastIndex()).isEqualTo(4);
+    HarmlessFailure.throwIf(
+        !saysInstalled(f),
+        "The follower has committed all entries of the snapshot. It must answer that the snapshot is installed.");
   }
 
   /** Figure 13, step 3: the follower writes each chunk at its offset. */
@@ -214,9 +242,9 @@ class ReceivingTest {
     SnapshotsFixture f = empty();
     f.install("s2", 4, META, 3, 3);
     assertThat(f.effects.of(StoreChunk.class)).isEmpty();
-    assertThat(f.answer().getOffset()).isZero();
+    assertThat(answeredOffset(f)).isZero();
     f.install("s2", 4, META, 0, 3);
-    StoreChunk first = f.only(StoreChunk.class);
+    StoreChunk first = writtenChunk(f);
     f.install("s2", 4, META, 0, 3);
     assertThat(f.effects.of(StoreChunk.class))
         .as("writes for a chunk that arrives twice")
@@ -224,7 +252,10 @@ class ReceivingTest {
     f.step(s -> f.snapshots.chunkStored(s, first));
     f.install("s2", 4, META, 0, 3);
     assertThat(f.effects.of(StoreChunk.class)).as("writes for a chunk that arrives late").isEmpty();
-    assertThat(f.answer().getOffset()).isEqualTo(3);
+    HarmlessFailure.throwIf(
+        answeredOffset(f) < 3,
+        "The follower has stored 3 bytes, but its answer asks for some of them again.");
+    assertThat(answeredOffset(f)).isEqualTo(3);
     f.step(s -> f.snapshots.chunkStored(s, first));
     assertThat(f.answers()).as("answers when the store reports a chunk twice").isEmpty();
   }
@@ -238,19 +269,24 @@ class ReceivingTest {
   void otherSnapshotStartsFromBeginning() {
     SnapshotsFixture f = empty();
     f.install("s2", 4, META, 0, 3);
-    StoreChunk ofTheFirst = f.only(StoreChunk.class);
+    StoreChunk ofTheFirst = writtenChunk(f);
     SnapshotMeta newer = meta(12, 4);
     f.ask("s2", 4, newer);
-    assertThat(f.answer().getOffset()).isZero();
+    boolean silent = f.answers().isEmpty();
+    assertThat(f.answers()).allMatch(answer -> answer.getOffset() == 0, "offset is 0");
     f.step(s -> f.snapshots.chunkStored(s, ofTheFirst));
     f.ask("s2", 4, newer);
-    assertThat(f.answer().getOffset()).isZero();
+    assertThat(answeredOffset(f)).isZero();
     f.install("s2", 4, newer, 0, 3);
+    writtenChunk(f);
     f.stored();
     f.ask("s3", 5, newer.toBuilder().setId("taken-by-s3").build());
-    assertThat(f.answer().getOffset())
+    assertThat(answeredOffset(f))
         .as("stored bytes of a snapshot that another server took at the same index")
         .isZero();
+    HarmlessFailure.throwIf(
+        silent,
+        "The leader asked about a newer snapshot. The follower must answer with the offset 0.");
   }
 
   /** The next leader has the same snapshot, so it sends no byte again. */
@@ -290,11 +326,13 @@ class ReceivingTest {
   void snapshotOvertakenByLogIsNotRestored() {
     SnapshotsFixture f = start(1, 1);
     f.install("s2", 4, meta(5, 4), 0, 3);
+    writtenChunk(f);
     f.stored();
     f.install("s2", 4, meta(5, 4), 3, 3);
+    writtenChunk(f);
     f.stored();
     f.install("s2", 4, meta(5, 4), 6, 1);
-    StoreChunk last = f.only(StoreChunk.class);
+    StoreChunk last = writtenChunk(f);
     f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
     f.step(s -> f.snapshots.chunkStored(s, last));
     assertThat(f.effects.of(Restore.class)).isEmpty();
@@ -305,11 +343,13 @@ class ReceivingTest {
 
     SnapshotsFixture level = start(1, 1);
     level.install("s2", 4, meta(5, 4), 0, 3);
+    writtenChunk(level);
     level.stored();
     level.install("s2", 4, meta(5, 4), 3, 3);
+    writtenChunk(level);
     level.stored();
     level.install("s2", 4, meta(5, 4), 6, 1);
-    StoreChunk end = level.only(StoreChunk.class);
+    StoreChunk end = writtenChunk(level);
     level.append(4, 3, 1, 5, entry(4, 4), entry(5, 4));
     level.step(s -> level.snapshots.chunkStored(s, end));
     HarmlessFailure.throwIf(
@@ -335,6 +375,9 @@ class ReceivingTest {
     f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
     assertThat(f.effects.of(LogEffect.Apply.class)).isEmpty();
     f.step(s -> f.snapshots.restored(s, meta(5, 4)));
+    HarmlessFailure.throwIf(
+        f.effects.of(LogEffect.Apply.class).isEmpty(),
+        "The restore has ended at entry 5, and entry 6 is committed. The follower must apply entry 6.");
     assertThat(f.effects.of(LogEffect.Apply.class).get(0).entries()).containsExactly(entry(6, 4));
   }
 

@@ -116,6 +116,9 @@ class SendingTest {
         .as("matchIndex of s2 before it has installed the snapshot")
         .isZero();
     f.replies("s2", meta, CONTENT.size(), true);
+    HarmlessFailure.throwIf(
+        f.replication.progress("s2").matchIndex() < meta.getIndex(),
+        "s2 has installed the snapshot. The leader must raise its matchIndex to the end of that snapshot.");
     assertThat(f.replication.progress("s2").matchIndex())
         .as("matchIndex of s2 after it has installed the snapshot")
         .isEqualTo(meta.getIndex());

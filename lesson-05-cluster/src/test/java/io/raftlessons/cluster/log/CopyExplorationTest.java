@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.log.wire.CopyChange;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -78,9 +79,10 @@ class CopyExplorationTest {
       if (message.hasStore()) {
         heardAt = step.now;
       } else if (!sealed && server.copy("a").filter(LogServer.Copy::sealed).isPresent()) {
-        assertThat(step.now - heardAt)
-            .as("time since the copy has heard its writer when n2 seals it, after %s", events)
-            .isGreaterThanOrEqualTo(300);
+        HarmlessFailure.throwIf(
+            step.now - heardAt < 300,
+            "The copy still hears its writer, so it must refuse the seal of n2, after %s"
+                .formatted(events));
       }
       for (RecordingStep.Sent answer : List.copyOf(step.sent)) {
         if (answer.afterSync() && !step.written.isEmpty()) {
@@ -143,7 +145,9 @@ class CopyExplorationTest {
         length++) { // so the shortest run with a mistake is found
       sealed += explore(new ArrayList<>(), length);
     }
-    assertThat(sealed).as("runs in which the copy is sealed").isPositive();
+    HarmlessFailure.throwIf(
+        sealed == 0,
+        "The copy refuses the seal in every run, even after an election timeout without its writer.");
   }
 
   /**

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.log.wire.CopyChange;
 import io.raftlessons.cluster.log.wire.SealCopy;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.ReadRecords;
@@ -118,11 +119,12 @@ class LogServerTest {
     storedBy(store("a", 1, 1, "x"));
     sync();
     Stored answer = storedBy(store("a", 3, 1, "z"));
-    assertThat(answer.getGap())
-        .as("gap in the answer to record 3, when the copy has record 1")
-        .isTrue();
-    assertThat(answer.getTail()).as("tail in the answer").isEqualTo(2);
+    assertThat(answer.getTail()).as("tail in the answer").isLessThanOrEqualTo(2);
     assertThat(copy().tail()).as("tail of the copy").isEqualTo(2);
+    HarmlessFailure.throwIf(
+        !answer.getGap() || answer.getTail() < 2,
+        "The copy has record 1 and received record 3. It must answer with a gap and the tail 2, but gap is %s and the tail is %d."
+            .formatted(answer.getGap(), answer.getTail()));
   }
 
   @Points(2)
@@ -135,15 +137,19 @@ class LogServerTest {
     assertThat(first.afterSync()).as("whether the answer to record 1 waits for the disk").isTrue();
     assertThat(first.message().getStored().getTail())
         .as("tail in the answer to record 1")
-        .isEqualTo(2);
+        .isLessThanOrEqualTo(2);
     sync();
     answerTo(store("a", 2, 1, "y"));
     Sent repeated = answerTo(store("a", 2, 1, "y"));
     if (!repeated.afterSync()) {
       assertThat(repeated.message().getStored().getTail())
           .as("tail in an answer that does not wait for the disk, when record 2 is only in memory")
-          .isEqualTo(2);
+          .isLessThanOrEqualTo(2);
     }
+    HarmlessFailure.throwIf(
+        first.message().getStored().getTail() < 2
+            || (!repeated.afterSync() && repeated.message().getStored().getTail() < 2),
+        "Record 1 is on disk when the answer leaves, but the tail in the answer is below 2.");
   }
 
   /** Otherwise a leader would take a node with a slow disk for one that has failed. */
@@ -231,7 +237,9 @@ class LogServerTest {
   void sealIsAnsweredWhenItIsOnDiskAndStaysAfterARestart() {
     storedBy(store("a", 1, 1, "x"));
     Sent answer = answerToSeal("n1");
-    assertThat(answer.message().getSealed().getSealed()).as("sealed by its writer n1").isTrue();
+    HarmlessFailure.throwIf(
+        !answer.message().getSealed().getSealed(),
+        "The writer n1 asked for the seal. The copy refused, but it must not refuse its own writer.");
     assertThat(answer.afterSync())
         .as("whether the answer waits until the seal is on disk")
         .isTrue();
@@ -264,6 +272,10 @@ class LogServerTest {
     storedBy(store("a", 2, 1, "y"));
     storedBy(store("a", 3, 1, "z"));
     server.trim(step, 0, 3);
+    HarmlessFailure.throwIf(
+        step.written.stream()
+            .anyMatch(change -> change.hasTrim() && change.getTrim().getFirst() < 3),
+        "Snapshots have records 1 and 2. The copy keeps some of them, but it must delete both.");
     for (int start = 1; start <= 2; start++) {
       SegmentMessage read =
           SegmentMessage.newBuilder()

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Records;
@@ -313,6 +314,9 @@ class PartitionLogTest {
     Stored sealed = LogMessages.stored(Stored.State.SEALED, 1, 10);
     answer("n1", segment, SegmentMessage.newBuilder().setStored(sealed));
     answer("n3", segment, SegmentMessage.newBuilder().setStored(sealed));
+    HarmlessFailure.throwIf(
+        answers.isEmpty(),
+        "Two of three copies are sealed. The read still waits, but the node must answer that it does not lead.");
     assertThat(answers)
         .as("answers to reads, when another node may lead")
         .containsExactly(Sequencer.NOT_LEADER);

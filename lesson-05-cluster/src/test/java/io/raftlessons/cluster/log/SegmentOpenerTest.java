@@ -131,6 +131,12 @@ class SegmentOpenerTest {
     sealed("n3", 5, 2);
     sealed("n2", 4, 3);
     List<RecordingStep.Sent> reads = step.take(SegmentMessage::hasReadRecords);
+    if (reads.isEmpty()) {
+      opener.send(step);
+      HarmlessFailure.throwIf(
+          step.take(SegmentMessage::hasStore).isEmpty() && step.replacements.isEmpty(),
+          "Two of three copies are sealed. The node still waits, but it must ask for their records.");
+    }
     assertThat(reads)
         .as(
             "requests for records, when the tails are 5 on n3 and 4 on n2, and the highest commit is 3")
@@ -273,9 +279,11 @@ class SegmentOpenerTest {
         bases.equals(List.of(1L, 10L, 12L)),
         "Two nodes have all records of the first segment in snapshots, but it stays in the chain.");
     assertThat(bases).as("bases, when snapshots end at 10 on both nodes").containsExactly(10L, 12L);
-    assertThat(basesAfterSnapshots(12, 12))
-        .as("bases, when snapshots end at 12 on both nodes")
-        .containsExactly(12L);
+    List<Long> last = basesAfterSnapshots(12, 12);
+    HarmlessFailure.throwIf(
+        last.equals(List.of(10L, 12L)) || last.equals(List.of(1L, 10L, 12L)),
+        "Two nodes have all records of the second segment in snapshots, but it stays in the chain.");
+    assertThat(last).as("bases, when snapshots end at 12 on both nodes").containsExactly(12L);
   }
 
   /** After a recovery, the only copy may know of commits that it has not received. */
@@ -295,6 +303,9 @@ class SegmentOpenerTest {
     HarmlessFailure.throwIf(
         !step.take(SegmentMessage::hasReadRecords).isEmpty() && step.replacements.isEmpty(),
         "All records of the sealed copies are committed. The node copies some of them, but it must copy none.");
+    HarmlessFailure.throwIf(
+        step.replacements.isEmpty() && step.take(SegmentMessage::hasStore).isEmpty(),
+        "Two of three copies are sealed. The node still waits, but it must begin the new segment.");
     assertThat(step.replacements).as("requests to replace the chain").hasSize(1);
     assertThat(step.replacements.get(0).next().last().orElseThrow().base())
         .as("base of the new segment, when the highest tail is 3 and the highest commit is 9")

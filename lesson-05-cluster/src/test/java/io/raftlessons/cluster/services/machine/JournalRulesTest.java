@@ -21,6 +21,7 @@ import io.raftlessons.cluster.services.protocol.wire.Start;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.replication.keyvalue.PersistentMap;
@@ -70,9 +71,11 @@ class JournalRulesTest {
   void j3SecondResultOfAClosureIsDropped() {
     String id = begin("Greeter/greet");
     replica.tell(id, run(1), proposal(1, "first"));
-    assertThat(replica.takeNotified(id))
-        .as("notifications about the first result of the closure")
-        .hasSize(1);
+    var notified = replica.takeNotified(id);
+    HarmlessFailure.throwIf(
+        notified.isEmpty(),
+        "The closure has no result yet. The partition dropped its first result, but must accept it.");
+    assertThat(notified).as("notifications about the first result of the closure").hasSize(1);
 
     replica.tell(id, proposal(1, "second"));
     assertThat(replica.takeNotified(id))

@@ -1,0 +1,39 @@
+package io.raftlessons.snapshots;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.HarmlessFailure;
+import io.raftlessons.course.bugs.DataRuleFailures;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that a solution which is only too cautious fails tests, but is not limited to 60 points.
+ */
+@Tag("slow")
+class CautiousSnapshotsTest {
+  @Test
+  void serverThatKeepsOneEntryTooManyEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "4.1",
+                "snapshots/ReferenceSnapshots.java",
+                "meta.getIndex() - trailing,",
+                "meta.getIndex() - trailing - 1,"))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
+
+  @Test
+  void followerThatWritesNoChunkEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "4.3",
+                "snapshots/ReferenceSnapshots.java",
+                "if (incoming.takes(",
+                "if (false && incoming.takes("))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
+}
