@@ -88,7 +88,11 @@
     <japicmp.version>0.27.0</japicmp.version>
     <asm.version>9.10.1</asm.version>
     <playwright.version>1.62.0</playwright.version>
+    <!-- The course in the browser -->
     <teavm.version>0.16.0</teavm.version>
+    <ecj.version>3.36.0</ecj.version>
+    <commonmark.version>0.33.0</commonmark.version>
+    <codemirror.version>5.65.21</codemirror.version>
   </properties>
 
   <dependencyManagement>
@@ -525,6 +529,19 @@
         <test.classes>**/PlayPageCommand.java</test.classes>
         <test.heap>2g</test.heap>
         <test.jit/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -q -Psite test
+           Writes the course as a web site to lesson-05-cluster/target/course, and as course.zip. SiteCommand describes the options. -->
+      <id>site</id>
+      <properties>
+        <test.quiet>false</test.quiet>
+        <test.classes>**/SiteCommand.java</test.classes>
+        <surefire.timeout>0</surefire.timeout>
+        <test.forks>1</test.forks>
+        <test.heap>4g</test.heap>
+        <test.jit>-XX:+UseSerialGC</test.jit>
       </properties>
     </profile>
     <profile>

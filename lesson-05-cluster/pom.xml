@@ -177,11 +177,34 @@
         <dependency><groupId>org.teavm</groupId><artifactId>teavm-tooling</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
       </dependencies>
       <build>
-        <testResources><testResource><directory>tools/page/resources</directory></testResource></testResources>
         <plugins><plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
           <executions><execution><id>page</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
             <configuration><sources><source>tools/page/java</source></sources></configuration></execution></executions>
+        </plugin></plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The profile "site" of the parent describes the command. -->
+      <id>site</id>
+      <dependencies>
+        <dependency><groupId>org.teavm</groupId><artifactId>teavm-classlib</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.teavm</groupId><artifactId>teavm-tooling</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId><version>${asm.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>${ecj.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId><version>${commonmark.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-heading-anchor</artifactId><version>${commonmark.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>${codemirror.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <testResources><testResource><directory>tools/site/resources</directory></testResource></testResources>
+        <plugins><plugin>
+          <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
+          <executions><execution><id>site</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
+            <configuration><sources><source>tools/page/java</source><source>tools/browser/java</source><source>tools/site/java</source></sources></configuration></execution></executions>
         </plugin></plugins>
       </build>
     </profile>

@@ -15,11 +15,11 @@ import java.util.Optional;
 /**
  * A browser for tests: an installed one, or, if there is none, the one that Playwright downloads.
  */
-record Chromium(Playwright playwright, Browser browser) implements AutoCloseable {
+public record Chromium(Playwright playwright, Browser browser) implements AutoCloseable {
   private static final List<String> INSTALLED =
       List.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome");
 
-  static Chromium start() {
+  public static Chromium start() {
     Optional<String> installed =
         Optional.ofNullable(System.getenv("CHROMIUM"))
             .or(() -> INSTALLED.stream().filter(path -> Files.exists(Path.of(path))).findFirst());
@@ -33,7 +33,7 @@ record Chromium(Playwright playwright, Browser browser) implements AutoCloseable
     return new Chromium(playwright, playwright.chromium().launch(options));
   }
 
-  BrowserContext newContext(ColorScheme scheme, int width, int height) {
+  public BrowserContext newContext(ColorScheme scheme, int width, int height) {
     return browser.newContext(
         new Browser.NewContextOptions().setColorScheme(scheme).setViewportSize(width, height));
   }

@@ -19,11 +19,11 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** Finds the tests that are worth points. */
 public final class GradedTests {
   /**
-   * The names of test classes. Those of the package {@code browser} cannot be loaded without the
-   * libraries of the Maven profile of this name.
+   * The names of test classes. Those of the packages {@code browser} and {@code site} cannot be
+   * loaded without the libraries of the Maven profiles of these names.
    */
   private static final Pattern TESTS =
-      Pattern.compile("io\\.raftlessons\\.(?!browser\\.).*Test(\\$.*)?");
+      Pattern.compile("io\\.raftlessons\\.(?!browser\\.|site\\.).*Test(\\$.*)?");
 
   private GradedTests() {}
 

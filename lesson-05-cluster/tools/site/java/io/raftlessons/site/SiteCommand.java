@@ -1,0 +1,51 @@
+package io.raftlessons.site;
+
+import io.raftlessons.course.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Writes the site. {@code -Dsite.programs=compiler,lesson-1} compiles only these programs to
+ * JavaScript, and takes the others from earlier builds. {@code -Dsite.programs=} compiles none.
+ */
+class SiteCommand {
+  /** Writes the files of a program into {@link SiteFiles#PROGRAMS}. */
+  private interface ProgramBuild {
+    void write() throws IOException;
+  }
+
+  private static Map<String, ProgramBuild> programs() {
+    Map<String, ProgramBuild> programs = new LinkedHashMap<>();
+    return programs;
+  }
+
+  @Test
+  void writesTheSite() throws IOException {
+    Map<String, ProgramBuild> programs = programs();
+    String chosen = System.getProperty("site.programs", String.join(",", programs.keySet()));
+    List<String> names = chosen.isBlank() ? List.of() : List.of(chosen.strip().split("\\s*,\\s*"));
+    for (String name : names) {
+      if (!programs.containsKey(name)) {
+        throw UsageException.unknown("program", name, programs.keySet());
+      }
+    }
+    Files.createDirectories(SiteFiles.PROGRAMS);
+    for (String name : names) {
+      System.out.printf(
+          "Compiling %s to JavaScript (%d of %d) ...%n",
+          name, names.indexOf(name) + 1, names.size());
+      long began = System.nanoTime();
+      programs.getOrDefault(name, () -> {}).write();
+      Path script = SiteFiles.script(name);
+      System.out.printf(
+          "  %d KiB in %d s%n",
+          Files.size(script) / 1024, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+    }
+  }
+}
