@@ -11,7 +11,6 @@ import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -98,18 +97,6 @@ public final class PlayCommand {
               + file
               + (file.isAbsolute() ? "" : " in " + Path.of("").toAbsolutePath()));
     }
-    String text = TextFile.readString(file.toPath());
-    List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-    if (lines.contains("----")) {
-      Script script = Script.parse(file.getName(), text);
-      boolean hasTrace = script.blocks().stream().anyMatch(block -> !block.expected().isEmpty());
-      return hasTrace ? PlayStart.of(lesson, script) : PlayStart.of(script);
-    }
-    if (lines.stream().allMatch(line -> line.startsWith("#"))) {
-      throw new UsageException(file + " has no commands. Begin with: cluster n1 n2 n3");
-    }
-    return lines.get(0).startsWith("#")
-        ? new PlayStart(lines.get(0).substring(1).strip(), lines.subList(1, lines.size()), -1)
-        : new PlayStart(file.getName(), lines, -1);
+    return PlayStart.ofText(lesson, file.getName(), TextFile.readString(file.toPath()));
   }
 }

@@ -12,6 +12,16 @@ import java.util.Map;
 
 /** Creates the page of a play as HTML. */
 public final class PlayPage {
+  /** Where the page is shown. */
+  private enum Home {
+    /** The file {@code docs/play.html}, which contains the servers. */
+    FILE,
+    /** The server of {@code ./lab play}. */
+    LAB,
+    /** A frame of another page. */
+    FRAME
+  }
+
   private PlayPage() {}
 
   /**
@@ -21,15 +31,41 @@ public final class PlayPage {
    *     PlayAnswers#answer}
    */
   public static String html(List<LessonPlay> lessons, String servers) throws IOException {
-    return html(lessons, PlayStart.ofScene(lessons.get(0), 0), servers);
+    return html(lessons, PlayStart.ofScene(lessons.get(0), 0), Home.FILE, "", servers);
+  }
+
+  /**
+   * Returns the page of one lesson for a frame of another page. The page is empty until its global
+   * function {@code openPlay} is called. {@code openPlay(start)} shows the {@link PlayStart#data}
+   * of a play, and all later requests name the lesson of this data. {@code openPlay()} plays the
+   * current lines again because the servers have changed, or else opens the lesson's first play.
+   *
+   * @param about says whose servers these are, such as "with your servers"
+   * @param servers a script that defines the function {@code answer}, which returns the result of
+   *     {@link PlayAnswers#answer} or a promise of it
+   */
+  public static String html(LessonPlay lesson, String about, String servers) throws IOException {
+    PlayStart start =
+        lesson.scenes().isEmpty() ? PlayStart.free(lesson) : PlayStart.ofScene(lesson, 0);
+    return html(List.of(lesson), start, Home.FRAME, about, servers);
   }
 
   /** Returns the page of a lesson that asks its server for answers. */
   static String html(LessonPlay lesson, PlayStart start) throws IOException {
-    return html(List.of(lesson), start, "");
+    return html(List.of(lesson), start, Home.LAB, testedServers(), "");
   }
 
-  private static String html(List<LessonPlay> lessons, PlayStart start, String servers)
+  private static String testedServers() {
+    String impl = RunDescription.currentImpl();
+    String exercise = System.getProperty("ex", "");
+    if (impl.equals("mine")) {
+      return "with your servers" + (exercise.isEmpty() ? "" : ", up to exercise " + exercise);
+    }
+    return PlayStart.hasBug() ? "with the bug " + impl.substring(4) : "with the reference";
+  }
+
+  private static String html(
+      List<LessonPlay> lessons, PlayStart start, Home home, String about, String servers)
       throws IOException {
     List<Object> parts = new ArrayList<>();
     for (LessonPlay lesson : lessons) {
@@ -37,10 +73,16 @@ public final class PlayPage {
     }
     Map<String, Object> data =
         PlayJson.map(
-            "impl", RunDescription.currentImpl(),
-            "exercise", System.getProperty("ex", ""),
-            "start", start.data(lessons.get(0)),
-            "lessons", parts);
+            "impl",
+            RunDescription.currentImpl(),
+            "home",
+            home.name(),
+            "about",
+            about,
+            "start",
+            start.data(lessons.get(0)),
+            "lessons",
+            parts);
     return TracePage.filled(
         Resources.text(PlayPage.class, "play.html"),
         Map.of(

@@ -1,5 +1,6 @@
 package io.raftlessons.course.play;
 
+import io.raftlessons.course.UsageException;
 import io.raftlessons.course.trace.RunDescription;
 import io.raftlessons.script.CommandRun;
 import io.raftlessons.script.Script;
@@ -18,8 +19,10 @@ import java.util.Map;
  *     script, or if they do what it expects
  * @param deviatesAfter after how many lines the page shows the deviation
  */
-record PlayStart(String title, List<String> lines, int scene, String deviation, int deviatesAfter) {
-  PlayStart(String title, List<String> lines, int scene) {
+public record PlayStart(
+    String title, List<String> lines, int scene, String deviation, int deviatesAfter) {
+  /** Creates a start without a deviation. */
+  public PlayStart(String title, List<String> lines, int scene) {
     this(title, lines, scene, "", 0);
   }
 
@@ -32,7 +35,7 @@ record PlayStart(String title, List<String> lines, int scene, String deviation, 
   }
 
   /** Returns the data with which the page starts this play. */
-  Map<String, Object> data(LessonPlay lesson) {
+  public Map<String, Object> data(LessonPlay lesson) {
     return PlayJson.map(
         "lesson", lesson.lesson(),
         "title", title,
@@ -43,18 +46,40 @@ record PlayStart(String title, List<String> lines, int scene, String deviation, 
   }
 
   /** Returns a scene of the lesson at its beginning. */
-  static PlayStart ofScene(LessonPlay lesson, int scene) {
+  public static PlayStart ofScene(LessonPlay lesson, int scene) {
     Scene chosen = lesson.scenes().get(scene);
     return new PlayStart(chosen.title(), chosen.setup(), scene);
   }
 
   /** Returns a group of servers that has done nothing yet. */
-  static PlayStart free(LessonPlay lesson) {
+  public static PlayStart free(LessonPlay lesson) {
     return new PlayStart("Free play", lesson.opening(), -1);
   }
 
+  /**
+   * Returns the play of a text, which is a script or has only commands and comments, one on each
+   * line. A comment in the first line is the title.
+   *
+   * @param name the name of the text for error messages, and the title if the text has none
+   * @throws UsageException if the text has no commands
+   */
+  public static PlayStart ofText(LessonPlay lesson, String name, String text) {
+    List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+    if (lines.contains("----")) {
+      Script script = Script.parse(name, text);
+      boolean hasTrace = script.blocks().stream().anyMatch(block -> !block.expected().isEmpty());
+      return hasTrace ? of(lesson, script) : of(script);
+    }
+    if (lines.stream().allMatch(line -> line.startsWith("#"))) {
+      throw new UsageException(name + " has no commands. Begin with: cluster n1 n2 n3");
+    }
+    return lines.get(0).startsWith("#")
+        ? new PlayStart(lines.get(0).substring(1).strip(), lines.subList(1, lines.size()), -1)
+        : new PlayStart(name, lines, -1);
+  }
+
   /** Returns a script, at its end or where the servers do something else than it expects. */
-  static PlayStart of(LessonPlay lesson, Script script) {
+  public static PlayStart of(LessonPlay lesson, Script script) {
     PlayStart start = of(script);
     CommandRun run =
         new CommandRun(lesson.servers(), lesson.commands(), lesson.wording(), List.of());

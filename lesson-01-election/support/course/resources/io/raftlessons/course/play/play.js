@@ -1,22 +1,23 @@
 /* ---- the play: a list of commands, of which the first ones are done ---- */
 const P = JSON.parse($('data').textContent), KEY = 'play' + location.search;
-const inPage = typeof answer === 'function'; // whether the servers are a part of this page
+const inPage = P.home === 'FILE', inFrame = P.home === 'FRAME';
+let framedLesson = ''; // in a frame, the lesson that all requests name
 let play, current = null, notice = '', queue = Promise.resolve();
 
 const isComment = line => line.startsWith('#');
-const lesson = p => P.lessons.find(l => l.name === p.lesson);
+const lesson = p => P.lessons.find(l => l.name === p.lesson) || P.lessons[0];
 /* Returns how many lines stay when the user undoes everything. */
 const first = p => p.scene >= 0 ? lesson(p).scenes[p.scene].lines.length : p.lines.findIndex(line => line.startsWith('cluster ')) + 1;
 
 /* Asks the servers. If they are not a part of this page, ./lab play runs them. */
 async function ask(play, lines) {
-  const request = [`${play.lesson} ${play.scene} ${play.bug || ''}`, ...lines].join('\n');
+  const request = [`${framedLesson || play.lesson} ${play.scene} ${play.bug || ''}`, ...lines].join('\n');
   try {
-    if (inPage) return JSON.parse(answer(request));
+    if (P.home !== 'LAB') return JSON.parse(await answer(request));
     const reply = await fetch('/play' + location.search, {method: 'POST', body: request});
     return reply.ok ? await reply.json() : {refused: await reply.text()};
   } catch (failure) {
-    return {refused: inPage ? String(failure) : 'There is no answer. Is ./lab play still running in the terminal?'};
+    return {refused: P.home !== 'LAB' ? String(failure.message || failure) : 'There is no answer. Is ./lab play still running in the terminal?'};
   }
 }
 
@@ -84,6 +85,15 @@ async function random({lesson: name, seed, bug}) {
   if (!current.broken) await goTo(lesson(play).free.lines.length);
 }
 
+/* Shows a play in a frame. Without an argument, plays the current lines again, because the servers have changed. */
+function openPlay(chosen) {
+  return then(() => {
+    if (chosen) framedLesson = chosen.lesson;
+    notice = '';
+    return chosen || !play ? start({...chosen || P.start, lesson: P.lessons[0].name}) : goTo(play.at);
+  });
+}
+
 /* ---- the page ---- */
 const PLAYS = P.lessons.flatMap(l => [...l.scenes, l.free]);
 if (!PLAYS.some(p => p.title === P.start.title)) PLAYS.unshift(P.start);
@@ -109,6 +119,7 @@ function show(result) {
   news(from); // before the diagram, because it takes room from it
   diagram(from);
   if (focused) refocus(focused);
+  if (inFrame) return; // a frame may have no address and no storage
   if (linkTo(play) !== (location.hash || '#')) history.replaceState(null, '', linkTo(play));
   sessionStorage.setItem(KEY, JSON.stringify(play));
 }
@@ -158,7 +169,7 @@ function tools() {
   $('slider').max = all; $('slider').value = done; $('slider').disabled = all === 0;
   $('where').textContent = `${done} / ${all}`;
   $('plays').value = PLAYS.indexOf(PLAYS.find(p => p.lesson === play.lesson && p.title === play.title) || lesson(play).free);
-  $('lesson').textContent = heading(play.lesson);
+  $('lesson').textContent = heading(lesson(play).name);
 }
 
 function diagram(from) {
@@ -234,9 +245,11 @@ addEventListener('resize', () => { if (current) { prepare(); layout(); draw(); }
   const dark = matchMedia('(prefers-color-scheme: dark)');
   theme(dark.matches ? 'dark' : 'light');
   dark.addEventListener('change', e => theme(e.matches ? 'dark' : 'light'));
-  $('copy').hidden = inPage;
-  $('about').textContent = inPage ? '' : `${P.impl === 'mine' ? 'with your servers' + (P.exercise && `, up to exercise ${P.exercise}`) : P.impl.startsWith('bug:') ? `with the bug ${P.impl.slice(4)}` : 'with the reference'}`;
+  $('copy').hidden = P.home !== 'LAB';
+  $('about').textContent = P.about;
   $('plays').append(...P.lessons.map(l => el('optgroup', {label: heading(l.name)}, PLAYS.filter(p => p.lesson === l.name).map(p => el('option', {value: PLAYS.indexOf(p)}, p.title)))));
+}
+if (!inFrame) {
   const saved = JSON.parse(sessionStorage.getItem(KEY)), link = linked();
   if (saved && linkTo(saved) === (location.hash || '#')) play = saved;
   then(() => play ? goTo(play.at) : start(P.start));
