@@ -32,7 +32,7 @@ public enum Goal {
   }
 
   /** Returns the number of random walks that a server must pass. */
-  int walks() {
+  public int walks() {
     return walks;
   }
 

@@ -1,134 +1,128 @@
 package io.raftlessons.emptypage.lab;
 
-import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.RaftServer.Factory;
-import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Grades a solution stage by stage, prints the verdicts, and writes the story for the play. */
-final class Grading {
-  private final RaftClass solution;
-  private final StoryFile storyFile;
-  private final PrintStream out;
+/**
+ * Grades a solution stage by stage, and words the report. This class uses no thread, file or
+ * reflection, so it also runs as JavaScript in a browser.
+ */
+public final class Grading {
+  /** A compiled solution. */
+  public interface Solution {
+    /** Returns the contents of the static fields as text, by names such as {@code MyRaft.votes}. */
+    Map<String, String> staticFields() throws InterruptedException;
 
-  /** Whether the solution has printed anything. */
-  private volatile boolean printed;
+    /** Checks the solution in one stage, and hides what it prints. */
+    Verdict check(Goal goal) throws InterruptedException;
 
-  Grading(RaftClass solution, StoryFile storyFile, PrintStream out) {
-    this.solution = solution;
-    this.storyFile = storyFile;
+    /** Returns whether the solution has printed anything during a check. */
+    boolean hasPrinted();
+  }
+
+  private final List<Goal> goals;
+  private final Consumer<String> out;
+
+  /** The verdicts so far, in the order of the goals. Only the last verdict can be a failure. */
+  private final List<Verdict> verdicts = new ArrayList<>();
+
+  /**
+   * Creates the grading of some stages.
+   *
+   * @param out receives each line of the report as soon as it is known
+   */
+  public Grading(List<Goal> goals, Consumer<String> out) {
+    this.goals = goals;
     this.out = out;
   }
 
-  /** Grades stages up to the first one that fails. Returns whether all have passed. */
-  boolean grade(List<Goal> goals) throws IOException, InterruptedException {
-    Factory factory = solution.factory();
-    Map<String, String> staticFields =
-        BlockingLimit.run(
-            solution::staticFields,
-            place -> {
-              throw new UsageException(
-                  "the initializer of a static field blocks"
-                      + place
-                      + ". Do not sleep, wait or read input");
-            });
-    storyFile.delete();
-    int points = 0;
-    boolean passed = true;
-    Verdict told = null;
+  /** Grades the stages up to the first one that fails. */
+  public void grade(Solution solution) throws InterruptedException {
+    Map<String, String> staticFields = solution.staticFields();
     for (Goal goal : goals) {
-      if (!passed) {
+      if (!passed()) {
         printRow(goal, "waits", 0);
         continue;
       }
-      Verdict verdict = checkSilently(factory, goal);
-      List<String> changed = changedSince(staticFields);
+      Verdict verdict = solution.check(goal);
+      List<String> changed = changed(staticFields, solution.staticFields());
       if (!changed.isEmpty()) {
         verdict = new Verdict(goal, Optional.of(Story.ofStaticFields(changed)));
       }
-      passed = verdict.passed();
-      points += verdict.points();
-      printRow(goal, passed ? "passed" : "FAILED", verdict.points());
+      printRow(goal, verdict.passed() ? "passed" : "FAILED", verdict.points());
       if (verdict.story().isPresent()) {
-        if (told != null) {
-          out.println(
-              "  Stage "
-                  + told.goal().number()
-                  + " has lost points. ./lab raft "
-                  + told.goal().number()
-                  + " says why.");
-        }
-        told = verdict;
+        told().ifPresent(earlier -> out.accept("  " + lostPoints(earlier.goal())));
       }
+      verdicts.add(verdict);
     }
-    if (told != null) {
-      tell(told.goal(), told.story().orElseThrow());
+    told().flatMap(Verdict::story).ifPresent(this::tell);
+    if (solution.hasPrinted()) {
+      out.accept("");
+      out.accept(
+          "Your prints are hidden, because thousands of runs make them. ./lab play raft shows them in the terminal.");
     }
-    if (printed) {
-      out.println(
-          "\nYour prints are hidden, because thousands of runs make them. ./lab play raft shows them in the terminal.");
-    }
-    out.printf(
-        "%nYour own Raft: %d of %d points%n", points, goals.stream().mapToInt(Goal::points).sum());
-    return passed;
+    out.accept("");
+    out.accept(score());
+  }
+
+  public List<Verdict> verdicts() {
+    return List.copyOf(verdicts);
+  }
+
+  /** Returns whether no stage has failed. */
+  public boolean passed() {
+    return verdicts.stream().allMatch(Verdict::passed);
+  }
+
+  public int points() {
+    return verdicts.stream().mapToInt(Verdict::points).sum();
+  }
+
+  public int maxPoints() {
+    return goals.stream().mapToInt(Goal::points).sum();
+  }
+
+  /** Returns the last line of the report. */
+  public String score() {
+    return "Your own Raft: " + points() + " of " + maxPoints() + " points";
+  }
+
+  /** Returns the verdict whose story the report tells, which is the last verdict with a story. */
+  public Optional<Verdict> told() {
+    return verdicts.stream().filter(verdict -> verdict.story().isPresent()).reduce((a, b) -> b);
+  }
+
+  /** Returns the sentences about a stage whose story the report does not tell. */
+  public static String lostPoints(Goal goal) {
+    return "Stage %d has lost points. ./lab raft %d says why."
+        .formatted(goal.number(), goal.number());
   }
 
   private void printRow(Goal goal, String result, int points) {
-    out.printf(
-        "Stage %d  %-24s %-7s %2d of %d%n",
-        goal.number(), goal.title(), result, points, goal.points());
+    out.accept(
+        "Stage %d  %-24s %-7s %2d of %d"
+            .formatted(goal.number(), goal.title(), result, points, goal.points()));
   }
 
-  private void tell(Goal goal, Story story) throws IOException {
-    out.println();
-    story.lines().forEach(out::println);
+  private void tell(Story story) {
+    out.accept("");
+    story.lines().forEach(out);
     if (!story.moves().isEmpty()) {
-      storyFile.write(goal, story);
-      out.println("\n./lab play raft opens this story with your servers.");
+      out.accept("");
+      out.accept("./lab play raft opens this story with your servers.");
     }
   }
 
-  private List<String> changedSince(Map<String, String> before) {
-    Map<String, String> now = solution.staticFields();
+  private static List<String> changed(Map<String, String> before, Map<String, String> now) {
     return before.keySet().stream()
         .filter(field -> !Objects.equals(before.get(field), now.get(field)))
         .toList();
-  }
-
-  private Verdict checkSilently(Factory factory, Goal goal) throws InterruptedException {
-    PrintStream systemOut = System.out;
-    PrintStream systemErr = System.err;
-    PrintStream hidden =
-        new PrintStream(
-            new OutputStream() {
-              @Override
-              public void write(int ignored) {
-                printed = true;
-              }
-
-              @Override
-              public void write(byte[] ignored, int from, int length) {
-                printed = true;
-              }
-            });
-    System.setOut(hidden);
-    System.setErr(hidden);
-    try {
-      return BlockingLimit.run(
-          () -> Checker.check(factory, goal),
-          place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
-    } finally {
-      System.setOut(systemOut);
-      System.setErr(systemErr);
-    }
   }
 }

@@ -61,7 +61,7 @@ public final class LoopLimit {
   }
 
   /** Returns a factory of the same servers, in which each call begins a new count. */
-  static Factory perCall(Factory factory) {
+  public static Factory perCall(Factory factory) {
     return (me, servers, saved, outside) -> {
       beginCall();
       return new CountedServer(factory.start(me, servers, saved, outside));

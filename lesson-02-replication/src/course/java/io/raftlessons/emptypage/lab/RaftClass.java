@@ -9,7 +9,6 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -59,10 +58,7 @@ final class RaftClass extends ClassLoader {
       return LoopLimit.perCall(
           (me, servers, saved, outside) -> create(constructor, me, servers, saved, outside));
     } catch (ClassNotFoundException | NoSuchMethodException | ClassCastException e) {
-      throw new UsageException(
-          "the class "
-              + name
-              + " must implement RaftServer, and needs a constructor (int me, int servers, Saved saved, Outside outside)");
+      throw SolutionRules.missingConstructor(name);
     }
   }
 
@@ -95,12 +91,12 @@ final class RaftClass extends ClassLoader {
             field.setAccessible(true);
             contents.put(
                 each.substring(each.lastIndexOf('.') + 1) + "." + field.getName(),
-                Arrays.deepToString(new Object[] {field.get(null)}));
+                SolutionRules.contents(field.get(null)));
           }
         }
       }
     } catch (ExceptionInInitializerError e) {
-      throw new UsageException("the initializer of a static field throws " + e.getCause());
+      throw SolutionRules.failedInitializer(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
+import static io.raftlessons.emptypage.lab.SolutionRules.MY_RAFT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.raftlessons.course.Lesson;
@@ -12,6 +13,8 @@ import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.run.RunCommand;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +29,6 @@ import java.util.stream.Stream;
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
   private static final String PACKAGE = "io/raftlessons/emptypage";
-  private static final String MY_RAFT = "io.raftlessons.emptypage.MyRaft";
   private static final String USAGE =
       """
       Usage: ./lab raft [1|2|3|run]
@@ -75,7 +77,16 @@ public final class RaftCommand implements LessonCommand {
     if (classes.values().stream().anyMatch(RaftCommand::usesOurSolution)) {
       throw new UsageException("your class uses PlainRaft, which is our solution. Write your own");
     }
-    return new Grading(new RaftClass(MY_RAFT, classes), lastStory, out).grade(goals);
+    LoadedSolution solution = new LoadedSolution(new RaftClass(MY_RAFT, classes));
+    lastStory.delete();
+    Grading grading = new Grading(goals, out::println);
+    grading.grade(solution);
+    Optional<Verdict> told = grading.told();
+    Optional<Story> story = told.flatMap(Verdict::story).filter(found -> !found.moves().isEmpty());
+    if (story.isPresent()) {
+      lastStory.write(told.orElseThrow().goal(), story.get());
+    }
+    return grading.passed();
   }
 
   private static boolean usesOurSolution(byte[] classFile) {

@@ -33,6 +33,6 @@ record StoryFile(String name) {
   }
 
   private static String title(Goal goal) {
-    return "# Your own Raft, stage " + goal.number();
+    return "# " + StoryPlay.title(goal);
   }
 }

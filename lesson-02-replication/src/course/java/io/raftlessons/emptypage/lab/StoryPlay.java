@@ -25,9 +25,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The student's own Raft in {@code ./lab play}, with the rules of one stage. */
-record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
+public record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
   private static final int MAX_SERVERS = 9;
   private static final int MAX_TICKS = 1_000;
+
+  /** Returns the heading of a story of a stage. */
+  public static String title(Goal goal) {
+    return "Your own Raft, stage " + goal.number();
+  }
 
   @Override
   public String lesson() {

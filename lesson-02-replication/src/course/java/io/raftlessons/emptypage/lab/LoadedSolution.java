@@ -1,0 +1,75 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.Verdict;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.Optional;
+
+/** A solution that runs in this JVM, with a {@link BlockingLimit}. */
+final class LoadedSolution implements Grading.Solution {
+  private final RaftClass type;
+  private final Factory factory;
+  private volatile boolean printed;
+
+  /**
+   * Loads a solution.
+   *
+   * @throws UsageException if the class or its constructor is missing
+   */
+  LoadedSolution(RaftClass type) {
+    this.type = type;
+    factory = type.factory();
+  }
+
+  @Override
+  public Map<String, String> staticFields() throws InterruptedException {
+    return BlockingLimit.run(
+        type::staticFields,
+        place -> {
+          throw new UsageException(
+              "the initializer of a static field blocks"
+                  + place
+                  + ". Do not sleep, wait or read input");
+        });
+  }
+
+  @Override
+  public Verdict check(Goal goal) throws InterruptedException {
+    PrintStream systemOut = System.out;
+    PrintStream systemErr = System.err;
+    PrintStream hidden =
+        new PrintStream(
+            new OutputStream() {
+              @Override
+              public void write(int ignored) {
+                printed = true;
+              }
+
+              @Override
+              public void write(byte[] ignored, int from, int length) {
+                printed = true;
+              }
+            });
+    System.setOut(hidden);
+    System.setErr(hidden);
+    try {
+      return BlockingLimit.run(
+          () -> Checker.check(factory, goal),
+          place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
+    } finally {
+      System.setOut(systemOut);
+      System.setErr(systemErr);
+    }
+  }
+
+  @Override
+  public boolean hasPrinted() {
+    return printed;
+  }
+}
