@@ -10,11 +10,17 @@ public final class SharedCredit {
   public static final String TOTAL = "graded.total";
   public static final String SEED = "graded.seed";
   public static final String STEP = "graded.step";
+  public static final String PLANNED = "graded.planned";
 
   private final TestReporter reporter;
 
   public SharedCredit(TestReporter reporter) {
     this.reporter = reporter;
+  }
+
+  /** Reports how many seeds are going to run, for a progress bar. */
+  public void planned(int seeds) {
+    reporter.publishEntry(PLANNED, Integer.toString(seeds));
   }
 
   /** Reports how many of all seeds had no failure. */

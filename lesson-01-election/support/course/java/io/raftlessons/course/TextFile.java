@@ -21,7 +21,6 @@ import java.util.List;
  */
 public record TextFile(String text, Charset charset, boolean hasMark) {
   private static final String MARK = "\uFEFF";
-  private static final Charset WINDOWS = Charset.forName("windows-1252");
 
   /** Reads a file that the caller may write again. */
   public static TextFile read(Path file) throws IOException {
@@ -58,8 +57,9 @@ public record TextFile(String text, Charset charset, boolean hasMark) {
     if (start.equals("\u00EF\u00BB\u00BF") || isIn(UTF_8, bytes)) {
       return UTF_8;
     }
+    Charset windows = Charset.forName("windows-1252");
     // Latin-1 defines all bytes, so a file in another code page is written back unchanged.
-    return isIn(WINDOWS, bytes) ? WINDOWS : ISO_8859_1;
+    return isIn(windows, bytes) ? windows : ISO_8859_1;
   }
 
   private static boolean isIn(Charset charset, byte[] bytes) {

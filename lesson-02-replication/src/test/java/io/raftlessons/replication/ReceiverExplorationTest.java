@@ -4,11 +4,11 @@ import static io.raftlessons.replication.ReplicationFixture.appendEntries;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
 import io.raftlessons.course.HarmlessFailure;
+import io.raftlessons.course.ParallelRuns;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -19,9 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -46,18 +44,10 @@ class ReceiverExplorationTest {
   @Rule("AE-3")
   @Bugs({"R02", "R03", "R04", "R11"})
   @Test
-  void receiverHandlesEveryPairOfMessagesWithEveryLog() throws Throwable {
+  void receiverHandlesEveryPairOfMessagesWithEveryLog() {
     List<Case> cases = cases();
     assertThat(cases).isNotEmpty();
-    // The processors share the cases. The test always reports the first failing case, whichever
-    // processor finishes first.
-    Optional<Throwable> failure =
-        cases.parallelStream()
-            .flatMap(c -> Stream.ofNullable(catchThrowable(() -> meet(c))))
-            .findFirst();
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
+    ParallelRuns.run(cases.size(), number -> meet(cases.get(number)));
   }
 
   /**

@@ -3,13 +3,13 @@ package io.raftlessons.membership;
 import static io.raftlessons.membership.MembershipFixture.group;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
 import io.raftlessons.course.HarmlessFailure;
+import io.raftlessons.course.ParallelRuns;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
@@ -20,12 +20,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -148,21 +145,12 @@ class ChangeExplorationTest {
   @Rule("MC-1")
   @Bugs({"M01", "M02", "M03", "M04"})
   @Test
-  void everyOrderOfChangesIsSafe() throws Throwable {
-    LongAdder changes = new LongAdder();
-    // The processors share the runs. The test always reports the first failing run, whichever
-    // processor finishes first.
-    Optional<Throwable> failure =
-        IntStream.range(0, (int) Math.pow(EVENTS.size(), DEPTH))
-            .parallel()
-            .mapToObj(number -> catchThrowable(() -> changes.add(explore(number))))
-            .filter(Objects::nonNull)
-            .findFirst();
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
+  void everyOrderOfChangesIsSafe() {
+    AtomicLong changes = new AtomicLong();
+    ParallelRuns.run(
+        (int) Math.pow(EVENTS.size(), DEPTH), number -> changes.addAndGet(explore(number)));
     HarmlessFailure.throwIf(
-        changes.sum() == 0,
+        changes.get() == 0,
         "The leader makes no change in any run, even after it has committed an entry of its term.");
   }
 

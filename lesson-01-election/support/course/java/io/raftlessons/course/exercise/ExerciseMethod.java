@@ -3,13 +3,18 @@ package io.raftlessons.course.exercise;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.objectweb.asm.Type;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
 
 /**
  * A method that a student writes. The reference's class has the solution, and its superclass
@@ -30,21 +35,36 @@ public record ExerciseMethod(StudentPart part, String name) {
 
   /** Returns the descriptors of the methods of this name in the class file of the reference. */
   List<String> descriptors() {
-    try {
-      List<String> found =
-          Arrays.stream(
-                  Class.forName(part.solution(), false, ExerciseMethod.class.getClassLoader())
-                      .getDeclaredMethods())
-              .filter(method -> method.getName().equals(name) && !method.isBridge())
-              .map(Type::getMethodDescriptor)
-              .toList();
-      if (found.isEmpty()) {
-        throw new IllegalArgumentException(part.solution() + " has no method " + name);
+    List<String> found = new ArrayList<>();
+    String file = "/" + part.solution().replace('.', '/') + ".class";
+    try (InputStream in = ExerciseMethod.class.getResourceAsStream(file)) {
+      if (in == null) {
+        throw new IllegalArgumentException("there is no class " + part.solution());
       }
-      return found;
-    } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException(e);
+      new ClassReader(in.readAllBytes())
+          .accept(
+              new ClassVisitor(Opcodes.ASM9) {
+                @Override
+                public @Nullable MethodVisitor visitMethod(
+                    int access,
+                    String method,
+                    String descriptor,
+                    @Nullable String signature,
+                    String[] thrown) {
+                  if (method.equals(name) && (access & Opcodes.ACC_BRIDGE) == 0) {
+                    found.add(descriptor);
+                  }
+                  return null;
+                }
+              },
+              ClassReader.SKIP_CODE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(part.solution() + " has no method " + name);
+    }
+    return found;
   }
 
   /** Returns the description of the method and its signature, as the student's class needs them. */

@@ -30,6 +30,25 @@ public final class Starter {
   private Starter() {}
 
   /**
+   * Adds the methods of an exercise to the student's files, and returns the lines to print.
+   *
+   * @param which the id of an exercise of the current lesson, or {@code --all}
+   */
+  public static List<String> start(String which) throws IOException {
+    List<Assignment> all = Assignment.of(Lesson.current());
+    List<String> lines = new ArrayList<>();
+    if (!which.equals("--all")) {
+      Assignment exercise = Assignment.find(all, ExerciseId.known(which).toString());
+      lines.addAll(exercise.task());
+      all = List.of(exercise);
+    }
+    List<String> changed = add(all);
+    lines.addAll(
+        changed.isEmpty() ? List.of("Your files already contain these methods.") : changed);
+    return lines;
+  }
+
+  /**
    * Adds the methods that the files do not contain yet.
    *
    * @return a line about each file that was changed

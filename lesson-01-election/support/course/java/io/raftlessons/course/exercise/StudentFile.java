@@ -1,17 +1,7 @@
 package io.raftlessons.course.exercise;
 
-import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.ImportTree;
-import com.sun.source.tree.MethodTree;
-import com.sun.source.tree.Tree;
-import com.sun.source.util.JavacTask;
-import com.sun.source.util.SourcePositions;
-import com.sun.source.util.Trees;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.course.bugs.MutantCompiler;
-import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,36 +23,57 @@ record StudentFile(
    *
    * @throws UsageException if the file does not contain the class, or not its package
    */
-  static StudentFile parse(StudentPart part, String text) throws IOException {
-    JavacTask task = MutantCompiler.parser(part.file(), text);
-    CompilationUnitTree unit = task.parse().iterator().next();
-    SourcePositions positions = Trees.instance(task).getSourcePositions();
+  static StudentFile parse(StudentPart part, String text) {
     String inPackage = part.type().replaceFirst("\\.\\w+$", "");
-    for (Tree type : unit.getTypeDecls()) {
-      if (type instanceof ClassTree found
-          && found.getSimpleName().contentEquals(part.name())
-          && String.valueOf(unit.getPackageName()).equals(inPackage)) {
-        Tree last = unit.getPackage();
-        for (ImportTree imported : unit.getImports()) {
-          last = imported;
-        }
-        Set<String> methods = new TreeSet<>();
-        for (Tree member : found.getMembers()) {
-          if (member instanceof MethodTree method) {
-            methods.add(method.getName().toString());
-          }
-        }
+    JavaTokens tokens = new JavaTokens(text);
+    String declared = "";
+    int importsEnd = 0;
+    int depth = 0;
+    for (String token = tokens.next(); !token.isEmpty(); token = tokens.next()) {
+      depth += token.equals("{") ? 1 : token.equals("}") ? -1 : 0;
+      if (token.equals("package") || token.equals("import")) {
+        String name = String.join("", tokens.until(";"));
+        declared = token.equals("package") ? name : declared;
+        importsEnd = tokens.position();
+      } else if (depth == 0
+          && token.equals("class")
+          && tokens.next().equals(part.name())
+          && declared.equals(inPackage)) {
+        boolean inherits = tokens.until("{").contains("extends");
+        Set<String> methods = methods(tokens);
+        int classEnd = text.lastIndexOf('}', tokens.position() - 1);
         return new StudentFile(
-            text,
-            (int) positions.getEndPosition(unit, last),
-            (int) positions.getEndPosition(unit, found) - 1,
-            found.getExtendsClause() != null,
-            methods);
+            text, importsEnd, classEnd < importsEnd ? text.length() : classEnd, inherits, methods);
       }
     }
     throw new UsageException(
         "%s.java must begin with 'package %s;' and contain the class %s"
             .formatted(part.name(), inPackage, part.name()));
+  }
+
+  /** Reads the body of a class up to its closing brace, and returns the names of its methods. */
+  private static Set<String> methods(JavaTokens tokens) {
+    Set<String> methods = new TreeSet<>();
+    int braces = 0;
+    int parentheses = 0;
+    boolean inInitializer = false;
+    String before = "";
+    for (String token = tokens.next(); !token.isEmpty(); token = tokens.next()) {
+      if (braces == 0 && parentheses == 0) {
+        inInitializer = token.equals("=") || (inInitializer && !token.equals(";"));
+        if (token.equals("(") && !inInitializer) {
+          methods.add(before);
+        }
+      }
+      braces += token.equals("{") ? 1 : token.equals("}") ? -1 : 0;
+      if (braces < 0) {
+        break;
+      } else if (braces == 0) { // a mistake in a method must not hide the next method
+        parentheses += token.equals("(") ? 1 : token.equals(")") ? -1 : 0;
+      }
+      before = before.equals("@") ? before + token : token;
+    }
+    return methods;
   }
 
   /**

@@ -64,7 +64,7 @@ final class ExerciseAtFault {
       return candidates.stream().findFirst();
     }
     Optional<ExerciseId> found = candidates.stream().filter(this::isGreenWithout).findFirst();
-    if (!grade.trace().isEmpty()) {
+    if (!grade.trace().isEmpty() && failedSeed().isEmpty()) {
       // A repetition may have overwritten the student's trace page. Running the test once more
       // restores this page.
       new GradeRun(List.of(test));
@@ -93,13 +93,21 @@ final class ExerciseAtFault {
    * failed, and a failed run is not shrunk.
    */
   private boolean isGreen() {
-    Matcher seed = SEED.matcher(grade.why());
-    if (test.section() != Section.SIMULATION || !seed.lookingAt()) {
+    Optional<Integer> seed = failedSeed();
+    if (seed.isEmpty()) {
       return new GradeRun(List.of(test)).grades().get(0).state() == State.PASSED;
     }
     String simulation = "io.raftlessons." + test.id().substring(0, test.id().indexOf('#'));
-    String seeds = SimulatedRuns.name(simulation, Integer.parseInt(seed.group(1)));
+    String seeds = SimulatedRuns.name(simulation, seed.get());
     ClassLoader loader = new MutantLoader(Map.of(), getClass().getClassLoader());
     return SimulatedRuns.of(seeds, loader).colour() == Colour.GREEN;
+  }
+
+  /** Returns the first seed that failed; empty if the test is not a simulation. */
+  private Optional<Integer> failedSeed() {
+    Matcher seed = SEED.matcher(grade.why());
+    return test.section() == Section.SIMULATION && seed.lookingAt()
+        ? Optional.of(Integer.parseInt(seed.group(1)))
+        : Optional.empty();
   }
 }

@@ -21,7 +21,12 @@ public record Grade(
     /** The test needs an exercise that the student has not started. */
     NOT_STARTED,
     /** The test was skipped, or its JVM ended before the test. */
-    NOT_RUN
+    NOT_RUN;
+
+    /** Returns the state in lower case, such as "not started". */
+    String inWords() {
+      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
   }
 
   private static final String SEPARATOR = "\t";
@@ -81,6 +86,6 @@ public record Grade(
 
   /** Returns the state in lower case, such as "not started". */
   String stateInWords() {
-    return state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return state.inWords();
   }
 }

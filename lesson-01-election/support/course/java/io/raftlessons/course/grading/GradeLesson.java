@@ -13,7 +13,9 @@ import io.raftlessons.course.testrun.OnlySelected;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,16 +36,21 @@ public final class GradeLesson {
   /** System property that is true if only the rules and scenarios of an exercise are tested. */
   public static final String ONLY_SHORT = "grade.short";
 
+  /** Follows the course of a grading. */
+  public interface Listener {
+    /** Receives the tests before the first of them runs. */
+    default void planned(List<GradedTest> tests) {}
+
+    /** Receives the result of the rules and scenarios, if long tests follow. */
+    void firstVerdict(GradeReport report);
+  }
+
   private final Lesson lesson = Lesson.current();
-  private final Path directory = Path.of("target/score").toAbsolutePath();
   private final List<GradedTest> tests = Score.sorted(GradedTests.of(lesson));
-  private final PrintStream out;
+  private final Listener listener;
 
-  /** The error stream of the console. A run of tests replaces {@code System.err}. */
-  private final PrintStream progress = System.err;
-
-  private GradeLesson(PrintStream out) {
-    this.out = out;
+  private GradeLesson(Listener listener) {
+    this.listener = listener;
   }
 
   /**
@@ -58,28 +65,39 @@ public final class GradeLesson {
     // The compiler takes a second. Meanwhile, this thread looks for the graded tests. An error is
     // reported when this thread needs the classes.
     CompletableFuture.runAsync(() -> StudentCode.compile(Lesson.current()));
-    return new GradeLesson(out).run();
+    PrintStream progress = System.err; // a run of tests replaces System.err
+    GradeReport report = report(first -> first.lines().forEach(progress::println));
+    if (report.score().isPresent()) {
+      Path directory = Path.of("target/score").toAbsolutePath();
+      ScoreFiles.write(directory, report.score().get(), report.lines());
+    }
+    report.lines().forEach(out::println);
+    return report.passed();
   }
 
-  private boolean run() throws IOException {
+  /** Grades the lesson like {@link #run}, but prints nothing and writes no score. */
+  public static GradeReport report(Listener listener) throws IOException {
+    return new GradeLesson(listener).report();
+  }
+
+  private GradeReport report() throws IOException {
     String exercise = System.getProperty("ex");
     if (exercise != null) {
       ExerciseId id = ExerciseId.known(exercise);
       if (!id.isOf(lesson)) {
         OnlySelected.requireSelected("exercise " + id, id.owner().name());
-        return true;
+        return GradeReport.ofText(true, List.of());
       }
     }
     if (tests.isEmpty()) {
-      return true; // this lesson has no exercises
+      return GradeReport.ofText(true, List.of()); // this lesson has no exercises
     }
     CompilerErrors.check(lesson);
     if (exercise != null && StudentImplementation.open().contains(exercise)) {
       Assignment assignment = Assignment.find(Assignment.of(lesson), exercise);
-      assignment.task().forEach(out::println);
-      out.println();
-      out.println(Starter.next(assignment));
-      return false;
+      List<String> lines = new ArrayList<>(assignment.task());
+      lines.addAll(List.of("", Starter.next(assignment)));
+      return GradeReport.ofText(false, lines);
     }
     String names = System.getProperty("test", "");
     if (!names.isEmpty()) {
@@ -93,19 +111,18 @@ public final class GradeLesson {
             ScoreText::ofAlone);
   }
 
-  /**
-   * Runs some tests and prints which of them failed. The files of the last score stay unchanged.
-   */
-  private boolean grade(
+  /** Runs some tests and reports which of them failed, without a score. */
+  private GradeReport grade(
       List<GradedTest> wanted,
       Predicate<List<Grade>> afterShortTests,
       Function<ScoreText, List<String>> report)
       throws IOException {
+    listener.planned(wanted);
     GradeRun run = new GradeRun(wanted, afterShortTests);
     List<GradedTest> some = wanted.subList(0, run.grades().size());
     GradeDetails details = details(run, some, run.grades());
-    report.apply(new ScoreText(score(some, run.grades()), true, details)).forEach(out::println);
-    return details.lines().stream().allMatch(line -> line.grade().state() == State.PASSED);
+    Score score = score(some, run.grades());
+    return GradeReport.ofPart(score, details, report.apply(new ScoreText(score, true, details)));
   }
 
   /** Returns whether the verdict on an exercise still depends on the tests that take seconds. */
@@ -114,16 +131,16 @@ public final class GradeLesson {
         || grades.stream().anyMatch(grade -> grade.state() == State.FAILED)) {
       return false;
     }
-    printFirstVerdict(grades);
+    reportFirstVerdict(grades);
     return true;
   }
 
   /**
-   * Prints the result of the short tests, so that the student need not wait for the simulation.
-   * Prints nothing if the simulation will be skipped, because an exercise is not started or a test
+   * Reports the result of the short tests, so that the student need not wait for the simulation.
+   * Reports nothing if the simulation will be skipped, because an exercise is not started or a test
    * did not end.
    */
-  private void printFirstVerdict(List<Grade> grades) {
+  private void reportFirstVerdict(List<Grade> grades) {
     if (grades.isEmpty()
         || grades.stream()
             .anyMatch(
@@ -143,15 +160,29 @@ public final class GradeLesson {
                     "%d of %d tests red, first \"%s\""
                         .formatted(red.size(), grades.size(), first.inWords()))
             .orElse("no test is red");
-    progress.println("Rules and scenarios: " + verdict + ". Running the long tests ...");
+    List<GradedTest> ran =
+        tests.stream()
+            .filter(test -> grades.stream().anyMatch(grade -> grade.test().equals(test.id())))
+            .toList();
+    try {
+      Score score = score(ran, grades);
+      listener.firstVerdict(
+          GradeReport.ofPart(
+              score,
+              GradeDetails.of(score),
+              List.of("Rules and scenarios: " + verdict + ". Running the long tests ...")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  private boolean gradeAll() throws IOException {
+  private GradeReport gradeAll() throws IOException {
+    listener.planned(tests);
     GradeRun run =
         new GradeRun(
             tests,
             first -> {
-              printFirstVerdict(first);
+              reportFirstVerdict(first);
               return true;
             });
     List<Grade> grades =
@@ -162,10 +193,7 @@ public final class GradeLesson {
                 StudentImplementation.with(settings, () -> new GradeRun(some).grades()));
     GradeDetails details = details(run, tests, grades);
     Score score = score(tests, grades);
-    List<String> text = new ScoreText(score, true, details).lines();
-    ScoreFiles.write(directory, score, text);
-    text.forEach(out::println);
-    return details.red().isEmpty();
+    return GradeReport.ofLesson(score, details, new ScoreText(score, true, details).lines());
   }
 
   private Score score(List<GradedTest> graded, List<Grade> grades) throws IOException {

@@ -90,7 +90,7 @@ public record GradedTest(
    * Returns the name of the test as words. For example, {@code duplicateVotesCountOnce} becomes
    * "duplicate votes count once".
    */
-  String inWords() {
+  public String inWords() {
     String name =
         id.substring(id.indexOf('#') + 1)
             .replace("_", ": ")

@@ -111,7 +111,8 @@ final class RedTest {
     return page.substring(page.indexOf("target/traces/"));
   }
 
-  private String command() {
+  /** Returns the command that repeats only this test. */
+  String command() {
     Matcher seed = SEED.matcher(line.grade().why());
     String method = line.test().selector().replaceFirst(".*#", "");
     return Repeat.command(lesson.name(), mine ? method : line.test().selector(), mine, alone)

@@ -130,7 +130,7 @@ public record Score(
         .sum();
   }
 
-  int max() {
+  public int max() {
     return tests.stream().mapToInt(GradedTest::points).sum();
   }
 

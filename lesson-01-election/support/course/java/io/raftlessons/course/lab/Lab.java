@@ -68,7 +68,7 @@ public final class Lab {
   private static boolean run(List<String> args) throws IOException, InterruptedException {
     switch (args.isEmpty() ? "" : args.get(0)) {
       case "start":
-        start(args.get(1)).forEach(System.out::println);
+        Starter.start(args.get(1)).forEach(System.out::println);
         return true;
       case "solution":
         return solution(args.get(1), args.contains("--now"));
@@ -129,21 +129,6 @@ public final class Lab {
       }
     }
     return written;
-  }
-
-  /** Adds the methods of an exercise, or of all exercises, to the student's files. */
-  private static List<String> start(String which) throws IOException {
-    List<Assignment> all = Assignment.of(Lesson.current());
-    List<String> lines = new ArrayList<>();
-    if (!which.equals("--all")) {
-      Assignment exercise = exercise(which);
-      lines.addAll(exercise.task());
-      all = List.of(exercise);
-    }
-    List<String> changed = Starter.add(all);
-    lines.addAll(
-        changed.isEmpty() ? List.of("Your files already contain these methods.") : changed);
-    return lines;
   }
 
   private static Assignment exercise(String id) throws IOException {

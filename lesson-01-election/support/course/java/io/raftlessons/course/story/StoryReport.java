@@ -28,6 +28,13 @@ import java.util.stream.Collectors;
 
 /** Searches for a story about the student's servers, saves its script and describes it. */
 public final class StoryReport {
+  /** The report if the search was stopped. */
+  public static final String ENDLESS =
+      "The search for a story did not end. Look for an endless loop in your code.";
+
+  /** The start of the report if the search threw an exception. */
+  public static final String FAILED = "The search for a story failed: ";
+
   private static final List<String> LESSONS = List.of("1", "2", "3");
 
   /** The processor time after which no walk starts. */
@@ -54,9 +61,14 @@ public final class StoryReport {
     return stuck;
   }
 
+  /** Returns whether the search knows the commands of a lesson's servers. */
+  public static boolean hasStories(Lesson lesson) {
+    return LESSONS.contains(lesson.number());
+  }
+
   /** Returns the lines to print after a failed test; empty if there is no story. */
   public List<String> lines() throws IOException {
-    if (!LESSONS.contains(lesson.number())) {
+    if (!hasStories(lesson)) {
       return List.of();
     }
     Map<String, byte[]> classes = new TreeMap<>();
@@ -71,7 +83,8 @@ public final class StoryReport {
             StudentImplementation.OPEN,
             String.join(",", StudentImplementation.open()) + ",");
     return StudentImplementation.with(
-        settings, () -> lines(() -> saved(StorySearch.scriptIn(loader, lesson.name(), hasTime()))));
+        settings,
+        () -> lines(() -> saved(lesson, StorySearch.scriptIn(loader, lesson.name(), hasTime()))));
   }
 
   /** Runs a search in another thread, and discards what the student's code prints meanwhile. */
@@ -88,9 +101,9 @@ public final class StoryReport {
       return lines.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       stuck = true;
-      return List.of("The search for a story did not end. Look for an endless loop in your code.");
+      return List.of(ENDLESS);
     } catch (ExecutionException e) {
-      return List.of("The search for a story failed: " + e.getCause().getMessage());
+      return List.of(FAILED + e.getCause().getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return List.of();
@@ -115,7 +128,7 @@ public final class StoryReport {
   }
 
   /** Writes the script of a story to a file, and returns the lines of the report. */
-  private List<String> saved(List<String> script) throws IOException {
+  public static List<String> saved(Lesson lesson, List<String> script) throws IOException {
     if (script.isEmpty()) {
       return List.of();
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * A report shows it if the assertion has no description, because "expected: 5 but was: 4" alone
  * does not tell a student what is wrong.
  */
-final class CheckedExpression {
+public final class CheckedExpression {
   private static final String ASSERTION = "assertThat(";
 
   /** The maximum number of lines between the start of an assertion and the call that failed. */
@@ -25,16 +25,21 @@ final class CheckedExpression {
   /** Returns the expression in the test's source file; empty if the file does not show it. */
   static Optional<String> of(AssertionError failure) {
     StackTraceElement[] stack = failure.getStackTrace();
-    if (stack.length == 0 || stack[0].getFileName() == null) {
+    return stack.length == 0 ? Optional.empty() : of(Lesson.current(), stack[0]);
+  }
+
+  /** Returns the expression of the assertion at a line; empty if the lesson has no such line. */
+  public static Optional<String> of(Lesson lesson, StackTraceElement place) {
+    if (place.getFileName() == null) {
       return Optional.empty();
     }
-    String type = stack[0].getClassName();
+    String type = place.getClassName();
     String file =
-        type.substring(0, type.lastIndexOf('.') + 1).replace('.', '/') + stack[0].getFileName();
+        type.substring(0, type.lastIndexOf('.') + 1).replace('.', '/') + place.getFileName();
     try {
-      for (Path root : Lesson.current().sourceRoots()) {
+      for (Path root : lesson.sourceRoots()) {
         if (Files.isRegularFile(root.resolve(file))) {
-          return at(stack[0].getLineNumber(), TextFile.readLines(root.resolve(file)));
+          return at(place.getLineNumber(), TextFile.readLines(root.resolve(file)));
         }
       }
       return Optional.empty();

@@ -24,30 +24,39 @@ import org.junit.platform.commons.support.AnnotationSupport;
 public final class NeedsExercises implements BeforeEachCallback {
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
-    List<String> exercises = of(context);
+    require(
+        of(context),
+        context
+            .getTestMethod()
+            .flatMap(method -> AnnotationSupport.findAnnotation(method, Points.class))
+            .map(Points::section)
+            .orElse(Section.RULES));
+  }
+
+  /**
+   * Checks that the student has written what a test grades.
+   *
+   * @param exercises the exercises that the test names
+   * @throws NotStarted if the test must not run
+   */
+  public static void require(List<String> exercises, Section section) throws IOException {
     if (exercises.isEmpty() || StudentImplementation.lessons().isEmpty()) {
       return;
     }
     Set<String> open = StudentImplementation.open();
-    for (String exercise : graded(context, exercises)) {
+    for (String exercise : graded(exercises, section)) {
       if (open.contains(exercise)) {
         throw new NotStarted(exercise);
       }
     }
   }
 
-  private static List<String> graded(ExtensionContext context, List<String> exercises) {
+  private static List<String> graded(List<String> exercises, Section section) {
     Optional<ExerciseId> alone = StudentImplementation.alone();
     if (alone.isPresent()) {
       return List.of(alone.get().toString());
     }
-    boolean ofAll =
-        context
-            .getTestMethod()
-            .flatMap(method -> AnnotationSupport.findAnnotation(method, Points.class))
-            .filter(points -> points.section() != Section.RULES)
-            .isPresent();
-    return ofAll ? exercises : exercises.subList(0, 1);
+    return section == Section.RULES ? exercises.subList(0, 1) : exercises;
   }
 
   /** Returns the exercises that the test method names, or those of the nearest enclosing class. */

@@ -34,27 +34,56 @@ public final class TestTally {
 
   public void started(TestIdentifier identifier) {
     if (identifier.isTest()) {
-      startedAt = System.nanoTime();
+      started();
     }
+  }
+
+  /** Notes that the test method starts to run. */
+  public void started() {
+    startedAt = System.nanoTime();
   }
 
   public void said(ReportEntry entry) {
-    said.putAll(entry.getKeyValuePairs());
+    said(entry.getKeyValuePairs());
+  }
+
+  /** Notes the entries that the test has published. */
+  public void said(Map<String, String> entries) {
+    said.putAll(entries);
   }
 
   public void finished(TestIdentifier identifier, TestExecutionResult result) {
+    Throwable why =
+        result.getStatus() == Status.SUCCESSFUL
+            ? null
+            : result.getThrowable().orElseGet(() -> new AssertionError("did not succeed"));
     if (identifier.isTest()) {
-      nanos += System.nanoTime() - startedAt;
+      finished(identifier.getDisplayName(), why);
+    } else if (why != null) {
+      failed("", why);
     }
-    if (result.getStatus() == Status.SUCCESSFUL) {
-      passed += identifier.isTest() ? 1 : 0;
+  }
+
+  /**
+   * Notes that the test method has ended.
+   *
+   * @param displayName JUnit's name for the method with its arguments
+   * @param why the failure, or null if the test passed
+   */
+  public void finished(String displayName, @Nullable Throwable why) {
+    nanos += System.nanoTime() - startedAt;
+    if (why == null) {
+      passed++;
     } else {
-      Throwable why = result.getThrowable().orElseGet(() -> new AssertionError("did not succeed"));
-      // A harmless failure must not hide a later case in which the server endangers data.
-      if (failure == null || (isHarmless(failure) && !isHarmless(why))) {
-        failedCase = identifier.isTest() ? caseOf(identifier.getDisplayName()) : "";
-        failure = why;
-      }
+      failed(caseOf(displayName), why);
+    }
+  }
+
+  private void failed(String inCase, Throwable why) {
+    // A harmless failure must not hide a later case in which the server endangers data.
+    if (failure == null || (isHarmless(failure) && !isHarmless(why))) {
+      failedCase = inCase;
+      failure = why;
     }
   }
 

@@ -148,7 +148,8 @@ public final class TestTimeLimit implements BeforeEachCallback, InvocationInterc
     }
   }
 
-  static AssertionError givenUp(long seconds, StackTraceElement[] where) {
+  /** Returns the failure of a test that was stopped with this stack. */
+  public static AssertionError givenUp(long seconds, StackTraceElement[] where) {
     String line =
         Arrays.stream(where)
             .filter(TestTimeLimit::isStudents)

@@ -2,6 +2,7 @@ package io.raftlessons.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.ParallelRuns;
 import io.raftlessons.course.Repeat;
 import io.raftlessons.course.SharedCredit;
 import io.raftlessons.course.StudentImplementation;
@@ -12,10 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,17 +175,18 @@ public abstract class SimulationSuite {
     }
     long from = Long.getLong("sim.from", 1);
     int seeds = Integer.getInteger("grade.seeds", usual);
+    SharedCredit credit = new SharedCredit(reporter);
+    credit.planned(seeds);
     int first = Math.min(seeds, HOPELESS);
-    ConcurrentSkipListMap<Long, Long> broken = new ConcurrentSkipListMap<>();
+    Map<Long, Long> broken = new ConcurrentHashMap<>();
     play(from, first, broken);
     int clean = first - broken.size();
     if (clean > 0) {
       play(from + first, seeds - first, broken);
       clean = seeds - broken.size();
     }
-    SharedCredit credit = new SharedCredit(reporter);
     credit.clean(clean, seeds);
-    Map.Entry<Long, Long> firstBroken = broken.firstEntry();
+    Map.Entry<Long, Long> firstBroken = new TreeMap<>(broken).firstEntry();
     if (firstBroken != null) {
       long seed = firstBroken.getKey();
       credit.failed(seed, firstBroken.getValue());
@@ -210,16 +212,15 @@ public abstract class SimulationSuite {
    * @param broken receives the seeds that fail, each with the number of its events
    */
   private void play(long from, int seeds, Map<Long, Long> broken) {
-    LongStream.range(from, from + seeds)
-        .parallel()
-        .forEach(
-            seed -> {
-              Scenario.Run run = scenario().prepare(seed);
-              run.world().noLongerThan(GRADED_EVENTS);
-              if (Shrinker.play(run) != null) {
-                broken.put(seed, run.world().events());
-              }
-            });
+    ParallelRuns.run(
+        seeds,
+        number -> {
+          Scenario.Run run = scenario().prepare(from + number);
+          run.world().noLongerThan(GRADED_EVENTS);
+          if (Shrinker.play(run) != null) {
+            broken.put(from + number, run.world().events());
+          }
+        });
   }
 
   /**
