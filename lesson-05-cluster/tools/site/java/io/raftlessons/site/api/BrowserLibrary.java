@@ -1,0 +1,54 @@
+package io.raftlessons.site.api;
+
+import io.raftlessons.page.JavaScriptBuild;
+import io.raftlessons.site.api.StudentApi.Member;
+import java.util.List;
+import org.teavm.model.AccessLevel;
+import org.teavm.model.ClassHierarchy;
+import org.teavm.model.ElementModifier;
+import org.teavm.model.MemberReader;
+import org.teavm.model.MethodDescriptor;
+import org.teavm.model.ReferenceCache;
+import org.teavm.parsing.resource.ResourceProvider;
+
+/** The JDK as the browser has it: TeaVM's library with our substitutes. */
+final class BrowserLibrary implements AutoCloseable {
+  private static final String SUBSTITUTES = "io.raftlessons.site.substitutes";
+
+  private final ResourceProvider files;
+  private final ClassHierarchy classes;
+
+  BrowserLibrary() {
+    JavaScriptBuild build = new JavaScriptBuild(StudentApi.class).substitutes(SUBSTITUTES);
+    files = build.files();
+    classes = new ClassHierarchy(build.classes(files, new ReferenceCache()));
+  }
+
+  /** Returns whether the library declares or inherits a member of the JDK. */
+  boolean has(Member member) {
+    String owner = member.owner().replace('/', '.');
+    if (!member.descriptor().startsWith("(")) {
+      return classes.resolve(owner, member.name()) != null;
+    }
+    MethodDescriptor method = MethodDescriptor.parse(member.name() + member.descriptor());
+    for (String prefix : List.of(SUBSTITUTES, JavaScriptBuild.class.getPackageName())) {
+      var added = classes.getClassSource().get(prefix + "." + owner + "Methods");
+      if (added != null && !member.name().equals("<init>") && added.getMethod(method) != null) {
+        return true;
+      }
+    }
+    MemberReader found = classes.resolve(owner, method);
+    if (found == null || found.getLevel() == AccessLevel.PRIVATE) {
+      return false;
+    }
+    // A class inherits no constructor, and no static method of an interface.
+    boolean inheritable =
+        !member.name().equals("<init>") && !found.hasModifier(ElementModifier.STATIC);
+    return inheritable || found.getOwnerName().equals(owner);
+  }
+
+  @Override
+  public void close() {
+    files.close();
+  }
+}
