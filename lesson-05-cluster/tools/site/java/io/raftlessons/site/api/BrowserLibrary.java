@@ -5,6 +5,7 @@ import io.raftlessons.site.api.StudentApi.Member;
 import java.util.List;
 import org.teavm.model.AccessLevel;
 import org.teavm.model.ClassHierarchy;
+import org.teavm.model.ClassReader;
 import org.teavm.model.ElementModifier;
 import org.teavm.model.MemberReader;
 import org.teavm.model.MethodDescriptor;
@@ -28,7 +29,9 @@ final class BrowserLibrary implements AutoCloseable {
   boolean has(Member member) {
     String owner = member.owner().replace('/', '.');
     if (!member.descriptor().startsWith("(")) {
-      return classes.resolve(owner, member.name()) != null;
+      ClassReader type = classes.getClassSource().get(owner);
+      // TeaVM replaces System.out and System.err by calls.
+      return type != null && (type.getField(member.name()) != null || owner.equals("java.lang.System"));
     }
     MethodDescriptor method = MethodDescriptor.parse(member.name() + member.descriptor());
     for (String prefix : List.of(SUBSTITUTES, JavaScriptBuild.class.getPackageName())) {
