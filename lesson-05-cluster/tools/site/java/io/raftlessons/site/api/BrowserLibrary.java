@@ -31,7 +31,8 @@ final class BrowserLibrary implements AutoCloseable {
     if (!member.descriptor().startsWith("(")) {
       ClassReader type = classes.getClassSource().get(owner);
       // TeaVM replaces System.out and System.err by calls.
-      return type != null && (type.getField(member.name()) != null || owner.equals("java.lang.System"));
+      return type != null
+          && (type.getField(member.name()) != null || owner.equals("java.lang.System"));
     }
     MethodDescriptor method = MethodDescriptor.parse(member.name() + member.descriptor());
     for (String prefix : List.of(SUBSTITUTES, JavaScriptBuild.class.getPackageName())) {

@@ -1,0 +1,36 @@
+package io.raftlessons.site.compiler;
+
+import io.raftlessons.page.JavaScriptBuild;
+import io.raftlessons.site.SiteFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/** Compiles {@link CompilerProgram} and ecj to JavaScript. */
+public final class CompilerBuild {
+  private static final String ECJ = "org.eclipse.jdt.internal.compiler.";
+
+  /** The methods of ecj that need something that TeaVM lacks, and that never run here. */
+  private static final List<String> OMITTED =
+      List.of(
+          // The sources are in memory, so reading them cannot fail.
+          ECJ + "problem.ProblemReporter#cannotReadSource",
+          // Only the HashMap of the JDK compares these keys, when it turns a bucket into a tree.
+          ECJ + "util.CharArray#compareTo",
+          // This method builds a text for a debugger by reflection.
+          ECJ + "lookup.ProblemReferenceBinding#problemReasonString");
+
+  private CompilerBuild() {}
+
+  public static void write() throws IOException {
+    // ecj catches ClassCastException and ArrayIndexOutOfBoundsException, so the script is strict.
+    String script =
+        new JavaScriptBuild(CompilerProgram.class)
+            .substitutes(CompilerBuild.class.getPackageName() + ".substitutes")
+            .policy(CompilerPolicy.class)
+            .omitting(OMITTED)
+            .strict()
+            .script();
+    Files.writeString(SiteFiles.script("compiler"), script);
+  }
+}

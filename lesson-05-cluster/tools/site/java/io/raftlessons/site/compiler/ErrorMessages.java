@@ -1,0 +1,139 @@
+package io.raftlessons.site.compiler;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.eclipse.jdt.core.compiler.IProblem;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the problems that ecj finds in a file into errors for a student. */
+final class ErrorMessages {
+  static final String USE_LAB = "download your file and run it with ./lab.";
+
+  private final KnownClasses known;
+  private final String file;
+  private final String text;
+
+  ErrorMessages(KnownClasses known, String file, String text) {
+    this.known = known;
+    this.file = file;
+    this.text = text;
+  }
+
+  /** Returns the errors in the order of the problems, without those that follow from others. */
+  List<CompileError> of(IProblem[] problems) {
+    Set<Integer> linesForLab = new HashSet<>();
+    for (IProblem problem : problems) {
+      if (onlyForLab(problem) != null) {
+        linesForLab.add(problem.getSourceLineNumber());
+      }
+    }
+    List<CompileError> errors = new ArrayList<>();
+    Set<String> said = new HashSet<>();
+    for (IProblem problem : problems) {
+      int line = problem.getSourceLineNumber();
+      String missing = onlyForLab(problem);
+      if (missing != null) {
+        if (said.add(line + " lab")) {
+          errors.add(error(problem, cannotRun(missing)));
+        }
+      } else if (problem.isError() && !linesForLab.contains(line)) {
+        String message = wording(problem);
+        // The parser reports each token that it had to invent, and only the first one helps.
+        if (said.add(line + " " + (isSyntax(problem) ? "syntax" : message))) {
+          errors.add(error(problem, message));
+        }
+      }
+    }
+    return errors;
+  }
+
+  private CompileError error(IProblem problem, String message) {
+    int line = Math.max(1, problem.getSourceLineNumber());
+    int from = problem.getSourceStart();
+    int to = Math.min(text.length(), problem.getSourceEnd() + 1);
+    return from >= 0 && from < to
+        ? new CompileError(file, line, from, to, message)
+        : new CompileError(file, line, -1, -1, message);
+  }
+
+  private static String cannotRun(String what) {
+    return "This page cannot run " + what + ". Write the code without it, or " + USE_LAB;
+  }
+
+  /**
+   * Returns the name of the Java that exists but that the browser cannot run, or null if a problem
+   * is about something else. The signatures mark such classes and members as deprecated.
+   */
+  private @Nullable String onlyForLab(IProblem problem) {
+    String[] arguments = problem.getArguments();
+    int id = problem.getID();
+    if (id == IProblem.ImportNotFound || isUnknownName(problem)) {
+      String name = known.otherPackageAt(text, problem.getSourceStart());
+      return name == null ? null : "the package " + name;
+    }
+    // A student may also mark own code as deprecated.
+    if (arguments == null || arguments.length == 0 || !known.has(arguments[0])) {
+      return null;
+    }
+    String type = simple(arguments[0]);
+    return switch (id) {
+      case IProblem.UsingDeprecatedType -> "the class " + type;
+      case IProblem.UsingDeprecatedField -> type + "." + arguments[1];
+      case IProblem.UsingDeprecatedMethod -> type + "." + arguments[1] + parameters(arguments[2]);
+      case IProblem.UsingDeprecatedConstructor -> "new " + type + parameters(arguments[1]);
+      // The signatures lack the members of a class that the browser cannot run.
+      case IProblem.UndefinedMethod ->
+          known.hasOnlyForLab(arguments[0]) ? "the class " + type : null;
+      default -> null;
+    };
+  }
+
+  private static String parameters(String types) {
+    return "(" + withoutPackages(types) + ")";
+  }
+
+  private static String simple(String type) {
+    int generic = type.indexOf('<');
+    return withoutPackages(generic < 0 ? type : type.substring(0, generic));
+  }
+
+  private static String withoutPackages(String types) {
+    return types.replaceAll("\\b([a-z]\\w*\\.)+(?=[A-Z])", "");
+  }
+
+  private static boolean isUnknownName(IProblem problem) {
+    int id = problem.getID();
+    return id == IProblem.UndefinedType
+        || id == IProblem.UndefinedName
+        || id == IProblem.UnresolvedVariable;
+  }
+
+  private static boolean isSyntax(IProblem problem) {
+    return (problem.getID() & IProblem.Syntax) != 0;
+  }
+
+  private String wording(IProblem problem) {
+    String[] arguments = problem.getArguments();
+    if (isUnknownName(problem)) {
+      return problem.getMessage() + "." + importAdvice(arguments[0]);
+    }
+    if (problem.getID() == IProblem.ParsingErrorInsertToComplete) {
+      // ecj names rules of its grammar, such as "BlockStatements", which a student does not know.
+      return arguments[0].matches(".*[A-Z][a-z].*")
+          ? "Syntax error: this statement or declaration is incomplete."
+          : "Syntax error: \"" + arguments[0] + "\" is missing after this.";
+    }
+    String message = problem.getMessage();
+    return message.endsWith(".") || message.endsWith("?") ? message : message + ".";
+  }
+
+  private String importAdvice(String name) {
+    List<String> imports = known.importsFor(name);
+    // Each message has a Builder, and a list of all of them would not help.
+    return imports.isEmpty() || imports.size() > 3
+        ? ""
+        : " Add \"import " + String.join(";\" or \"import ", imports) + ";\" at the top.";
+  }
+}

@@ -1,0 +1,136 @@
+package io.raftlessons.site.compiler;
+
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.eclipse.jdt.core.compiler.CharOperation;
+import org.eclipse.jdt.internal.compiler.classfmt.ClassFileReader;
+import org.eclipse.jdt.internal.compiler.classfmt.ClassFormatException;
+import org.eclipse.jdt.internal.compiler.env.INameEnvironment;
+import org.eclipse.jdt.internal.compiler.env.NameEnvironmentAnswer;
+import org.jspecify.annotations.Nullable;
+
+/** The class path of the compiler. It reads the file that {@code site.api.Signatures} describes. */
+final class KnownClasses implements INameEnvironment {
+  /** The class files, by their internal names. */
+  private final Map<String, byte[]> files = new HashMap<>();
+
+  /** The class files that a compilation has needed. Later compilations use them again. */
+  private final Map<String, ClassFileReader> parsed = new HashMap<>();
+
+  /** The internal names of the classes that the browser can run, in alphabetical order. */
+  private final List<String> offered = new ArrayList<>();
+
+  /** The packages of {@link #files} and the packages above them, with slashes. */
+  private final Set<String> packages = new HashSet<>();
+
+  /** The packages that only {@code ./lab} has, with dots. */
+  private final String[] otherPackages;
+
+  KnownClasses(byte[] signatures) {
+    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(signatures))) {
+      otherPackages = in.readUTF().split(" ", -1);
+      while (in.available() > 0) {
+        String name = in.readUTF();
+        if (in.readBoolean()) {
+          offered.add(name);
+        }
+        byte[] file = new byte[in.readInt()];
+        in.readFully(file);
+        files.put(name, file);
+        int slash = name.lastIndexOf('/');
+        while (slash > 0 && packages.add(name.substring(0, slash))) {
+          slash = name.lastIndexOf('/', slash - 1);
+        }
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the signatures are incomplete", e);
+    }
+  }
+
+  /** Returns whether there is a class with a name such as {@code java.util.Map.Entry<K,V>}. */
+  boolean has(String sourceName) {
+    return internalName(sourceName) != null;
+  }
+
+  /** Returns whether there is such a class, but the browser cannot run it. */
+  boolean hasOnlyForLab(String sourceName) {
+    String name = internalName(sourceName);
+    return name != null && !offered.contains(name);
+  }
+
+  private @Nullable String internalName(String sourceName) {
+    int generic = sourceName.indexOf('<');
+    String name = (generic < 0 ? sourceName : sourceName.substring(0, generic)).replace('.', '/');
+    while (!files.containsKey(name)) {
+      int slash = name.lastIndexOf('/');
+      if (slash < 0) {
+        return null;
+      }
+      name = name.substring(0, slash) + "$" + name.substring(slash + 1);
+    }
+    return name;
+  }
+
+  /** Returns the longest name of a package that only {@code ./lab} has and that begins a text. */
+  @Nullable String otherPackageAt(String text, int offset) {
+    String found = null;
+    for (String name : otherPackages) {
+      if (text.startsWith(name + ".", offset)) {
+        found = found == null || name.length() > found.length() ? name : found;
+      }
+    }
+    return found;
+  }
+
+  /** Returns the names under which a student can import the offered classes with a simple name. */
+  List<String> importsFor(String simpleName) {
+    List<String> names = new ArrayList<>();
+    for (String name : offered) {
+      if (name.endsWith("/" + simpleName) || name.endsWith("$" + simpleName)) {
+        names.add(name.replace('/', '.').replace('$', '.'));
+      }
+    }
+    return names;
+  }
+
+  @Override
+  public @Nullable NameEnvironmentAnswer findType(char[][] compoundName) {
+    return find(new String(CharOperation.concatWith(compoundName, '/')));
+  }
+
+  @Override
+  public @Nullable NameEnvironmentAnswer findType(char[] name, char[][] inPackage) {
+    return find(new String(CharOperation.concatWith(inPackage, name, '/')));
+  }
+
+  private @Nullable NameEnvironmentAnswer find(String name) {
+    byte[] file = files.get(name);
+    if (file == null) {
+      return null;
+    }
+    return new NameEnvironmentAnswer(parsed.computeIfAbsent(name, key -> parse(key, file)), null);
+  }
+
+  private static ClassFileReader parse(String name, byte[] file) {
+    try {
+      return new ClassFileReader(file, name.toCharArray());
+    } catch (ClassFormatException e) {
+      throw new IllegalStateException("the signature of " + name + " is damaged", e);
+    }
+  }
+
+  @Override
+  public boolean isPackage(char[][] parent, char[] name) {
+    return packages.contains(new String(CharOperation.concatWith(parent, name, '/')));
+  }
+
+  @Override
+  public void cleanup() {}
+}
