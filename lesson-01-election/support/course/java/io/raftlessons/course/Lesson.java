@@ -55,7 +55,7 @@ public record Lesson(Path directory) {
   }
 
   public static List<Lesson> in(Path root) throws IOException {
-    return list(root, "lesson-*").stream().map(Lesson::new).toList();
+    return list(root, "lesson-.*").stream().map(Lesson::new).toList();
   }
 
   /**
@@ -95,7 +95,7 @@ public record Lesson(Path directory) {
 
   private static List<Bug> read(Path directory) throws IOException {
     List<Bug> bugs = new ArrayList<>();
-    for (Path file : list(directory, "*.bug")) {
+    for (Path file : list(directory, ".*\\.bug")) {
       bugs.add(BugFile.read(file));
     }
     bugs.sort(Comparator.comparing(Bug::id));
@@ -157,13 +157,16 @@ public record Lesson(Path directory) {
     return all;
   }
 
-  private static List<Path> list(Path directory, String glob) throws IOException {
+  /** Returns the files of a directory whose names match a regular expression. */
+  private static List<Path> list(Path directory, String names) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    var matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
     try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> matcher.matches(file.getFileName())).sorted().toList();
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).matches(names))
+          .sorted()
+          .toList();
     }
   }
 }

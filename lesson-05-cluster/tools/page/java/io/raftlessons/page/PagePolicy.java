@@ -6,7 +6,7 @@ import org.teavm.extension.spi.reflection.SimpleReflectionPolicy;
 import org.teavm.extension.spi.resources.ResourcesPolicy;
 
 /** Says what TeaVM cannot find in the code: resources, and what is accessed by reflection. */
-public final class PagePolicy extends SimpleReflectionPolicy implements ResourcesPolicy {
+public class PagePolicy extends SimpleReflectionPolicy implements ResourcesPolicy {
   @Override
   protected void setup() {
     // protobuf calls the getters of messages.

@@ -58,7 +58,7 @@ public record StudentPart(Lesson lesson, String below) {
   }
 
   /** Returns the source file that describes the methods: that of the base class or interface. */
-  Path base() {
+  public Path base() {
     String name = solution().substring(solution().lastIndexOf('.') + 1);
     Path base = reference().resolveSibling(name.replace("Reference", "Abstract") + ".java");
     return Files.exists(base)

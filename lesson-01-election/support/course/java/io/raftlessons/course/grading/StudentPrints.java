@@ -9,7 +9,7 @@ import java.util.List;
  * Captures what all threads of this JVM print, so that it does not reach the console. If there is
  * too much text, only its end is kept.
  */
-final class StudentPrints {
+public final class StudentPrints {
   private static final int MAX_BYTES = 1 << 20;
 
   private final ByteArrayOutputStream bytes =
@@ -39,14 +39,14 @@ final class StudentPrints {
   private final PrintStream err = System.err;
 
   /** Starts capturing the output. */
-  StudentPrints() {
+  public StudentPrints() {
     PrintStream kept = new PrintStream(bytes, true, StandardCharsets.UTF_8);
     System.setOut(kept);
     System.setErr(kept);
   }
 
   /** Returns the lines that were printed since the last call. */
-  List<String> take() {
+  public List<String> take() {
     synchronized (bytes) {
       List<String> lines = bytes.toString(StandardCharsets.UTF_8).lines().toList();
       bytes.reset();
@@ -55,7 +55,7 @@ final class StudentPrints {
   }
 
   /** Stops capturing the output. */
-  void end() {
+  public void end() {
     System.setOut(out);
     System.setErr(err);
   }

@@ -27,6 +27,11 @@ public final class SimulatedRuns {
     return String.format(Locale.ROOT, "seeds 1 to %d of %s", seeds, simulation);
   }
 
+  /** Returns the number of seeds in a series of runs. */
+  public static int seeds(String name) {
+    return Integer.parseInt(NAME.matcher(name).replaceFirst("$1"));
+  }
+
   public static boolean isNamed(String test) {
     return NAME.matcher(test).matches();
   }
@@ -44,7 +49,7 @@ public final class SimulatedRuns {
           (String)
               Class.forName(SUITE, true, loader)
                   .getMethod("firstFailure", String.class, int.class)
-                  .invoke(null, matcher.group(2), Integer.parseInt(matcher.group(1)));
+                  .invoke(null, matcher.group(2), seeds(name));
       colour = why.isEmpty() ? Colour.GREEN : Colour.RED;
     } catch (InvocationTargetException e) {
       colour = Colour.BROKEN;

@@ -249,7 +249,13 @@ public abstract class SimulationSuite {
    * @return the seed and its failure; "" if all seeds pass
    */
   public static String firstFailure(String suite, int seeds) throws ReflectiveOperationException {
-    Scenario scenario = scenarioOf(suite);
+    return ((SimulationSuite) Class.forName(suite).getDeclaredConstructor().newInstance())
+        .firstFailure(seeds);
+  }
+
+  /** Does the same as {@link #firstFailure(String, int)} for this suite. */
+  public final String firstFailure(int seeds) {
+    Scenario scenario = scenario();
     for (long seed = 1; seed <= seeds; seed++) {
       Scenario.Run run = scenario.prepare(seed);
       run.world().noLongerThan(GRADED_EVENTS);
@@ -263,11 +269,6 @@ public abstract class SimulationSuite {
       }
     }
     return "";
-  }
-
-  private static Scenario scenarioOf(String suite) throws ReflectiveOperationException {
-    return ((SimulationSuite) Class.forName(suite).getDeclaredConstructor().newInstance())
-        .scenario();
   }
 
   /** Returns the hashes of the first seeds. Equal hashes mean equal runs. */

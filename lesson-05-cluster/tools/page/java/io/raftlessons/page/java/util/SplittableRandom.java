@@ -4,15 +4,33 @@ import java.util.random.RandomGenerator;
 
 /** Draws the same numbers as the JDK's class of this name (SplitMix64). */
 public final class SplittableRandom implements RandomGenerator {
+  /** The odd number by which the seed grows with each draw. */
+  private final long gamma;
+
   private long seed;
 
   public SplittableRandom(long seed) {
+    this(seed, 0x9e3779b97f4a7c15L);
+  }
+
+  private SplittableRandom(long seed, long gamma) {
     this.seed = seed;
+    this.gamma = gamma;
   }
 
   private long next() {
-    seed += 0x9e3779b97f4a7c15L;
+    seed += gamma;
     return seed;
+  }
+
+  public SplittableRandom split() {
+    long start = nextLong();
+    long z = next();
+    z = (z ^ (z >>> 33)) * 0xff51afd7ed558ccdL;
+    z = (z ^ (z >>> 33)) * 0xc4ceb9fe1a85ec53L;
+    z = (z ^ (z >>> 33)) | 1;
+    boolean regular = Long.bitCount(z ^ (z >>> 1)) < 24;
+    return new SplittableRandom(start, regular ? z ^ 0xaaaaaaaaaaaaaaaaL : z);
   }
 
   @Override
