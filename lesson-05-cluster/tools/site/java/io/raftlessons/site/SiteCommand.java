@@ -1,6 +1,7 @@
 package io.raftlessons.site;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.site.compiler.CompilerBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ class SiteCommand {
 
   private static Map<String, ProgramBuild> programs() {
     Map<String, ProgramBuild> programs = new LinkedHashMap<>();
+    programs.put("compiler", CompilerBuild::write);
     return programs;
   }
 
