@@ -2,6 +2,7 @@ package io.raftlessons.site;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.site.compiler.CompilerBuild;
+import io.raftlessons.site.pages.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,5 +50,11 @@ class SiteCommand {
           "  %d KiB in %d s%n",
           Files.size(script) / 1024, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
     }
+    Path zip = Site.write(SiteFiles.PROGRAMS, SiteFiles.SITE);
+    System.out.printf(
+        "The site: %s%nAs one file: %s (%d KiB)%n",
+        SiteFiles.SITE.resolve("index.html").toAbsolutePath().toUri(),
+        zip.toAbsolutePath(),
+        Files.size(zip) / 1024);
   }
 }

@@ -1,0 +1,70 @@
+package io.raftlessons.site.pages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/** Adds the scripts and style sheets: our own, and those of CodeMirror from its WebJar. */
+final class Assets {
+  static final String CODEMIRROR_SCRIPT = "codemirror.js";
+  static final String CODEMIRROR_STYLE = "codemirror.css";
+
+  private static final List<String> CODEMIRROR_SCRIPTS =
+      List.of(
+          "lib/codemirror.js",
+          "mode/clike/clike.js",
+          "addon/comment/comment.js",
+          "addon/comment/continuecomment.js",
+          "addon/edit/closebrackets.js",
+          "addon/edit/matchbrackets.js",
+          "addon/hint/show-hint.js",
+          "addon/runmode/runmode.js");
+  private static final List<String> CODEMIRROR_STYLES =
+      List.of("lib/codemirror.css", "addon/hint/show-hint.css");
+
+  private Assets() {}
+
+  static void addTo(SiteFolder folder) throws IOException {
+    List<String> names =
+        Stream.of(List.of("site.css", "icon.svg"), Layout.SCRIPTS, Workbench.ASSETS)
+            .flatMap(List::stream)
+            .toList();
+    for (String name : names) {
+      folder.add(
+          "assets/" + name,
+          switch (name) {
+            case CODEMIRROR_SCRIPT -> codeMirror(CODEMIRROR_SCRIPTS);
+            case CODEMIRROR_STYLE -> codeMirror(CODEMIRROR_STYLES);
+            default -> Html.resource("assets/" + name);
+          });
+    }
+  }
+
+  /** Returns some files of CodeMirror as one text. */
+  static String codeMirror(List<String> files) throws IOException {
+    Properties jar = new Properties();
+    try (InputStream in = open("maven/org.webjars.npm/codemirror/pom.properties")) {
+      jar.load(in);
+    }
+    StringBuilder text = new StringBuilder();
+    for (String file : files) {
+      String name = "resources/webjars/codemirror/" + jar.getProperty("version") + "/" + file;
+      try (InputStream in = open(name)) {
+        text.append(new String(in.readAllBytes(), UTF_8)).append('\n');
+      }
+    }
+    return text.toString();
+  }
+
+  private static InputStream open(String name) {
+    InputStream in = Assets.class.getResourceAsStream("/META-INF/" + name);
+    if (in == null) {
+      throw new IllegalStateException("the WebJar of CodeMirror has no META-INF/" + name);
+    }
+    return in;
+  }
+}

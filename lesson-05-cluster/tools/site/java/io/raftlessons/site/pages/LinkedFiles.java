@@ -1,0 +1,100 @@
+package io.raftlessons.site.pages;
+
+import io.raftlessons.course.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Adds the files of the repository that pages link to: pages of the manual, pictures and source
+ * files. The site contains them because it does not know the address of the repository.
+ */
+final class LinkedFiles {
+  /** The part of {@code docs/play.html} that holds its links. */
+  private static final Pattern PLAY_LINKS =
+      Pattern.compile("(?s)<template id=\"links\">.*?</template>");
+
+  private static final String COMMANDS_NEED_A_CLONE =
+      "<p class=\"note\">The commands on this page run in a clone of the repository.</p>\n";
+
+  private final Path root;
+  private final Addresses addresses;
+  private final Layout layout;
+  private final Diagrams diagrams;
+  private final SiteFolder folder;
+
+  LinkedFiles(Path root, Addresses addresses, Layout layout, Diagrams diagrams, SiteFolder folder) {
+    this.root = root;
+    this.addresses = addresses;
+    this.layout = layout;
+    this.diagrams = diagrams;
+    this.folder = folder;
+  }
+
+  /** Adds a file, unless it is the text of a lesson. */
+  void add(String path) throws IOException {
+    if (Addresses.isInLessonPage(path) || path.equals(Addresses.EMPTY_PAGE)) {
+      return;
+    }
+    Path file = root.resolve(path);
+    String address = Addresses.of(path);
+    if (Addresses.isPicture(path)) {
+      folder.add(address, Files.readAllBytes(file));
+    } else if (path.endsWith(".html")) {
+      folder.add(address, withLinks(path, Files.readString(file)));
+    } else if (path.endsWith(".md")) {
+      Markdown text = new Markdown(root, path);
+      diagrams.addTracesNamedIn(text);
+      boolean hasCommands = text.source().matches("(?s).*(\\./lab|\\./mvnw|/cluster ).*");
+      String note = hasCommands && !path.equals(Site.MANUAL_PAGE) ? COMMANDS_NEED_A_CLONE : "";
+      folder.add(
+          address, layout.page(address, text.title(), "text", text.article(addresses, note)));
+    } else {
+      String name = String.valueOf(file.getFileName());
+      String main =
+          "<h1>%s</h1>\n<p class=\"soft\">In a clone: <code>%s</code></p>\n%s"
+              .formatted(
+                  Html.escape(name),
+                  Html.escape(path),
+                  Files.isDirectory(file) ? listing(file) : numberedLines(file));
+      folder.add(address, layout.page(address, name, "source", main));
+    }
+  }
+
+  private String withLinks(String path, String page) {
+    return PLAY_LINKS
+        .matcher(page)
+        .replaceAll(
+            links ->
+                Matcher.quoteReplacement(
+                    Markdown.withLinks(links.group(), target -> addresses.link(path, target))));
+  }
+
+  private static String listing(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      List<String> names =
+          files
+              .filter(Files::isRegularFile)
+              .map(file -> directory.relativize(file).toString().replace('\\', '/'))
+              .sorted()
+              .toList();
+      return "<p>This folder contains these files:</p>\n<pre>%s</pre>\n"
+          .formatted(Html.escape(String.join("\n", names)));
+    }
+  }
+
+  /** Returns the lines of a file, with the anchors that GitHub gives them. */
+  private static String numberedLines(Path file) throws IOException {
+    StringBuilder html = new StringBuilder("<pre class=\"lines\"><code");
+    html.append(file.toString().endsWith(".java") ? " class=\"language-java\">" : ">");
+    int number = 0;
+    for (String line : TextFile.readLines(file)) {
+      html.append("<span id=\"L%d\">%s</span>\n".formatted(++number, Html.escape(line)));
+    }
+    return html + "</code></pre>\n";
+  }
+}

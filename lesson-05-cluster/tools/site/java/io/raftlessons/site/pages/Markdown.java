@@ -1,0 +1,133 @@
+package io.raftlessons.site.pages;
+
+import io.raftlessons.course.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.commonmark.Extension;
+import org.commonmark.ext.gfm.tables.TablesExtension;
+import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
+import org.commonmark.node.Heading;
+import org.commonmark.node.HtmlBlock;
+import org.commonmark.node.Node;
+import org.commonmark.parser.Parser;
+import org.commonmark.renderer.html.HtmlRenderer;
+import org.commonmark.renderer.text.TextContentRenderer;
+
+/** A Markdown file of the repository, which becomes an article of a page. */
+final class Markdown {
+  private static final Pattern TAG = Pattern.compile("<(?:a|img|source)\\s[^>]*>");
+  private static final Pattern LINK = Pattern.compile("(?<=\\s(?:href|src|srcset)=\")[^\"]*");
+  private static final Pattern SECTION = Pattern.compile("<h2 id=\"([^\"]*)\">(.*?)</h2>");
+
+  /** A text with fewer sections needs no table of contents. */
+  private static final int SECTIONS_FOR_CONTENTS = 8;
+
+  private final String path;
+  private final String source;
+  private final List<Extension> extensions;
+  private final Node document;
+
+  Markdown(Path root, String path) throws IOException {
+    this.path = path;
+    source = TextFile.readString(root.resolve(path));
+    extensions =
+        List.of(
+            TablesExtension.create(),
+            HeadingAnchorExtension.builder().idPrefix(Addresses.anchorPrefix(path)).build());
+    document = Parser.builder().extensions(extensions).build().parse(source);
+  }
+
+  String path() {
+    return path;
+  }
+
+  String source() {
+    return source;
+  }
+
+  /** Returns the first heading as plain text. */
+  String title() {
+    return heading("").map(Markdown::text).orElse(path);
+  }
+
+  /** Returns the title up to its colon, such as "2.1 The log". */
+  String shortTitle() {
+    return title().replaceFirst(":.*", "");
+  }
+
+  /** Returns the first heading that begins with a text. */
+  Optional<Heading> heading(String start) {
+    for (Node node = document.getFirstChild(); node != null; node = node.getNext()) {
+      if (node instanceof Heading heading && text(heading).startsWith(start)) {
+        return Optional.of(heading);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String text(Heading heading) {
+    return TextContentRenderer.builder().build().render(heading).strip();
+  }
+
+  void insertBefore(Heading heading, String html) {
+    heading.insertBefore(block(html));
+  }
+
+  /** Adds HTML at the end of the section that begins with a heading. */
+  void appendTo(Heading section, String html) {
+    Node last = section;
+    while (last.getNext() != null
+        && !(last.getNext() instanceof Heading next && next.getLevel() <= section.getLevel())) {
+      last = last.getNext();
+    }
+    last.insertAfter(block(html));
+  }
+
+  private static HtmlBlock block(String html) {
+    HtmlBlock block = new HtmlBlock();
+    block.setLiteral(html);
+    return block;
+  }
+
+  /**
+   * Returns the text as an element, with the links of the site.
+   *
+   * @param note HTML that stands below the title
+   */
+  String article(Addresses addresses, String note) {
+    String html = HtmlRenderer.builder().extensions(extensions).build().render(document);
+    html = withLinks(html.replaceAll("(?s)<!--.*?-->\n?", ""), to -> addresses.link(path, to));
+    html = html.replaceFirst("</h1>\n", "$0" + Matcher.quoteReplacement(note + contents(html)));
+    return "<article id=\"%s\"%s>\n%s</article>\n"
+        .formatted(Addresses.articleId(path), path.contains("/zh/") ? " lang=\"zh\"" : "", html);
+  }
+
+  /** Returns HTML in which the target of each link and of each picture is translated. */
+  static String withLinks(String html, UnaryOperator<String> translate) {
+    return replace(html, TAG, tag -> replace(tag, LINK, translate));
+  }
+
+  private static String replace(String text, Pattern pattern, UnaryOperator<String> change) {
+    return pattern
+        .matcher(text)
+        .replaceAll(match -> Matcher.quoteReplacement(change.apply(match.group())));
+  }
+
+  private static String contents(String html) {
+    List<String> items = new ArrayList<>();
+    for (Matcher section = SECTION.matcher(html); section.find(); ) {
+      String title = section.group(2).replaceAll("<[^>]*>", "");
+      items.add("<li><a href=\"#%s\">%s</a></li>".formatted(section.group(1), title));
+    }
+    return items.size() < SECTIONS_FOR_CONTENTS
+        ? ""
+        : "<details class=\"contents\"><summary>On this page</summary><ul>%s</ul></details>\n"
+            .formatted(String.join("", items));
+  }
+}

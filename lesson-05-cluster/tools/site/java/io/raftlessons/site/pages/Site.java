@@ -1,0 +1,103 @@
+package io.raftlessons.site.pages;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Writes the course as static files that work from a disk and from any web server. */
+public final class Site {
+  /** The page of the manual that describes the site. */
+  static final String MANUAL_PAGE = "docs/browser.md";
+
+  /** The files that the templates link to. */
+  private static final List<String> ALWAYS_LINKED =
+      List.of(
+          "README.md",
+          "docs/README.md",
+          "docs/setup.md",
+          "docs/play.html",
+          MANUAL_PAGE,
+          "lesson-01-election/figures/election.svg");
+
+  private static final String FRONT_PAGE = "index.html";
+
+  private Site() {}
+
+  /**
+   * Writes the site into a directory, and as a zip file beside it.
+   *
+   * @param built the directory with the compiled programs. A lesson whose program is missing there
+   *     has only its text
+   * @return the zip file
+   */
+  public static Path write(Path built, Path directory) throws IOException {
+    List<Lesson> lessons = Lesson.all();
+    Path root = lessons.get(0).directory().resolveSibling("");
+    List<List<Markdown>> texts = new ArrayList<>();
+    for (Lesson lesson : lessons) {
+      texts.add(LessonPages.texts(root, lesson));
+    }
+    SiteFolder folder = new SiteFolder();
+    Addresses addresses = new Addresses(root);
+    Layout layout = new Layout(addresses, texts.stream().map(lesson -> lesson.get(0)).toList());
+    Programs programs = new Programs(built, folder);
+    Diagrams diagrams = new Diagrams(folder);
+    List<Workbench> workbenches = workbenches(lessons);
+
+    List<Workbench> running = workbenches.stream().filter(programs::canRun).toList();
+    if (!running.isEmpty()) {
+      programs.addCompiler();
+    }
+    for (Workbench workbench : running) {
+      programs.add(workbench);
+      diagrams.addPlay(workbench);
+    }
+
+    folder.add(FRONT_PAGE, frontPage(layout, workbenches));
+    LessonPages pages = new LessonPages(addresses, layout, programs, diagrams, folder);
+    for (List<Markdown> lesson : texts) {
+      pages.add(lesson, texts.stream().flatMap(List::stream).toList(), workbenches);
+    }
+    ALWAYS_LINKED.forEach(path -> addresses.href(FRONT_PAGE, path, ""));
+    LinkedFiles files = new LinkedFiles(root, addresses, layout, diagrams, folder);
+    for (Optional<String> path = addresses.nextLinked();
+        path.isPresent();
+        path = addresses.nextLinked()) {
+      files.add(path.get());
+    }
+    Assets.addTo(folder);
+    Licenses.addTo(folder, layout, root);
+
+    folder.write(directory);
+    String name = String.valueOf(directory.getFileName());
+    Path zip = directory.resolveSibling(name + ".zip");
+    folder.zip(zip, name);
+    return zip;
+  }
+
+  /** Returns the workbenches of lessons 1 to 4 and of the empty page. Lesson 5 needs processes. */
+  private static List<Workbench> workbenches(List<Lesson> lessons) throws IOException {
+    List<Workbench> workbenches = new ArrayList<>();
+    for (Lesson lesson : lessons.subList(0, 4)) {
+      workbenches.add(Workbench.of(lesson));
+    }
+    workbenches.add(Workbench.ofEmptyPage(lessons.get(1)));
+    return workbenches;
+  }
+
+  private static String frontPage(Layout layout, List<Workbench> workbenches) {
+    Map<String, String> tasks = new TreeMap<>();
+    for (Workbench workbench : workbenches) {
+      String placeholder = workbench.program().toUpperCase(Locale.ROOT).replace('-', '_');
+      tasks.put(placeholder, workbench.taskLinks(FRONT_PAGE));
+    }
+    return layout.page(
+        FRONT_PAGE, "Learn Raft by writing it", "front", Html.filled("front.html", tasks));
+  }
+}

@@ -1,0 +1,56 @@
+package io.raftlessons.site.pages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Collects the files of the site, and writes them as a folder or as a zip file. */
+final class SiteFolder {
+  /** The content of each file, by its address. */
+  private final SortedMap<String, byte[]> files = new TreeMap<>();
+
+  void add(String address, String text) {
+    add(address, text.getBytes(UTF_8));
+  }
+
+  void add(String address, byte[] content) {
+    if (files.put(address, content) != null) {
+      throw new IllegalStateException("two files of the site have the address " + address);
+    }
+  }
+
+  /** Replaces a directory, so that no file of an earlier build is published. */
+  void write(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> old = Files.walk(directory)) {
+        for (Path file : old.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+    for (Map.Entry<String, byte[]> file : files.entrySet()) {
+      Path path = directory.resolve(file.getKey());
+      Files.createDirectories(path.getParent());
+      Files.write(path, file.getValue());
+    }
+  }
+
+  /** Writes a zip file that unpacks into one folder with the given name. */
+  void zip(Path zip, String folder) throws IOException {
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
+      for (Map.Entry<String, byte[]> file : files.entrySet()) {
+        out.putNextEntry(new ZipEntry(folder + "/" + file.getKey()));
+        out.write(file.getValue());
+      }
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.raftlessons.site.pages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the files of a site in which only lesson 1 has its programs. No test runs them. */
+class SiteTest {
+  private static final Pattern LINK =
+      Pattern.compile("<(?:a|img|source|link|script)\\s[^>]*?(?:href|src|srcset)=\"([^\"]*)\"");
+  private static final Pattern ANCHOR =
+      Pattern.compile("<\\w+\\s[^>]*?\\b(?:id|name)=\"([^\"]+)\"");
+  private static final Pattern LOADED_FROM_ELSEWHERE =
+      Pattern.compile("<(?:img|source|link|script|iframe)\\s[^>]*?=\"((?:https?:)?//[^\"]*)");
+
+  @TempDir private static Path directory;
+
+  /** The HTML of each page without the code of its scripts, by the page's address. */
+  private static final Map<String, String> PAGES = new TreeMap<>();
+
+  @BeforeAll
+  static void writeTheSite() throws IOException {
+    Path built = Files.createDirectory(directory.resolve("built"));
+    for (String file : List.of("compiler.js", "lesson-1.js", "lesson-1.signatures")) {
+      Files.writeString(built.resolve(file), "");
+    }
+    Files.writeString(Files.createDirectory(site()).resolve("outdated.html"), "");
+    Site.write(built, site());
+    for (String address : addresses()) {
+      if (address.endsWith(".html")) {
+        String html = Files.readString(site().resolve(address));
+        PAGES.put(address, html.replaceAll("(?s)(<script[^>]*>).*?</script>", "$1"));
+      }
+    }
+  }
+
+  private static Path site() {
+    return directory.resolve("course");
+  }
+
+  private static List<String> addresses() throws IOException {
+    try (Stream<Path> files = Files.walk(site())) {
+      return files
+          .filter(Files::isRegularFile)
+          .map(file -> site().relativize(file).toString().replace('\\', '/'))
+          .toList();
+    }
+  }
+
+  private static List<String> found(Pattern pattern, String html) {
+    return pattern.matcher(html).results().map(match -> match.group(1)).toList();
+  }
+
+  @Test
+  void everyLinkLeadsToAFileAndAnAnchorOfTheSite() {
+    Map<Path, List<String>> anchors = new TreeMap<>();
+    PAGES.forEach((address, html) -> anchors.put(site().resolve(address), found(ANCHOR, html)));
+    List<String> broken = new ArrayList<>();
+    int links = 0;
+    for (Map.Entry<String, String> page : PAGES.entrySet()) {
+      for (String link : found(LINK, page.getValue())) {
+        if (link.matches("(https?|data):.*")) {
+          continue;
+        }
+        links++;
+        String[] parts = link.split("#", 2);
+        Path from = site().resolve(page.getKey());
+        Path file = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]).normalize();
+        // The anchor of the play page selects a play, and is no element.
+        boolean hasAnchor =
+            parts.length == 1
+                || file.endsWith("play.html")
+                || anchors.getOrDefault(file, List.of()).contains(parts[1]);
+        if (!file.startsWith(site()) || !Files.isRegularFile(file) || !hasAnchor) {
+          broken.add(page.getKey() + ": " + link);
+        }
+      }
+    }
+    assertThat(broken).isEmpty();
+    assertThat(links).isGreaterThan(2000);
+  }
+
+  @Test
+  void pagesOfLessonsHaveEachAnchorOnce() {
+    PAGES.forEach(
+        (address, html) -> {
+          if (address.matches("lesson-[^/]*/(index|chapters/.*)\\.html")) {
+            assertThat(found(ANCHOR, html)).as(address).isNotEmpty().doesNotHaveDuplicates();
+          }
+        });
+  }
+
+  @Test
+  void everyPageForbidsRequestsToOtherHosts() {
+    PAGES.forEach(
+        (address, html) -> {
+          assertThat(html).as(address).contains("Policy\" content=\"default-src 'none'");
+          assertThat(found(LOADED_FROM_ELSEWHERE, html)).as(address).isEmpty();
+        });
+  }
+
+  @Test
+  void everyChapterAndEveryTraceThatItNamesIsInTheSite() throws IOException {
+    Pattern trace = Pattern.compile("\\./lab trace ([a-z][\\w-]*)");
+    for (Lesson lesson : Lesson.all()) {
+      for (Markdown text : LessonPages.texts(lesson.directory().resolveSibling(""), lesson)) {
+        assertThat(PAGES.get(Addresses.of(text.path()))).contains(">" + text.title() + "</h1>");
+        for (String name : found(trace, text.source())) {
+          assertThat(PAGES.keySet()).contains("traces/" + name + ".html");
+        }
+      }
+    }
+  }
+
+  @Test
+  void lessonWithoutItsProgramHasOnlyTextAndSaysWhy() {
+    assertThat(PAGES.get("lesson-01-election/index.html"))
+        .contains("id=\"workbench\"")
+        .doesNotContain("built without");
+    assertThat(PAGES.get("lesson-02-replication/index.html"))
+        .contains("built without the programs")
+        .doesNotContain("id=\"workbench\"");
+    assertThat(PAGES.get("lesson-05-cluster/index.html"))
+        .contains("need a clone")
+        .doesNotContain("id=\"workbench\"");
+  }
+
+  @Test
+  void zipHasTheFilesOfTheFolderAndNoneOfAnEarlierBuild() throws IOException {
+    try (ZipFile zip = new ZipFile(directory.resolve("course.zip").toFile())) {
+      assertThat(zip.stream().map(ZipEntry::getName).sorted())
+          .isEqualTo(addresses().stream().map(address -> "course/" + address).sorted().toList())
+          .doesNotContain("course/outdated.html");
+    }
+  }
+
+  @Test
+  void linkToAMissingFileStopsTheBuild() {
+    Addresses addresses = new Addresses(site());
+    assertThatThrownBy(() -> addresses.link("docs/setup.md", "missing.md"))
+        .hasMessage("docs/setup.md links to missing.md, which does not exist");
+  }
+}

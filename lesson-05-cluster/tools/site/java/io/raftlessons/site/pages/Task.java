@@ -1,0 +1,82 @@
+package io.raftlessons.site.pages;
+
+import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.exercise.ExerciseMethod;
+import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.emptypage.check.Goal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * An exercise of a lesson, or a stage of the empty page.
+ *
+ * @param id the argument that grades the task, such as {@code 1.2}, or {@code 2} for a stage
+ * @param name the name in a sentence, such as "Exercise 1.2" or "Stage 2"
+ * @param text the path of the Markdown file that describes the task
+ * @param heading the beginning of the task's heading in that file, if the file has such a heading
+ * @param details the methods, hints and other data that only an exercise has
+ */
+record Task(
+    String id,
+    String name,
+    String title,
+    String text,
+    String heading,
+    Map<String, Object> details) {
+  private static final String STEP = "README, step ";
+
+  static Task of(String lesson, Assignment exercise) throws IOException {
+    List<Object> methods = new ArrayList<>();
+    for (ExerciseMethod method : exercise.methods()) {
+      methods.add(
+          new TreeMap<>(
+              Map.of(
+                  "name", method.name(),
+                  "file", method.part().file(),
+                  "contract", String.join("\n", method.contract()).stripIndent(),
+                  "solution", String.join("\n", method.solution()).stripIndent())));
+    }
+    boolean isStep = exercise.place().startsWith(STEP);
+    String name = "Exercise " + exercise.id();
+    return new Task(
+        exercise.id(),
+        name,
+        exercise.title(),
+        lesson + "/" + (isStep ? "README.md" : exercise.place()),
+        isStep ? "Step " + exercise.place().substring(STEP.length()) + ":" : name,
+        Map.of("methods", methods, "hints", Hints.of(exercise), "minutes", exercise.minutes()));
+  }
+
+  static Task of(Goal goal) {
+    String name = "Stage " + goal.number();
+    return new Task(
+        String.valueOf(goal.number()),
+        name,
+        goal.title().substring(0, 1).toUpperCase(Locale.ROOT) + goal.title().substring(1),
+        Addresses.EMPTY_PAGE,
+        name + ":",
+        Map.of("methods", List.of(), "hints", List.of()));
+  }
+
+  /** Returns the anchor that leads to the task's text and selects the task. */
+  String anchor() {
+    return "task-" + id;
+  }
+
+  /** Returns the name on a button: "1.2" or "Stage 2". */
+  String label() {
+    return name.replace("Exercise ", "");
+  }
+
+  /** Returns the task as the scripts of the page need it. */
+  Map<String, Object> data() {
+    Map<String, Object> data = new TreeMap<>(details);
+    data.putAll(Map.of("id", id, "name", name, "label", label(), "title", title));
+    data.putAll(Map.of("anchor", anchor(), "article", Addresses.articleId(text)));
+    return data;
+  }
+}

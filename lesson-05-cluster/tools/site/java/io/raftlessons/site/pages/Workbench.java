@@ -1,0 +1,168 @@
+package io.raftlessons.site.pages;
+
+import static java.util.stream.Collectors.joining;
+
+import io.raftlessons.course.Json;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.exercise.Starter;
+import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.play.LessonPlay;
+import io.raftlessons.course.play.PlayCommand;
+import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.StoryPlay;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.commonmark.node.Heading;
+
+/**
+ * The editor beside a text, with the files and the tasks of one program.
+ *
+ * @param program the program that grades the files, such as {@code lesson-1} or {@code raft}
+ * @param starters the text with which each file begins, by its path below the source root
+ * @param play the servers that the student can steer by hand
+ */
+record Workbench(
+    String program,
+    Lesson lesson,
+    Map<String, String> starters,
+    List<Task> tasks,
+    LessonPlay play) {
+  static final String EMPTY_PAGE = "raft";
+
+  /** The style sheets and the scripts of a page with a workbench, in their order. */
+  static final List<String> ASSETS =
+      Stream.concat(
+              Layout.CODE_SCRIPTS.stream(),
+              Stream.of(
+                  Assets.CODEMIRROR_STYLE,
+                  "workbench.css",
+                  "programs.js",
+                  "compiler.js",
+                  "work.js",
+                  "files-dialog.js",
+                  "java-types.js",
+                  "completion.js",
+                  "editor.js",
+                  "panel.js",
+                  "task-panels.js",
+                  "results.js",
+                  "runner.js",
+                  "viewer.js",
+                  "workbench.js"))
+          .toList();
+
+  private static final String SOURCES = "src/exercise/java/";
+
+  static Workbench of(Lesson lesson) throws IOException {
+    Map<String, String> starters = new LinkedHashMap<>();
+    for (StudentPart part : StudentPart.of(lesson)) {
+      starters.put(part.file(), Starter.of(part));
+    }
+    List<Task> tasks = new ArrayList<>();
+    for (Assignment exercise : Assignment.of(lesson)) {
+      tasks.add(Task.of(lesson.name(), exercise));
+    }
+    return new Workbench(
+        "lesson-" + lesson.number(), lesson, starters, tasks, PlayCommand.lesson(lesson.name()));
+  }
+
+  /** Returns the workbench of the empty page, which is a chapter of the given lesson. */
+  static Workbench ofEmptyPage(Lesson lesson) throws IOException {
+    String file = "io/raftlessons/emptypage/MyRaft.java";
+    return new Workbench(
+        EMPTY_PAGE,
+        lesson,
+        Map.of(file, TextFile.readString(lesson.directory().resolve(SOURCES + file))),
+        Stream.of(Goal.values()).map(Task::of).toList(),
+        new StoryPlay(PlainRaft::new, Goal.REPLICATION));
+  }
+
+  /** Returns the address of the page that contains this workbench. */
+  String address() {
+    return Addresses.of(tasks.get(0).text());
+  }
+
+  /** Gives each task that a text describes an anchor, and a button that leads to the editor. */
+  void markTasksIn(Markdown text) {
+    List<Task> described = tasks.stream().filter(task -> task.text().equals(text.path())).toList();
+    for (Task task : described) {
+      Heading section = text.heading(task.heading()).or(() -> text.heading("Your turn")).get();
+      // The way to a chapter's first exercise leads through the whole chapter.
+      boolean opensChapter =
+          task.equals(described.get(0)) && !Addresses.anchorPrefix(text.path()).isEmpty();
+      text.insertBefore(
+          opensChapter ? text.heading("").orElseThrow() : section,
+          "<div id=\"%s\"></div>".formatted(task.anchor()));
+      text.appendTo(
+          section,
+          Html.filled(
+              "task.html",
+              Map.of(
+                  "PROGRAM", program,
+                  "ID", task.id(),
+                  "NAME", task.name(),
+                  "TITLE", Html.escape(task.title()))));
+    }
+  }
+
+  /** Returns a link to each task, for the page with the given address. */
+  String taskLinks(String page) {
+    String target = page.equals(address()) ? "" : Addresses.up(page) + address();
+    return tasks.stream()
+        .map(
+            task ->
+                "<a class=\"chip\" href=\"%s#%s\" title=\"%s\" data-program=\"%s\" data-task=\"%s\">%s</a>"
+                    .formatted(
+                        target,
+                        task.anchor(),
+                        Html.escape(task.title()),
+                        program,
+                        task.id(),
+                        task.label()))
+        .collect(joining("\n"));
+  }
+
+  /**
+   * Returns the HTML of the workbench.
+   *
+   * @param scenarios the plays that the texts name, by their names
+   */
+  String html(Map<String, Object> scenarios) {
+    List<Object> files = new ArrayList<>();
+    starters.forEach(
+        (name, text) -> files.add(new TreeMap<>(Map.of("name", name, "starter", text))));
+    Map<String, Object> data =
+        Map.of(
+            "program",
+            program,
+            "sources",
+            lesson.name() + "/" + SOURCES,
+            "files",
+            files,
+            "tasks",
+            tasks.stream().map(Task::data).toList(),
+            "scenarios",
+            scenarios);
+    return Html.filled(
+        "workbench.html",
+        Map.of(
+            "PROGRAM",
+            program,
+            "TASKS",
+            taskLinks(address()),
+            "ALL",
+            program.equals(EMPTY_PAGE) ? "all stages" : "the lesson",
+            "UP",
+            Addresses.up(address()),
+            "DATA",
+            Json.text(new TreeMap<>(data))));
+  }
+}

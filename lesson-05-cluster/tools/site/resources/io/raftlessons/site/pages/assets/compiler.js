@@ -1,0 +1,58 @@
+// Compiles the student's files in the worker of the program `compiler`.
+'use strict';
+
+/**
+ * @typedef {object} CompilerError
+ * @property {string} file
+ * @property {number} line counted from 1
+ * @property {number} from the offset in the text, or -1
+ * @property {number} to the offset after the error, or -1
+ * @property {string} message
+ *
+ * @typedef {object} Compiled
+ * @property {CompilerError[]} errors
+ * @property {string[][]} loadArguments the arguments of a program's function `load`
+ */
+
+class Compiler {
+  static PATIENCE_SECONDS = 60;
+
+  #worker = new Program('compiler', Compiler.PATIENCE_SECONDS);
+
+  /** The latest compilation. Run needs none of its own if the files were checked while typing. */
+  #latest = {key: '', result: undefined};
+
+  /** @param {string} program the program against whose classes the files are compiled */
+  constructor(program) {
+    this.program = program;
+  }
+
+  /** @param {Record<string, string>} files the texts by their names @returns {Promise<Compiled>} */
+  compile(files) {
+    const key = JSON.stringify(files);
+    if (key !== this.#latest.key) {
+      const latest = this.#latest = {key, result: this.#compile(Object.keys(files), Object.values(files))};
+      latest.result.catch(() => latest.key = '');
+    }
+    return this.#latest.result;
+  }
+
+  async #compile(names, texts) {
+    if (!this.#worker.setup.length) {
+      const [signatures] = await Promise.all([unpacked(`${this.program}-signatures`), unpacked('compiler')]);
+      this.#worker.setup = [['signatures', [await base64Of(signatures)]]];
+    }
+    const {errors, classes = {}} = JSON.parse(await this.#worker.call('compile', [names, texts]));
+    return {errors, loadArguments: [names, texts, Object.keys(classes), Object.values(classes)]};
+  }
+}
+
+/** @param {Blob} blob @returns {Promise<string>} */
+function base64Of(blob) {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(reader.result.slice(reader.result.indexOf(',') + 1));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsDataURL(blob);
+  });
+}

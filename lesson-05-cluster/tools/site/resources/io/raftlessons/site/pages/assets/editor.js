@@ -1,0 +1,111 @@
+// The editor: CodeMirror with a tab for each file, and the compiler's errors at their lines.
+'use strict';
+
+class Editor {
+  /** @type {WorkFile} the file that the editor shows */
+  file;
+
+  /** The functions that remove the marks of the present errors. */
+  #erasers = [];
+
+  /** @param {WorkFile[]} files @param {Completion} completion */
+  constructor(files, completion) {
+    this.files = files;
+    this.view = CodeMirror($('editor'), {
+      mode: JAVA_MODE,
+      theme: 'course',
+      screenReaderLabel: 'Java code. Press Escape and then Tab to leave the editor',
+      lineNumbers: true,
+      lineWrapping: true,
+      indentUnit: 2,
+      matchBrackets: true,
+      autoCloseBrackets: true,
+      continueComments: {continueLineComment: false},
+      extraKeys: {
+        'Tab': view => view.execCommand(view.somethingSelected() ? 'indentMore' : 'insertSoftTab'),
+        'Shift-Tab': 'indentLess',
+        'Ctrl-/': view => view.toggleComment({indent: true}),
+        'Cmd-/': view => view.toggleComment({indent: true}),
+        'Ctrl-Space': view => completion.show(view),
+        'Esc': () => $('splitter').focus(),
+      },
+      tabSize: 2,
+    });
+    this.view.on('inputRead', (view, change) => completion.afterTyping(view, change.text.join('\n')));
+    this.view.on('renderLine', (view, line, element) => {
+      // A wrapped line continues to the right of its indentation.
+      const hanging = CodeMirror.countColumn(line.text, null, 2) + 4;
+      element.style.textIndent = `-${hanging}ch`;
+      element.style.paddingLeft = `calc(${hanging}ch + 4px)`;
+    });
+    new ResizeObserver(() => this.view.refresh()).observe($('editor'));
+    fill($('file-tabs'), files.map(file => button(file.title, () => this.show(file), 'quiet')));
+    this.show(files[0]);
+  }
+
+  /** @param {string} name a path or only the name of a file */
+  fileNamed(name) {
+    return this.files.find(file => file.title === baseName(name ?? ''));
+  }
+
+  /** @param {WorkFile} file */
+  show(file) {
+    if (file !== this.file) this.view.swapDoc(file.doc);
+    this.file = file;
+    [...$('file-tabs').children].forEach((tab, index) => tab.ariaPressed = String(this.files[index] === file));
+  }
+
+  /** Puts the cursor at the first character of a line, which is counted from 1. */
+  goTo(file, line) {
+    this.show(file);
+    this.view.refresh();
+    this.view.setCursor(line - 1, Math.max(0, (file.doc.getLine(line - 1) ?? '').search(/\S/)));
+    this.view.scrollIntoView(null, 80);
+    this.view.focus();
+  }
+
+  /** Returns the offset at which a file declares a method, or -1. */
+  static declarationOf(file, method) {
+    return withoutCommentsAndStrings(file.text).search(new RegExp(`(?<=[\\w>\\]]\\s+)(?<!\\breturn\\s+)${method}\\s*\\([^;{]*\\{`));
+  }
+
+  /** Shows a method with its comment, and puts the cursor into its body. */
+  goToMethod(file, method) {
+    const at = Editor.declarationOf(file, method);
+    if (at < 0) return;
+    const body = file.doc.posFromIndex(file.text.indexOf('{', at)).line + 1;
+    this.goTo(file, body + 1);
+    const {clientHeight} = this.view.getScrollInfo();
+    this.view.scrollTo(null, this.view.heightAtLine(body + 4, 'local') - clientHeight);
+  }
+
+  /** Returns a button that leads to a line, if the line is in one of the student's files. */
+  linkTo(name, line) {
+    const file = this.fileNamed(name);
+    return file && line > 0 && button(`${file.title}:${line}`, () => this.goTo(file, line), 'place');
+  }
+
+  /** @param {CompilerError[]} errors the errors of the present texts */
+  showErrors(errors) {
+    this.#erasers.splice(0).forEach(erase => erase());
+    for (const error of errors) {
+      const doc = this.fileNamed(error.file)?.doc;
+      if (!doc || error.line < 1 || error.line > doc.lineCount()) continue;
+      const line = doc.addLineClass(error.line - 1, 'wrap', 'error-line');
+      const [from, to] = error.from >= 0
+        ? [doc.posFromIndex(error.from), doc.posFromIndex(Math.max(error.to, error.from + 1))]
+        : [{line: error.line - 1, ch: Math.max(0, line.text.search(/\S/))}, {line: error.line - 1, ch: line.text.length}];
+      const mark = doc.markText(from, to, {className: 'error-text', attributes: {title: error.message}});
+      this.#erasers.push(() => {
+        mark.clear();
+        doc.removeLineClass(line, 'wrap', 'error-line');
+      });
+    }
+    fill($('errors'), errors.map(error => this.errorItem(error)));
+  }
+
+  /** @param {CompilerError} error */
+  errorItem(error) {
+    return el('li', {}, this.linkTo(error.file, error.line), ' ', error.message);
+  }
+}

@@ -1,0 +1,24 @@
+// Colours Java code outside the editor, with the editor's tokenizer.
+'use strict';
+
+const JAVA_MODE = 'text/x-java';
+
+/** Returns the nodes of each line of some Java code. @param {string} text @returns {(Node | string)[][]} */
+function colouredLines(text) {
+  const lines = [[]];
+  CodeMirror.runMode(text, JAVA_MODE, (token, style) => {
+    if (token === '\n') lines.push([]);
+    else lines.at(-1).push(style ? el('span', {className: `cm-${style}`}, token) : token);
+  });
+  return lines;
+}
+
+/** @param {string} text */
+const javaBlock = text => el('pre', {}, el('code', {}, colouredLines(text).map(line => [line, '\n'])));
+
+for (const code of all('code.language-java')) {
+  const lines = colouredLines(code.textContent.trimEnd());
+  // The lines of a source file keep their elements, which are anchors.
+  if (code.childElementCount) lines.forEach((line, index) => fill(code.children[index], line));
+  else fill(code, lines.map(line => [line, '\n']));
+}

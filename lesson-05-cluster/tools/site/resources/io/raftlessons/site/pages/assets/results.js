@@ -1,0 +1,140 @@
+// The tab Result: shows a verdict, and leads from each failed test to its line and its diagram.
+'use strict';
+
+/**
+ * @typedef {object} RedTest
+ * @property {string} id
+ * @property {string} title
+ * @property {string} why
+ * @property {string} [exercise]
+ * @property {string} [repeat] the arguments that run only this test
+ * @property {string} [file]
+ * @property {number} [line]
+ * @property {string} [trace] the HTML of a trace page
+ * @property {object} [play] the start of a play
+ *
+ * @typedef {{lines: string[], play?: object}} Story
+ *
+ * @typedef {object} Result what a program's function `grade` returns
+ * @property {boolean} passed
+ * @property {string} headline
+ * @property {string[]} report the lines that ./lab prints
+ * @property {string[]} [notes]
+ * @property {number} [points]
+ * @property {number} [max]
+ * @property {string} [notStarted] the exercise that was asked for, if it is not written
+ * @property {{id: string, title: string, points: number, max: number, state: string}[]} [rows]
+ * @property {RedTest[]} [red]
+ * @property {string[]} [printed]
+ * @property {Story} [story]
+ */
+
+class Results {
+  /** The start of the play that shows the latest failure, if there is one. */
+  lastStory;
+
+  /** @param {Workbench} bench */
+  constructor(bench) {
+    this.bench = bench;
+  }
+
+  /** Marks the present result as that of an earlier run. */
+  fade() {
+    $('panel-result').classList.add('outdated');
+    panel.show('result');
+  }
+
+  /** Shows a headline with its details. @param {'good' | 'bad' | ''} tone */
+  say(tone, headline, ...details) {
+    const area = $('panel-result');
+    const hadFocus = area.contains(document.activeElement);
+    area.classList.remove('outdated');
+    fill(area, el('h2', {className: `verdict ${tone}`}, headline), details);
+    area.scrollTop = 0;
+    if (hadFocus) area.focus();
+    announce(headline);
+  }
+
+  /** @param {CompilerError[]} errors */
+  showErrors(errors) {
+    const items = errors.map(error => this.bench.editor.errorItem(error));
+    this.say('bad', `Your code has ${errors.length === 1 ? 'an error' : `${errors.length} errors`}.`, el('ul', {className: 'errors'}, items));
+  }
+
+  /** Shows the verdict on the tests that have ended, while others still run. @param {Result} result */
+  showFirst(result) {
+    const failed = result.red?.length > 0;
+    const headline = this.bench.program === 'raft' ? 'The next stage is running.' : 'Rules and scenarios pass. The long runs follow.';
+    this.say(failed ? 'bad' : '', failed ? result.headline : headline, this.#failures(result), this.#rows(result), this.#printed(result));
+  }
+
+  /** @param {Result} result @param {Task} [next] the task to which the student can go on */
+  show(result, next) {
+    this.lastStory = result.story?.play ?? result.red?.find(test => test.play)?.play;
+    const tone = result.passed ? 'good' : result.red?.length || result.story ? 'bad' : '';
+    const notes = (result.notes ?? []).filter(note => !(next && note.startsWith('Next:')));
+    this.say(tone, result.headline,
+      next && el('p', {},
+        el('a', {className: 'button primary to-text', href: `#${next.anchor}`}, `Next: ${next.label} ${next.title}`), ' ',
+        this.bench.selected.methods.length > 0 && button('Compare with our solution', () => panel.show('solution'))),
+      el('div', {id: 'story'}, result.story && this.#story(result.story)),
+      this.#failures(result),
+      notes.map(note => el('p', {className: 'lines'}, withCommands(note, this.bench))),
+      this.#printed(result),
+      this.#rows(result),
+      el('details', {}, el('summary', {}, 'The report as ./lab prints it'), el('pre', {}, result.report.join('\n'))));
+  }
+
+  /** Adds the story that was found after the verdict. @param {Story} story */
+  addStory(story) {
+    this.lastStory = story.play ?? this.lastStory;
+    // The story stands below the first failed test, so that the text that the student reads stays.
+    $('panel-result').querySelector('.red')?.after($('story'));
+    fill($('story'), this.#story(story));
+    announce('A story shows how your servers break a rule.');
+  }
+
+  /** Adds a sentence below the headline. */
+  addNote(sentence) {
+    $('panel-result').querySelector('.verdict').after(el('p', {}, sentence));
+    announce(sentence);
+  }
+
+  #story(story) {
+    const lines = story.lines.filter(line => !line.includes('./lab play'));
+    return el('section', {className: 'story'},
+      el('h3', {}, 'A run that shows the failure ', story.play && button('Open it in the diagram', () => this.bench.play(story.play, true), 'primary')),
+      el('pre', {}, withCommands(lines.join('\n').replace(/^\n+|\s+$/g, ''), this.bench)));
+  }
+
+  #failures(result) {
+    return (result.red ?? []).map((test, index) => el('details', {className: 'red', open: index === 0},
+      el('summary', {}, test.title || test.id),
+      el('p', {className: 'lines'}, withCommands(test.why, this.bench)),
+      el('p', {className: 'actions'}, this.#actions(test))));
+  }
+
+  /** @param {RedTest} test */
+  #actions(test) {
+    const {bench} = this;
+    return [
+      bench.editor.linkTo(test.file, test.line),
+      test.play && button('Open in the diagram', () => bench.play(test.play, true)),
+      test.trace && button('Open the trace', () => bench.viewer.showTrace(test.title || test.id, test.trace)),
+      test.repeat && button('Run only this test', () => bench.run(test.repeat)),
+      bench.task(test.exercise)?.hints.length > 0 && button(`Hint for ${test.exercise}`, () => bench.hint(test.exercise)),
+    ];
+  }
+
+  #printed({printed = []}) {
+    return printed.length > 0 && el('section', {}, el('h3', {}, 'Your code printed'), el('pre', {className: 'printed'}, printed.join('\n')));
+  }
+
+  #rows({rows = [], points}) {
+    const cells = row => [
+      [this.bench.task(row.id)?.label, row.title || row.id].filter(Boolean).join(' '), `${row.points} of ${row.max}`, row.state];
+    return points !== undefined && rows.length > 0 && el('table', {},
+      el('thead', {}, el('tr', {}, ['part', 'points', 'result'].map(title => el('th', {}, title)))),
+      el('tbody', {}, rows.map(row => el('tr', {className: row.state.replace(' ', '-')}, cells(row).map(cell => el('td', {}, cell))))));
+  }
+}

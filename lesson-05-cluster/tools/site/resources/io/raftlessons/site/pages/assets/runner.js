@@ -1,0 +1,105 @@
+// Runs the tests: compiles the files, grades them in a worker, and then searches for a story.
+'use strict';
+
+class Runner {
+  /** A program reports progress before each test, and ends an endless loop of the student itself. */
+  static PATIENCE_SECONDS = 30;
+
+  /** Number of the latest run. An earlier run must not change the page any more. */
+  #latest = 0;
+
+  /** What the latest run does: '' if it has ended, else 'compiling', 'grading', 'long runs' or 'story'. */
+  #phase = '';
+
+  /** @param {Workbench} bench */
+  constructor(bench) {
+    this.bench = bench;
+    this.results = bench.results;
+    this.grader = new Program(bench.program, Runner.PATIENCE_SECONDS);
+    $('stop').onclick = () => this.stop();
+  }
+
+  get busy() {
+    return this.#phase !== '';
+  }
+
+  /**
+   * Compiles the present files, and loads them into the grader.
+   * @param {() => boolean} stillWanted asked after the compilation
+   * @returns {Promise<{errors: CompilerError[], open?: string[]}>}
+   */
+  async load(stillWanted) {
+    const [compiled] = await Promise.all([this.bench.compiler.compile(textsOf(this.bench.files)), unpacked(this.grader.name)]);
+    if (compiled.errors.length || !stillWanted()) return compiled;
+    return JSON.parse(await this.grader.call('load', compiled.loadArguments));
+  }
+
+  /** @param {string} args the arguments of ./lab, such as "1.2", or "" for all tasks */
+  async run(args) {
+    this.grader.stop();
+    const run = ++this.#latest;
+    const current = () => run === this.#latest;
+    this.results.fade();
+    this.#enter('compiling', 'Compiling…');
+    try {
+      const {errors, open = []} = await this.load(current);
+      if (!current()) return;
+      if (errors.length) this.results.showErrors(errors);
+      else await this.#grade(args, open);
+    } catch (failure) {
+      if (current()) this.#explain(failure);
+    } finally {
+      if (current()) this.#enter('', '');
+    }
+  }
+
+  /** Ends the present run, if there is one. */
+  stop() {
+    if (!this.busy) return;
+    this.#latest++;
+    this.grader.stop();
+    if (this.#phase === 'long runs') this.results.addNote('You stopped the run, so this is not the final verdict.');
+    else if (this.#phase !== 'story') this.results.say('', 'You stopped the run.');
+    this.#enter('', '');
+  }
+
+  async #grade(args, open) {
+    this.#enter('grading', 'Testing…');
+    const result = JSON.parse(await this.grader.call('grade', [args], step => this.#onProgress(step)));
+    this.bench.onVerdict(args, result, open);
+    if (this.bench.program !== 'raft' && result.red?.length && !result.story) {
+      this.#enter('story', 'Searching for a short run that shows the failure…');
+      const story = JSON.parse(await this.grader.call('story', []));
+      if (story) this.results.addStory(story);
+    }
+  }
+
+  #onProgress({done, total, title, first}) {
+    Object.assign($('progress'), {max: Math.max(1, total), value: done});
+    $('status').textContent = title;
+    if (first) {
+      this.#phase = 'long runs';
+      this.results.showFirst(first);
+    }
+  }
+
+  #explain(failure) {
+    if (this.#phase === 'story') {
+      this.results.addNote(`The search for a story has ended without one. ${failure.message}`);
+    } else if (failure instanceof Stuck) {
+      const advice = this.#phase === 'compiling' ? 'Run again.' : 'Look for an endless loop in your code, and run again.';
+      this.results.say('bad', 'The page has stopped the run.', el('p', {}, `${failure.message} ${advice}`));
+    } else {
+      this.results.say('bad', 'The run has failed without a verdict.', el('p', {className: 'lines'}, failure.message),
+        el('p', {}, 'Run again. If this failure repeats, download your file and run ./lab in a clone.'));
+    }
+  }
+
+  #enter(phase, status) {
+    this.#phase = phase;
+    $('status').textContent = status;
+    $('progress').removeAttribute('value');
+    if (!phase && document.activeElement === $('stop')) $('run').focus();
+    $('running').hidden = !phase;
+  }
+}

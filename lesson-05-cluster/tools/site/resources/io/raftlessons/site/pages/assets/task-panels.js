@@ -1,0 +1,106 @@
+// The tabs Task, Hints and Solution, which show what ./lab, ./lab hint and ./lab solution print.
+'use strict';
+
+/**
+ * @typedef {object} Task an exercise, or a stage of the empty page
+ * @property {string} id
+ * @property {string} name such as "Exercise 1.2"
+ * @property {string} label such as "1.2"
+ * @property {string} title
+ * @property {string} anchor the id of the task's place in the text
+ * @property {string} article the id of the task's chapter
+ * @property {number} [minutes]
+ * @property {string[]} hints
+ * @property {{name: string, file: string, contract: string, solution: string}[]} methods
+ */
+
+class TaskPanels {
+  /** The ids of the exercises whose solution the student wanted to see without solving them. */
+  #revealed = new Set();
+
+  /** Describes what the panels show. Drawing them without a change would take the focus away. */
+  #shown = '';
+
+  /** @param {Workbench} bench */
+  constructor(bench) {
+    this.bench = bench;
+  }
+
+  /** Shows the selected task. */
+  update() {
+    const task = this.bench.selected;
+    const missing = this.bench.missingMethods(task).length;
+    const solved = progress.of(this.bench.program).tasks[task.id] === 'passed' || this.#revealed.has(task.id);
+    const state = [task.id, missing, solved, this.#hintsSeen(task)].join();
+    if (state === this.#shown) return;
+    this.#shown = state;
+    $('tab-hints').hidden = $('tab-solution').hidden = task.methods.length === 0;
+    fill($('panel-task'), task.methods.length ? this.#exercise(task, missing) : this.#stage(task));
+    fill($('panel-hints'), this.#hints(task));
+    fill($('panel-solution'), solved ? task.methods.map(method => javaBlock(method.solution)) : this.#locked(task));
+  }
+
+  /** Shows the next hint, or the last one again. */
+  nextHint() {
+    const task = this.bench.selected;
+    store.set(`hints:${task.id}`, Math.min(task.hints.length, this.#hintsSeen(task) + 1));
+    this.update();
+    panel.show('hints');
+    const newest = [...$('panel-hints').querySelectorAll('section')].at(-1);
+    newest.focus();
+    newest.scrollIntoView({block: 'nearest'});
+  }
+
+  #hintsSeen(task) {
+    return store.get(`hints:${task.id}`, 0);
+  }
+
+  #heading(task) {
+    return el('h2', {}, `${task.name}: ${task.title}`, task.minutes && el('small', {}, ` about ${task.minutes} minutes`));
+  }
+
+  #exercise(task, missing) {
+    const {editor} = this.bench;
+    const methods = task.methods.length === 1 ? 'the method' : 'the methods';
+    const links = task.methods.map(({name, file}, index) => [
+      index > 0 && ' and ', button(name, () => editor.goToMethod(editor.fileNamed(file), name), 'place')]);
+    return [
+      this.#heading(task),
+      missing
+        ? el('p', {}, button(`Add ${methods} to your file`, () => this.bench.write(task.id), 'primary'))
+        : el('p', {}, 'Write ', links, '. Replace the call of ', el('code', {}, 'super'), ' with your own code, then click Run or press Ctrl+Enter.'),
+      task.methods.map(method => javaBlock(method.contract)),
+    ];
+  }
+
+  #stage(task) {
+    return [
+      this.#heading(task),
+      el('p', {}, el('a', {href: `#${task.anchor}`, className: 'to-text'}, 'The chapter'), ' lists the steps of this stage. Write them in MyRaft, then click Run or press Ctrl+Enter.'),
+    ];
+  }
+
+  #hints(task) {
+    const seen = this.#hintsSeen(task);
+    return [
+      seen === 0 && el('p', {}, `${task.name} has three hints: a question, what each method does, and pseudocode.`),
+      task.hints.slice(0, seen).map((hint, index) => el('section', {tabIndex: -1},
+        el('h2', {}, `Hint ${index + 1} of ${task.hints.length}`),
+        // A hint is wrapped for a terminal. A line that begins an item or a method keeps its break.
+        el('p', {className: 'lines'}, hint.replace(/\n(?! *\* |\w+: |See ) */g, ' ')))),
+      seen < task.hints.length && el('p', {}, button(seen ? 'Show the next hint' : 'Show the first hint', () => this.nextHint())),
+    ];
+  }
+
+  #locked(task) {
+    const reveal = () => {
+      this.#revealed.add(task.id);
+      this.update();
+      $('panel-solution').focus();
+    };
+    return [
+      el('p', {}, `Our solution appears here when your code passes the tests of exercise ${task.id}.`),
+      el('p', {}, button('Show it anyway', reveal)),
+    ];
+  }
+}

@@ -1,0 +1,105 @@
+// The student's files: saves each change, follows other tabs, and keeps replaced versions.
+'use strict';
+
+/** @typedef {{text: string, time: number, reason: string}} Version */
+
+class WorkFile {
+  static MAX_VERSIONS = 10;
+
+  /** The text that this tab has last read from the storage or written to it. */
+  #stored;
+
+  /** Whether the editor is taking over the text of another tab, which must not be saved again. */
+  #following = false;
+
+  /**
+   * @param {{name: string, starter: string}} file
+   * @param {(notice: string) => void} notify shows a sentence above the editor
+   */
+  constructor({name, starter}, notify) {
+    this.name = name;
+    this.title = baseName(name);
+    this.starter = starter;
+    this.notify = notify;
+    this.#stored = this.#read();
+    this.doc = CodeMirror.Doc(this.#stored, JAVA_MODE);
+    this.doc.on('change', () => this.#following || this.#save());
+    store.watch(() => this.#follow());
+  }
+
+  get text() {
+    return this.doc.getValue();
+  }
+
+  /** Whether the browser has refused to store the present text. */
+  get unsaved() {
+    return store.unsaved.has(`file:${this.name}`);
+  }
+
+  /** The replaced texts, newest first. @returns {Version[]} */
+  get versions() {
+    return store.get(`versions:${this.name}`, []);
+  }
+
+  /**
+   * Replaces the text, and keeps the present one as a version.
+   * @param {string} reason completes "before ...", such as "the upload"
+   */
+  replace(text, reason) {
+    if (text === this.text) return;
+    this.#keep(this.text, reason);
+    this.edit(text);
+  }
+
+  /** Changes only the part of the text that differs, so that the cursor and Undo keep working. */
+  edit(text) {
+    const old = this.text;
+    const shorter = Math.min(old.length, text.length);
+    let start = 0;
+    while (start < shorter && old[start] === text[start]) start++;
+    let end = 0;
+    while (end < shorter - start && old.at(-1 - end) === text.at(-1 - end)) end++;
+    this.doc.replaceRange(text.slice(start, text.length - end), this.doc.posFromIndex(start), this.doc.posFromIndex(old.length - end));
+  }
+
+  #read() {
+    return store.get(`file:${this.name}`, this.starter);
+  }
+
+  #keep(text, reason) {
+    if (text === this.starter) return;
+    const others = this.versions.filter(version => version.text !== text);
+    store.set(`versions:${this.name}`, [{text, time: Date.now(), reason}, ...others].slice(0, WorkFile.MAX_VERSIONS));
+  }
+
+  #save() {
+    const found = this.#read();
+    if (found !== this.#stored) {
+      this.#keep(found, 'this tab overwrote it');
+      this.notify(`Another tab has changed ${this.title} at the same time. Its text is under "Download, upload", as an earlier version.`);
+    }
+    const failedBefore = this.unsaved;
+    this.#stored = this.text;
+    if (!store.set(`file:${this.name}`, this.text) && !failedBefore) {
+      this.notify(`This browser does not save your work: its storage is full or turned off. Download ${this.title} before you leave the page.`);
+    }
+  }
+
+  #follow() {
+    // If the storage was cleared, the editor has the only copy of the work.
+    if (store.get(`file:${this.name}`) === undefined && this.text !== this.starter) {
+      this.#stored = this.starter;
+      this.#save();
+    }
+    const found = this.#read();
+    if (found === this.#stored) return;
+    this.#stored = found;
+    this.#following = true;
+    this.edit(found);
+    this.#following = false;
+    this.notify(`Another tab has changed ${this.title}. The editor shows the new text, and Ctrl+Z undoes the change.`);
+  }
+}
+
+/** Returns the texts of some files by their names. @param {WorkFile[]} files */
+const textsOf = files => Object.fromEntries(files.map(file => [file.name, file.text]));

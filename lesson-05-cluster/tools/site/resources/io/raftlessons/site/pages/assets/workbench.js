@@ -1,0 +1,260 @@
+// Connects the parts of the workbench, and offers the actions that its buttons and the text use.
+'use strict';
+
+class Workbench {
+  /** The pause in typing after which the files are checked. */
+  static CHECK_DELAY_MILLIS = 500;
+
+  /** @type {Task} */
+  selected;
+
+  #checkTimer;
+
+  /** Whether a check is running. Checks must not pile up in the compiler while the student types. */
+  #checking = false;
+
+  /** @param {{program: string, sources: string, files: object[], tasks: Task[], scenarios: object}} data */
+  constructor({program, sources, files, tasks, scenarios}) {
+    Object.assign(this, {program, tasks, scenarios});
+    this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
+    this.compiler = new Compiler(program);
+    this.completion = new Completion(program);
+    this.editor = new Editor(this.files, this.completion);
+    this.panels = new TaskPanels(this);
+    this.results = new Results(this);
+    this.runner = new Runner(this);
+    this.viewer = new Viewer(program);
+    new FilesDialog(this.files, sources, file => {
+      progress.forget(program);
+      this.editor.show(file);
+    });
+    this.#listen();
+    this.#followAddress();
+    offerCommands(this);
+  }
+
+  /** @param {string} id @returns {Task | undefined} */
+  task(id) {
+    return this.tasks.find(task => task.id === id);
+  }
+
+  /** Returns the methods of a task that the files do not contain yet. @param {Task} task */
+  missingMethods(task) {
+    return task.methods.filter(({file, name}) => Editor.declarationOf(this.editor.fileNamed(file), name) < 0);
+  }
+
+  /** Does what `./lab ARGS` does. @param {string} args */
+  run(args) {
+    const task = this.task(args.split(' ')[0]);
+    if (task) this.#select(task);
+    this.#showView('code');
+    return this.runner.run(args);
+  }
+
+  /** Does what `./lab start ID` does, and puts the cursor into the task's first method. */
+  async write(id) {
+    const task = this.#open(id, 'task');
+    if (this.missingMethods(task).length) await this.#addMethods(task);
+    this.panels.update();
+    if (task.methods.length) this.editor.goToMethod(this.editor.fileNamed(task.methods[0].file), task.methods[0].name);
+    else this.editor.view.focus();
+  }
+
+  hint(id) {
+    this.#open(id, 'hints');
+    this.panels.nextHint();
+  }
+
+  solution(id) {
+    this.#open(id, 'solution');
+    $('panel-solution').focus();
+  }
+
+  /**
+   * Opens a play.
+   * @param {object | undefined} start the play, or undefined for the first one
+   * @param {boolean} mine whether the servers are the student's
+   */
+  async play(start, mine) {
+    try {
+      const compiled = mine ? await this.#waitFor('Compiling…', this.compiler.compile(textsOf(this.files))) : undefined;
+      const errors = compiled?.errors.length ? compiled.errors : await this.#waitFor('Starting the servers…', this.viewer.play(start, compiled));
+      if (errors.length) {
+        this.#open(this.selected.id, 'result');
+        this.results.showErrors(errors);
+      }
+    } catch (failure) {
+      if (!(failure instanceof Stopped)) this.notify(`The servers cannot start. ${failure.message}`);
+    }
+  }
+
+  /** Plays the story of the latest failure, or else lets the student play freely. */
+  playStory() {
+    return this.play(this.results.lastStory, true);
+  }
+
+  /**
+   * Records and shows a verdict.
+   * @param {string} args the arguments of the run
+   * @param {Result} result
+   * @param {string[]} open the ids of the exercises that are not written
+   */
+  onVerdict(args, result, open) {
+    const task = this.task(args);
+    const states = {};
+    if (task) {
+      states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
+    } else if (args === '') {
+      for (const row of result.rows ?? []) if (this.task(row.id) && row.state !== 'not run') states[row.id] = row.state;
+    }
+    progress.record(this.program, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined);
+    this.panels.update();
+    const unwritten = this.task(result.notStarted);
+    if (unwritten) {
+      const missing = this.missingMethods(unwritten).length > 0;
+      this.results.say('', `${unwritten.name} is not written yet.`,
+        !missing && el('p', {}, 'Your method still calls the reference through ', el('code', {}, 'super'), '. Replace this call with your own code.'),
+        el('p', {}, button(missing ? 'Add its methods to your file' : 'Go to the method', () => this.write(unwritten.id), 'primary')));
+    } else {
+      this.results.show(result, task && result.passed ? this.tasks[this.tasks.indexOf(task) + 1] : undefined);
+    }
+  }
+
+  /** Shows a sentence above the editor until the student closes it. */
+  notify(sentence) {
+    fill($('notice'), el('span', {}, sentence), button('Close', () => {
+      fill($('notice'));
+      this.editor.view.focus();
+    }));
+    this.#showView('code');
+  }
+
+  /** Compiles the files, and marks their errors. The first check also warms up the workers. */
+  async check() {
+    if (this.#checking) return this.#checkLater();
+    this.#checking = true;
+    const checked = JSON.stringify(textsOf(this.files));
+    try {
+      // A run must keep the classes that it has loaded.
+      const [{errors}] = await Promise.all([this.runner.load(() => !this.runner.busy), this.completion.load()]);
+      if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(errors);
+    } catch (failure) {
+      if (!(failure instanceof Stopped)) fill($('errors'), el('li', {}, `Your code could not be checked. ${failure.message}`));
+    } finally {
+      this.#checking = false;
+      $('workbench').dataset.checked = '';
+    }
+  }
+
+  #checkLater() {
+    clearTimeout(this.#checkTimer);
+    this.#checkTimer = setTimeout(() => {
+      this.panels.update();
+      this.check();
+    }, Workbench.CHECK_DELAY_MILLIS);
+  }
+
+  async #addMethods(task) {
+    this.runner.stop();
+    try {
+      const before = textsOf(this.files);
+      const call = this.runner.grader.call('start', [task.id, Object.keys(before), Object.values(before)]);
+      const {files = {}, message} = JSON.parse(await this.#waitFor('Adding the methods…', call));
+      // The answer must not overwrite what the student has typed in the meantime.
+      if (this.files.some(file => file.text !== before[file.name])) return await this.#addMethods(task);
+      for (const file of this.files) file.edit(files[file.name] ?? file.text);
+      if (this.missingMethods(task).length) this.notify(message);
+    } catch (failure) {
+      if (!(failure instanceof Stopped)) this.notify(`The methods could not be added. ${failure.message}`);
+    }
+  }
+
+  async #waitFor(status, promise) {
+    $('status').textContent = status;
+    try {
+      return await promise;
+    } finally {
+      if ($('status').textContent === status) $('status').textContent = '';
+    }
+  }
+
+  #open(id, tab) {
+    this.#select(this.task(id));
+    this.#showView('code');
+    panel.show(tab);
+    return this.selected;
+  }
+
+  #select(task) {
+    if (task === this.selected) return;
+    // A visit to a page is not yet work on one of its tasks.
+    if (this.selected) this.#remember(task);
+    this.selected = task;
+    for (const chip of all('#workbench .chip')) chip.ariaCurrent = chip.dataset.task === task.id ? 'step' : null;
+    $('run').textContent = `Run ${task.label}`;
+    if (task.methods.length) this.editor.show(this.editor.fileNamed(task.methods[0].file));
+    this.panels.update();
+    panel.show('task');
+  }
+
+  #remember(task) {
+    store.set('last-task', {program: this.program, id: task.id});
+  }
+
+  /** Selects the task that the address names, or else one of the chapter that the reader sees. */
+  #followAddress() {
+    const named = this.tasks.find(task => `#${task.anchor}` === location.hash);
+    const article = $(location.hash.slice(1))?.closest('article') ?? shownArticle();
+    const ofChapter = this.tasks.filter(task => task.article === article.id);
+    const candidates = ofChapter.length ? ofChapter : this.tasks;
+    const last = store.get('last-task');
+    const resumed = this.selected ?? (last?.program === this.program ? this.task(last.id) : undefined);
+    const unsolved = candidates.find(task => progress.of(this.program).tasks[task.id] !== 'passed');
+    this.#select(named ?? (candidates.includes(resumed) ? resumed : unsolved ?? candidates[0]));
+  }
+
+  /** Chooses what a narrow screen shows. A wide screen shows both. @param {'text' | 'code'} view */
+  #showView(view) {
+    document.body.classList.toggle('shows-code', view === 'code');
+    $('view-text').ariaPressed = String(view === 'text');
+    $('view-code').ariaPressed = String(view === 'code');
+  }
+
+  #listen() {
+    for (const file of this.files) {
+      file.doc.on('change', () => {
+        this.#remember(this.selected);
+        this.#checkLater();
+      });
+    }
+    for (const write of all('[data-write]')) write.onclick = () => this.write(write.dataset.write);
+    $('run').onclick = () => this.run(this.selected.id);
+    $('run-all').onclick = () => this.run('');
+    $('play').onclick = () => this.play(undefined, true);
+    $('view-text').onclick = () => this.#showView('text');
+    $('view-code').onclick = () => this.#showView('code');
+    $('skip-to-editor').onclick = () => {
+      this.#showView('code');
+      this.editor.view.focus();
+    };
+    addEventListener('click', ({target}) => target.closest?.('.to-text, .top a') && this.#showView('text'));
+    addEventListener('hashchange', () => this.#followAddress());
+    addEventListener('beforeunload', event => this.files.some(file => file.unsaved) && event.preventDefault());
+    addEventListener('keydown', event => {
+      if (!(event.ctrlKey || event.metaKey) || document.querySelector('dialog[open]')) return;
+      if (event.key === 'Enter') this.run(event.shiftKey ? '' : this.selected.id);
+      else if (event.key === 's' && this.editor.view.hasFocus()) this.notify('Your work is saved in this browser whenever you type. "Download, upload" gives you the file.');
+      else return;
+      event.preventDefault();
+    });
+  }
+}
+
+const workbench = new Workbench(JSON.parse($('workbench-data').textContent));
+
+// The programs load behind the text and its pictures.
+addEventListener('load', () => {
+  // The buttons of the commands have moved the text, so the browser's own jump may have missed.
+  if (performance.getEntriesByType('navigation')[0]?.type === 'navigate') $(location.hash.slice(1))?.scrollIntoView();
+  workbench.check();
+});

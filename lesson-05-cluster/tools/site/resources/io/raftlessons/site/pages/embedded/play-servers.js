@@ -1,0 +1,27 @@
+// The servers of the play page in a frame. They run in a worker of the lesson's page (viewer.js).
+const answer = (() => {
+  /** @type {Map<number, {resolve: Function, reject: Function}>} the requests without an answer */
+  const waiting = new Map();
+  let lastId = 0;
+
+  addEventListener('message', ({source, data}) => {
+    if (source !== parent) return;
+    if (data.open) {
+      openPlay(data.start);
+      return;
+    }
+    const request = waiting.get(data.id);
+    waiting.delete(data.id);
+    if (data.failure) request.reject(new Error(data.failure));
+    else request.resolve(data.answer);
+  });
+  addEventListener('keydown', event => {
+    if (event.key === 'Escape' && !document.querySelector('dialog[open]')) parent.postMessage({close: true}, '*');
+  }, true);
+  addEventListener('load', () => parent.postMessage({ready: true}, '*'));
+
+  return request => new Promise((resolve, reject) => {
+    waiting.set(++lastId, {resolve, reject});
+    parent.postMessage({id: lastId, request}, '*');
+  });
+})();

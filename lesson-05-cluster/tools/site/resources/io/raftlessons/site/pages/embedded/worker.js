@@ -1,0 +1,20 @@
+// Follows a compiled program in its worker, and calls the program's functions for programs.js.
+(() => {
+  /** The page shows only the end of what is printed, and a loop may print without end. */
+  const MAX_PRINTED_CHARS = 20000;
+  let printed = '';
+
+  self.progress = json => postMessage({progress: JSON.parse(json)});
+  self.printed = text => {
+    printed += text;
+    if (printed.length > 2 * MAX_PRINTED_CHARS) printed = printed.slice(-MAX_PRINTED_CHARS);
+  };
+  self.onmessage = ({data: {name, args}}) => {
+    try {
+      postMessage({result: self[name](...args), printed});
+    } catch (failure) {
+      postMessage({failure: String(failure?.message || failure), printed});
+    }
+    printed = '';
+  };
+})();
