@@ -3,7 +3,6 @@ package io.raftlessons.site.api;
 import io.raftlessons.page.JavaScriptBuild;
 import io.raftlessons.site.api.StudentApi.Member;
 import java.util.List;
-import org.teavm.model.AccessLevel;
 import org.teavm.model.ClassHierarchy;
 import org.teavm.model.ClassReader;
 import org.teavm.model.ElementModifier;
@@ -42,7 +41,7 @@ final class BrowserLibrary implements AutoCloseable {
       }
     }
     MemberReader found = classes.resolve(owner, method);
-    if (found == null || found.getLevel() == AccessLevel.PRIVATE) {
+    if (found == null) {
       return false;
     }
     // A class inherits no constructor, and no static method of an interface.
