@@ -10,11 +10,14 @@ import java.util.List;
 public final class CompilerBuild {
   private static final String ECJ = "org.eclipse.jdt.internal.compiler.";
 
-  /** The methods of ecj that need something that TeaVM lacks, and that never run here. */
+  /** The methods that need something that TeaVM lacks, and that never run here. */
   private static final List<String> OMITTED =
       List.of(
-          // The sources are in memory, so reading them cannot fail.
+          // The sources are in memory, so ecj reads no file.
           ECJ + "problem.ProblemReporter#cannotReadSource",
+          "java.nio.file.Files#readString",
+          // This method reads files with annotations about null, and the page has none.
+          ECJ + "classfmt.ExternalAnnotationProvider#initialize",
           // Only the HashMap of the JDK compares these keys, when it turns a bucket into a tree.
           ECJ + "util.CharArray#compareTo",
           // This method builds a text for a debugger by reflection.
