@@ -145,11 +145,6 @@ public final class StudentApi {
     return new Signatures(this, rules.annotations(), existing).bytes();
   }
 
-  /** Returns the declarations of {@link #members}. */
-  List<Declaration> declarations() {
-    return declarations;
-  }
-
   private void offerBase(String base) {
     offer(base);
     ClassNode type = ClassFiles.read(base);
