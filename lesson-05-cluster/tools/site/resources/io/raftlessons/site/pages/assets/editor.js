@@ -14,7 +14,7 @@ class Editor {
     this.view = CodeMirror($('editor'), {
       mode: JAVA_MODE,
       theme: 'course',
-      screenReaderLabel: 'Java code. Press Escape and then Tab to leave the editor',
+      screenReaderLabel: 'Java code. Press Escape to leave the editor',
       lineNumbers: true,
       lineWrapping: true,
       indentUnit: 2,

@@ -42,8 +42,8 @@ class FilesDialog {
     return el('section', {ariaLabel: file.title},
       el('h3', {}, file.title),
       el('p', {className: 'soft'}, 'In a clone, save it as ', el('code', {}, this.sources + file.name)),
-      el('p', {},
-        button(`Download ${file.title}`, () => download(file), 'primary'), ' ',
+      el('p', {className: 'actions'},
+        button('Download', () => download(file), 'primary'),
         button('Reset', replacing(file.starter, 'the reset', `${file.title} is reset. You can restore your earlier version.`))),
       versions.length > 0 && [el('h4', {}, 'Earlier versions'), el('ul', {}, versions)]);
   }

@@ -69,7 +69,18 @@ class TaskPanels {
       missing
         ? el('p', {}, button(`Add ${methods} to your file`, () => this.bench.write(task.id), 'primary'))
         : el('p', {}, 'Write ', links, '. Replace the call of ', el('code', {}, 'super'), ' with your own code, then click Run or press Ctrl+Enter.'),
-      task.methods.map(method => javaBlock(method.contract)),
+      task.methods.map(method => this.#contract(method.contract)),
+    ];
+  }
+
+  /** Returns the signature of a method, and then its Javadoc as paragraphs. */
+  #contract(source) {
+    const [comment, declaration] = source.includes('*/') ? source.split('*/') : ['', source];
+    const withCode = text => text.split(/\{@\w+ #?((?:[^{}]|\{[^{}]*\})*)\}/).map((part, index) => index % 2 ? el('code', {}, part.replace('#', '.')) : part);
+    const paragraphs = comment.replace(/^\s*\/?\*+/gm, '').replace(/\s+/g, ' ').replace(/<\/?[uo]l>/g, '').split(/<p>|<li>|(?= @(?:param|return|throws) )/);
+    return [
+      javaBlock(declaration.replace('@Override', '').trim()),
+      paragraphs.map(text => el('p', {}, withCode(text.replace(/^ @param (\w+)/, '{@code $1}:').replace(/^ @return/, 'Returns').replace(/^ @throws/, 'Throws')))),
     ];
   }
 

@@ -76,7 +76,7 @@ class WorkFile {
     const found = this.#read();
     if (found !== this.#stored) {
       this.#keep(found, 'this tab overwrote it');
-      this.notify(`Another tab has changed ${this.title} at the same time. Its text is under "Download, upload", as an earlier version.`);
+      this.notify(`Another tab has changed ${this.title} at the same time. Its text is under "Files", as an earlier version.`);
     }
     const failedBefore = this.unsaved;
     this.#stored = this.text;

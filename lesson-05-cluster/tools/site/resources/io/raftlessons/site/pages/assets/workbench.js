@@ -243,7 +243,7 @@ class Workbench {
     addEventListener('keydown', event => {
       if (!(event.ctrlKey || event.metaKey) || document.querySelector('dialog[open]')) return;
       if (event.key === 'Enter') this.run(event.shiftKey ? '' : this.selected.id);
-      else if (event.key === 's' && this.editor.view.hasFocus()) this.notify('Your work is saved in this browser whenever you type. "Download, upload" gives you the file.');
+      else if (event.key === 's' && this.editor.view.hasFocus()) this.notify('Your work is saved in this browser whenever you type. "Files" lets you download it.');
       else return;
       event.preventDefault();
     });
