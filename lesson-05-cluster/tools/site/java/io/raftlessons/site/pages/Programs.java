@@ -3,6 +3,7 @@ package io.raftlessons.site.pages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.site.SiteFiles;
+import io.raftlessons.site.api.Completions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ final class Programs {
     String program = workbench.program();
     addWorker(program);
     pack(program + "-signatures", Files.readAllBytes(signatures(program)));
-    pack(program + "-completion", "{}".getBytes(UTF_8));
+    pack(program + "-completion", Completions.of(workbench.api()).getBytes(UTF_8));
   }
 
   private void addWorker(String program) throws IOException {

@@ -13,6 +13,7 @@ import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.lab.StoryPlay;
+import io.raftlessons.site.api.StudentApi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -83,6 +84,11 @@ record Workbench(
         Map.of(file, TextFile.readString(lesson.directory().resolve(SOURCES + file))),
         Stream.of(Goal.values()).map(Task::of).toList(),
         new StoryPlay(PlainRaft::new, Goal.REPLICATION));
+  }
+
+  /** Returns the classes that the student's code may use. */
+  StudentApi api() {
+    return program.equals(EMPTY_PAGE) ? StudentApi.ofEmptyPage() : StudentApi.ofLesson(lesson);
   }
 
   /** Returns the address of the page that contains this workbench. */

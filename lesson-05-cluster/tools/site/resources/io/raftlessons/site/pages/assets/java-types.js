@@ -70,10 +70,10 @@ class JavaScope {
     return this.types.find(type => type.name === name);
   }
 
-  /** Returns the file's fields and methods, the variables before the place, and inherited members. */
-  #ownAndInherited() {
+  /** Returns the variables at the place, if wanted, then the file's own members, then inherited ones. */
+  #ownAndInherited(withVariables = true) {
     const declared = [...this.code.matchAll(JavaScope.DECLARATION)];
-    const inScope = declared.filter(found => found.index < this.offset && this.#reaches(found)).reverse();
+    const inScope = declared.filter(found => withVariables && found.index < this.offset && this.#reaches(found)).reverse();
     const ofClass = declared.filter(found => this.#depthAt(found.index) === 1);
     const inherited = this.parents.length ? this.#members(this.parents[0]) : [];
     const own = [...new Set([...inScope, ...ofClass])].map(found => this.#declaredMember(found));
@@ -175,7 +175,7 @@ class JavaScope {
 
   /** Returns the members of the expression that ends at an offset. */
   #membersAfter(end) {
-    if (/\bthis\s*$/.test(this.code.slice(0, end))) return this.#ownAndInherited();
+    if (/\bthis\s*$/.test(this.code.slice(0, end))) return this.#ownAndInherited(false);
     const type = this.#typeBefore(end);
     return type ? this.#members(type).filter(member => Boolean(member.static) === Boolean(type.isClassName)) : [];
   }
