@@ -33,6 +33,7 @@ public final class CompilerBuild {
             .policy(CompilerPolicy.class)
             .omitting(OMITTED)
             .strict()
+            .withoutMonitors()
             .script();
     Files.writeString(SiteFiles.script("compiler"), script);
   }

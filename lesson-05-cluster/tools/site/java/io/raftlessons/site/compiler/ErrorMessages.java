@@ -1,9 +1,8 @@
 package io.raftlessons.site.compiler;
 
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import org.eclipse.jdt.core.compiler.IProblem;
 import org.jspecify.annotations.Nullable;
 
@@ -21,32 +20,26 @@ final class ErrorMessages {
     this.text = text;
   }
 
-  /** Returns the errors in the order of the problems, without those that follow from others. */
+  /**
+   * Returns at most one error for each line, because further ones mostly follow from the first.
+   * Java that the browser cannot run takes precedence, then a syntax error.
+   */
   List<CompileError> of(IProblem[] problems) {
-    Set<Integer> linesForLab = new HashSet<>();
+    Map<Integer, CompileError> byLine = new TreeMap<>();
     for (IProblem problem : problems) {
-      if (onlyForLab(problem) != null) {
-        linesForLab.add(problem.getSourceLineNumber());
-      }
-    }
-    List<CompileError> errors = new ArrayList<>();
-    Set<String> said = new HashSet<>();
-    for (IProblem problem : problems) {
-      int line = problem.getSourceLineNumber();
       String missing = onlyForLab(problem);
       if (missing != null) {
-        if (said.add(line + " lab")) {
-          errors.add(error(problem, cannotRun(missing)));
-        }
-      } else if (problem.isError() && !linesForLab.contains(line)) {
-        String message = wording(problem);
-        // The parser reports each token that it had to invent, and only the first one helps.
-        if (said.add(line + " " + (isSyntax(problem) ? "syntax" : message))) {
-          errors.add(error(problem, message));
+        byLine.putIfAbsent(problem.getSourceLineNumber(), error(problem, cannotRun(missing)));
+      }
+    }
+    for (boolean syntax : new boolean[] {true, false}) {
+      for (IProblem problem : problems) {
+        if (problem.isError() && isSyntax(problem) == syntax) {
+          byLine.putIfAbsent(problem.getSourceLineNumber(), error(problem, wording(problem)));
         }
       }
     }
-    return errors;
+    return List.copyOf(byLine.values());
   }
 
   private CompileError error(IProblem problem, String message) {

@@ -89,11 +89,12 @@ final class KnownClasses implements INameEnvironment {
     return found;
   }
 
-  /** Returns the names under which a student can import the offered classes with a simple name. */
+  /** Returns the full names of the offered classes that have a simple name and need an import. */
   List<String> importsFor(String simpleName) {
     List<String> names = new ArrayList<>();
     for (String name : offered) {
-      if (name.endsWith("/" + simpleName) || name.endsWith("$" + simpleName)) {
+      if ((name.endsWith("/" + simpleName) || name.endsWith("$" + simpleName))
+          && !name.startsWith("java/lang/")) {
         names.add(name.replace('/', '.').replace('$', '.'));
       }
     }
