@@ -127,6 +127,11 @@ public abstract class TestHost implements Host {
       return tasks.isEmpty();
     }
 
+    /** Returns when the next timer is due, or {@link Long#MAX_VALUE} if no timer waits. */
+    public long nextAlarm() {
+      return alarms.isEmpty() ? Long.MAX_VALUE : alarms.get(0).at;
+    }
+
     /** Returns how many timers wait. */
     public int alarms() {
       return alarms.size();

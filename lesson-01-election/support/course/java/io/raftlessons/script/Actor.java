@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public final class Actor implements StepObserver {
   private boolean slowDisk;
   private Role role = Role.FOLLOWER;
 
-  /** Time of the server's next timer in nanoseconds. */
+  /** Time of the server's next timer in nanoseconds; 0 if the server has no {@link RaftCore}. */
   private long wakeAt;
 
   /**
@@ -82,6 +83,19 @@ public final class Actor implements StepObserver {
   /** Returns the time of the server's next timer in nanoseconds. */
   long wakeAt() {
     return wakeAt;
+  }
+
+  /** Returns when the server's host must run a timer, or {@link Long#MAX_VALUE} if never. */
+  long nextAlarm() {
+    return host == null ? Long.MAX_VALUE : host.nextAlarm();
+  }
+
+  /** Returns when the server acts if it receives nothing; empty if it is down or does not tell. */
+  OptionalLong timer() {
+    if (host == null || wakeAt == Long.MAX_VALUE) {
+      return OptionalLong.empty();
+    }
+    return wakeAt == 0 ? server.timer() : OptionalLong.of(wakeAt);
   }
 
   public boolean isDown() {

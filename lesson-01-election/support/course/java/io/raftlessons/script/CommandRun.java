@@ -1,5 +1,6 @@
 package io.raftlessons.script;
 
+import io.raftlessons.course.trace.Excerpt;
 import io.raftlessons.course.trace.Recording;
 import io.raftlessons.course.trace.RunRecorder;
 import io.raftlessons.sim.Check;
@@ -63,6 +64,15 @@ public final class CommandRun {
 
   public Situation situation() {
     return stage.situation();
+  }
+
+  public Timers timers() {
+    return stage.timers();
+  }
+
+  /** Creates an excerpt of the recording, which does not end the recording. */
+  public Excerpt excerpt() {
+    return new Excerpt(recorder);
   }
 
   /** Returns the number of recorded events. */

@@ -59,6 +59,12 @@ public final class ElectionCommands {
             1,
             (stage, c) -> stage.pass(c.number(0)))
         .add(
+            "run MILLISECONDS",
+            "lets time run: each timer expires when it is due, and each message arrives 20 ms after it was sent. The trace shows only the steps that change something",
+            1,
+            1,
+            Stage::run)
+        .add(
             "deliver all | FROM > TO [first|last|N] | A <> B",
             "delivers messages in flight: all of them, all of one link, or the first, last or N-th of a link. With `all` and `<>`, the answers are delivered too, until no such message is left. `*` stands for any server",
             1,

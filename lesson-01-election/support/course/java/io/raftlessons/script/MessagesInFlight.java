@@ -11,14 +11,31 @@ import java.util.function.Predicate;
 
 /** Messages that were sent and not yet delivered, in the order in which they were sent. */
 final class MessagesInFlight {
-  private final List<Envelope> messages = new ArrayList<>();
+  /** A message, and the time in nanoseconds at which it was sent. */
+  record Sent(Envelope message, long at) {}
 
-  void add(Envelope message) {
-    messages.add(message);
+  private final List<Sent> messages = new ArrayList<>();
+
+  /** The messages that a cut link has lost within the latency before the newest of them. */
+  private final List<Sent> cutOff = new ArrayList<>();
+
+  void add(Envelope message, long now) {
+    messages.add(new Sent(message, now));
   }
 
-  void addAll(List<Envelope> copies) {
-    messages.addAll(copies);
+  /** Notes a message that a cut link loses, so that a page can show how it is lost. */
+  void addCutOff(Envelope message, long now) {
+    cutOff.removeIf(sent -> sent.at() + RunningTime.LATENCY < now);
+    cutOff.add(new Sent(message, now));
+  }
+
+  /** Returns the last messages that cut links have lost. They have no place. */
+  List<MessageInFlight> cutOff() {
+    return cutOff.stream().map(sent -> new MessageInFlight("", sent.message(), sent.at())).toList();
+  }
+
+  Optional<Sent> oldest() {
+    return messages.isEmpty() ? Optional.empty() : Optional.of(messages.get(0));
   }
 
   /**
@@ -27,7 +44,7 @@ final class MessagesInFlight {
    */
   void take(Envelope message) {
     for (int i = 0; i < messages.size(); i++) {
-      if (messages.get(i) == message) {
+      if (messages.get(i).message() == message) {
         messages.remove(i);
         return;
       }
@@ -37,11 +54,11 @@ final class MessagesInFlight {
 
   /** Returns the first matching message; empty if there is none. */
   Optional<Envelope> first(Predicate<Envelope> which) {
-    return messages.stream().filter(which).findFirst();
+    return messages.stream().map(Sent::message).filter(which).findFirst();
   }
 
   List<Envelope> matching(Predicate<Envelope> which) {
-    return messages.stream().filter(which).toList();
+    return messages.stream().map(Sent::message).filter(which).toList();
   }
 
   /**
@@ -50,7 +67,7 @@ final class MessagesInFlight {
    */
   List<Envelope> chosen(Stage stage, Command command) {
     if (command.args().equals(List.of("all"))) {
-      return List.copyOf(messages);
+      return matching(message -> true);
     }
     Link link = Link.of(stage, command);
     List<Envelope> chosen = matching(link::carries);
@@ -83,13 +100,15 @@ final class MessagesInFlight {
   /** Returns all messages, each with the words that select it in a command. */
   List<MessageInFlight> placed() {
     Map<String, Integer> sizes = new LinkedHashMap<>();
-    messages.forEach(message -> sizes.merge(link(message), 1, Integer::sum));
+    messages.forEach(sent -> sizes.merge(link(sent.message()), 1, Integer::sum));
     Map<String, Integer> seen = new LinkedHashMap<>();
     List<MessageInFlight> placed = new ArrayList<>();
-    for (Envelope message : messages) {
-      String link = link(message);
+    for (Sent sent : messages) {
+      String link = link(sent.message());
       int place = seen.merge(link, 1, Integer::sum);
-      placed.add(new MessageInFlight(sizes.get(link) == 1 ? link : link + " " + place, message));
+      placed.add(
+          new MessageInFlight(
+              sizes.get(link) == 1 ? link : link + " " + place, sent.message(), sent.at()));
     }
     return placed;
   }

@@ -76,6 +76,15 @@ final class ScriptHost extends TestHost {
     return worked;
   }
 
+  /** Returns when the next timer of a loop is due, or {@link Long#MAX_VALUE} if none waits. */
+  long nextAlarm() {
+    long next = Long.MAX_VALUE;
+    for (Loop loop : loops.values()) {
+      next = Math.min(next, loop.nextAlarm());
+    }
+    return next;
+  }
+
   /** Runs the timers that are due. */
   void runTimers() {
     for (Loop loop : List.copyOf(loops.values())) {

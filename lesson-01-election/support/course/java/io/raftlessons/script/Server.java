@@ -5,6 +5,7 @@ import io.raftlessons.runtime.Host;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +30,14 @@ public interface Server {
 
   /** Writes a term without a vote to the disk of a server that is not running. */
   void storeTerm(long currentTerm);
+
+  /**
+   * Returns when the timer of a running server without a {@link io.raftlessons.core.RaftCore}
+   * expires, in nanoseconds; empty if that is not known.
+   */
+  default OptionalLong timer() {
+    return OptionalLong.empty();
+  }
 
   /** Shows a message that this server sends to the checks that the server makes itself. */
   default void sent(Envelope message) {}

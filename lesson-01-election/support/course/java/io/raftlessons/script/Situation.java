@@ -40,8 +40,9 @@ public record Situation(
    *
    * @param place selects this message in a command, such as {@code a > b 2} for the second message
    *     from a to b
+   * @param sentAt when the message was sent, in nanoseconds
    */
-  public record MessageInFlight(String place, Envelope message) {}
+  public record MessageInFlight(String place, Envelope message, long sentAt) {}
 
   /** Returns the state of a server. */
   public ServerState server(String id) {

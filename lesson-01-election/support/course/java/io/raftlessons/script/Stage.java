@@ -44,6 +44,7 @@ public final class Stage {
   private final Map<String, Actor> actors = new LinkedHashMap<>();
 
   private final MessagesInFlight inFlight = new MessagesInFlight();
+  private final RunningTime time = new RunningTime(this, inFlight);
   private final List<Check> checks = new ArrayList<>();
   private final List<Link> cuts = new ArrayList<>();
   private final List<String> voters = new ArrayList<>();
@@ -116,6 +117,13 @@ public final class Stage {
         actors.values().stream().map(Actor::situation).toList(),
         inFlight.placed(),
         cuts.stream().map(Link::inWords).toList());
+  }
+
+  /** Returns the time, and what will happen if it runs. */
+  Timers timers() {
+    Map<String, Long> dueAt = new LinkedHashMap<>();
+    actors.forEach((id, actor) -> actor.timer().ifPresent(at -> dueAt.put(id, at)));
+    return new Timers(now, time.nextEvent(), dueAt, inFlight.cutOff());
   }
 
   private void recordLoss(Envelope message, String why) {
@@ -209,6 +217,16 @@ public final class Stage {
     actor.start(voters);
   }
 
+  /** Lets time run for as long as a command says. */
+  void run(Command command) {
+    time.run(command);
+  }
+
+  /** Advances the time to a moment in nanoseconds unless it is past, but runs no timer. */
+  void advanceTo(long moment) {
+    now = Math.max(now, moment);
+  }
+
   /** Advances the time, but runs no timer. */
   public void pass(long millis) {
     now += millis * CoreFixture.MS;
@@ -220,7 +238,7 @@ public final class Stage {
    */
   public void wake(Command command, Actor actor) {
     ScriptHost host = actor.host(command);
-    now = Math.max(now, actor.wakeAt());
+    advanceTo(actor.wakeAt());
     host.runTimers();
   }
 
@@ -274,8 +292,9 @@ public final class Stage {
     checked(check -> check.sent(message));
     if (lost) {
       recordLoss(message, "cut off");
+      inFlight.addCutOff(message, now);
     } else {
-      inFlight.add(message);
+      inFlight.add(message, now);
     }
     if (!quiet) {
       trace.sent(message.getTo(), wording.message(message) + (lost ? " (lost)" : ""));
@@ -309,7 +328,7 @@ public final class Stage {
   }
 
   void duplicate(List<Envelope> messages) {
-    inFlight.addAll(messages);
+    messages.forEach(message -> inFlight.add(message, now));
   }
 
   void deliver(List<Envelope> messages) {
@@ -332,7 +351,7 @@ public final class Stage {
     return command.error("not finished after " + MAX_DELIVERIES + " delivered messages");
   }
 
-  private void deliver(Envelope message) {
+  void deliver(Envelope message) {
     inFlight.take(message);
     Actor to = requireNonNull(actors.get(message.getTo()));
     if (!quiet) {

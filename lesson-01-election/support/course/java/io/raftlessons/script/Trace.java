@@ -59,6 +59,21 @@ public final class Trace {
     lastMessage = message;
   }
 
+  int size() {
+    return lines.size();
+  }
+
+  /** Removes the lines from an index on if they show no other result than sent messages. */
+  void removeIfOnlyMessages(int from) {
+    List<Line> last = lines.subList(from, lines.size());
+    if (last.stream().allMatch(line -> !line.isDetail() || line.text().startsWith("  > "))) {
+      while (lines.size() > from) {
+        lines.remove(lines.size() - 1);
+      }
+    }
+    lastMessage = "";
+  }
+
   /** Removes all lines and returns them. */
   List<Line> take() {
     List<Line> taken = lines;

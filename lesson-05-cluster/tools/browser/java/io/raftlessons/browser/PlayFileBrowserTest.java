@@ -32,7 +32,7 @@ class PlayFileBrowserTest {
       seed => {
         const chosen = answer(seed);
         const {lesson, lines} = JSON.parse(chosen);
-        const play = [lesson + ' free', ...lines].join('\\n');
+        const play = [lesson + ' free', ...lines, 'run 400'].join('\\n');
         return [seed, chosen, play, answer(play)];
       }""";
 

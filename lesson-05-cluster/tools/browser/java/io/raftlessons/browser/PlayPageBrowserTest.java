@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.SelectOption;
+import com.microsoft.playwright.options.ReducedMotion;
 import io.raftlessons.course.play.LessonPlay;
+import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.course.play.PlayCommand;
+import io.raftlessons.course.play.PlayPage;
 import io.raftlessons.course.play.PlayServer;
 import io.raftlessons.replication.script.ReplicationPlay;
 import io.raftlessons.script.ElectionPlay;
@@ -18,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -30,6 +34,30 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PlayPageBrowserTest {
   private static final int MAX_CLICKS = 30;
+
+  /**
+   * Replaces the clock of the page, which is the sequence of its animation frames. {@code
+   * pass(millis, frame)} lets real time pass, and waits for the servers after each frame.
+   */
+  private static final String CLOCK =
+      """
+      {
+        const waiting = new Map();
+        let id = 0, now = 0;
+        window.requestAnimationFrame = callback => { waiting.set(++id, callback); return id; };
+        window.cancelAnimationFrame = cancelled => waiting.delete(cancelled);
+        window.pass = async (millis, frame) => {
+          for (const end = now + millis; now < end; await queue) {
+            const callbacks = [...waiting.values()];
+            waiting.clear();
+            now += frame;
+            callbacks.forEach(callback => callback(now));
+          }
+        };
+      }""";
+
+  private static final String FILE =
+      ScriptSuite.root().resolve("docs/play.html").toUri().toString();
 
   private static Chromium chromium;
 
@@ -57,6 +85,7 @@ class PlayPageBrowserTest {
   private void open(String url, ColorScheme scheme, int width, int height) {
     context = chromium.newContext(scheme, width, height);
     page = context.newPage();
+    page.addInitScript(CLOCK);
     page.onConsoleMessage(message -> complaints.add(message.type() + ": " + message.text()));
     page.onPageError(complaints::add);
     String address = url.replaceFirst("\\?.*", "");
@@ -86,6 +115,21 @@ class PlayPageBrowserTest {
             .setFullPage(true));
   }
 
+  /** Lets real seconds pass, in frames of 100 ms. */
+  private void pass(int seconds) {
+    page.evaluate("() => queue");
+    page.evaluate("millis => pass(millis, 100)", seconds * 1_000);
+  }
+
+  private void click(String selector) {
+    page.click(selector);
+    page.evaluate("() => queue");
+  }
+
+  private String lines() {
+    return (String) page.evaluate("() => play.lines.slice(first(play), play.at).join('; ')");
+  }
+
   /** Waits until the page shows the result of this many steps. */
   private void awaitStep(int done, int all) {
     page.evaluate("() => queue"); // a promise, which is kept when the page has shown the result
@@ -106,6 +150,11 @@ class PlayPageBrowserTest {
     }
     picture("scene");
     assertThat(page.locator("#card-n1")).containsText("follows n2");
+    assertThat(page.locator("#where")).isHidden(); // the guide has the only counter
+    assertThat(page.innerText("body"))
+        .contains("Yes, you have my vote")
+        .doesNotContain("RequestVote", "Vote yes");
+    assertThat(page.locator("#onward")).containsText("./lab play --bug E10");
   }
 
   @Test
@@ -173,13 +222,18 @@ class PlayPageBrowserTest {
   /** The committed page contains the servers, so it needs no other file and no network. */
   @Test
   void visitorWithNothingButThePageFindsABug() {
-    String address = ScriptSuite.root().resolve("docs/play.html").toUri().toString();
-    open(address, ColorScheme.DARK, 360, 740);
+    open(FILE, ColorScheme.DARK, 360, 740);
+    click("text=Hold an election by hand");
     assertThat(page.locator("#guide")).containsText("Your turn (1 of 8)");
-    page.click(".next");
-    awaitStep(1, 1);
-    page.selectOption("#plays", new SelectOption().setLabel("Free play"));
-    page.selectOption("#bug", "E10");
+    assertThat(page.locator("#events li")).hasCount(0);
+    assertThat(page.locator("#legend span:visible")).hasCount(0);
+    for (int i = 0; i < MAX_CLICKS && page.isVisible("#shortcut"); i++) {
+      click("#shortcut");
+    }
+    assertThat(page.locator("#onward .next")).hasText("Next: When is a command safe?");
+    assertThat(page.locator("#onward a"))
+        .hasAttribute("href", "../lesson-01-election/README.md#your-turn");
+    click("#onward >> text=Find the bug");
     page.click("#solve");
     awaitStep(0, 2);
     page.click(".next");
@@ -188,7 +242,7 @@ class PlayPageBrowserTest {
     assertThat(page.locator("#alarm")).containsText("term 1 has two leaders: n1 and n2");
     picture("from-disk");
     assertThat(page.innerText("body")).doesNotContain("./lab");
-    page.navigate(address + "#seed=3&lesson=1&bug=E10");
+    page.navigate(FILE + "#seed=3&lesson=1&bug=E10");
     assertThat(page.locator("#guide")).containsText("Random play 3");
     assertThat(page.locator("#alarm")).containsText("ElectionSafety");
   }
@@ -205,7 +259,108 @@ class PlayPageBrowserTest {
     page.click("#help");
     page.fill("#command", "<b>go</b> home");
     page.keyboard().press("Enter");
-    assertThat(page.locator("#news"))
+    assertThat(page.locator("#notice"))
         .containsText(Pattern.compile("^\"<b>go</b> home\" is not possible: unknown command"));
+  }
+
+  @Test
+  void visitorSeesHowACrashedLeaderIsReplaced() {
+    open(FILE, ColorScheme.LIGHT, 360, 740);
+    assertThat(page.locator("#intro")).containsText(Pattern.compile("Raft.*real servers.*course"));
+    String ring = page.getAttribute("#disc-n1 .timer", "stroke-dasharray");
+    pass(1);
+    assertThat(page.getAttribute("#disc-n1 .timer", "stroke-dasharray")).isNotEqualTo(ring);
+    pass(6);
+    assertThat(page.locator("#live")).hasText("n3 is the leader.");
+    assertThat(page.locator("#guide")).hasAttribute("aria-live", "off");
+    assertThat(page.locator("#fail")).isInViewport();
+    assertThat(page.locator("#disc-n1")).isInViewport();
+    click("#fail");
+    assertThat(page.locator("#guide")).containsText("The leader is gone");
+    pass(15);
+    assertThat(page.locator("#guide"))
+        .containsText(Pattern.compile("n[12] leads, although n3 is down"));
+    assertThat(lines()).matches("run \\d+; crash n3; run \\d+");
+    picture("running");
+  }
+
+  @Test
+  void pauseGivesThePlayByHandFromTheSameState() throws IOException {
+    open(new ElectionPlay(), "", ColorScheme.LIGHT, 1280, 800);
+    click("[data-command='timeout n1']");
+    click("[data-command='drop n1 > n2']");
+    page.keyboard().press("p");
+    pass(1);
+    assertThat(page.locator("#picture .dart")).not().hasCount(0);
+    assertThat(page.locator(".inbox")).hasCount(0);
+    page.keyboard().press("p");
+    awaitStep(3, 3);
+    assertThat(lines()).isEqualTo("timeout n1; drop n1 > n2; run 36");
+    String cards = page.textContent("#cards");
+    pass(5);
+    page.reload();
+    awaitStep(3, 3);
+    assertThat(page.textContent("#cards")).isEqualTo(cards);
+    click("#copy");
+    assertThat(page.inputValue("#text")).contains("\nrun 36\n----\n");
+    page.keyboard().press("Escape");
+    click("#resume");
+    awaitStep(2, 3);
+    assertThat(page.locator("#guide")).containsText("Your turn (2 of 8)");
+  }
+
+  @Test
+  void ruleThatBreaksWhileTimeRunsStopsTheTime() throws IOException {
+    open(new ElectionPlay(BrokenParts.ALONE), "", ColorScheme.LIGHT, 1280, 800);
+    click("[data-command='crash n3']");
+    page.evaluate("() => then(() => act('cut n1 <> n2'))");
+    click("#run");
+    pass(10);
+    assertThat(page.locator("#alarm")).containsText("term 1 has two leaders");
+    assertThat(page.locator("#run")).isDisabled();
+  }
+
+  @Test
+  void timeWaitsForAVisitorWhoPrefersNoMotionOrLooksAtAnotherTab() {
+    open(FILE, ColorScheme.LIGHT, 1280, 800);
+    page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));
+    page.reload();
+    pass(5);
+    assertThat(lines()).isEmpty();
+    click("#run");
+    page.evaluate("() => pass(180_000, 60_000)"); // a hidden tab gets no frames
+    click("#run");
+    assertThat(lines()).isEqualTo("run 8");
+  }
+
+  @Test
+  void frameShowsWhyItsServersHaveStoppedAndPlaysAgainWithOtherServers() throws IOException {
+    context = chromium.newContext(ColorScheme.LIGHT, 700, 600);
+    page = context.newPage();
+    page.onPageError(complaints::add);
+    AtomicReference<PlayAnswers> servers = new AtomicReference<>(answers(new ElectionPlay()));
+    page.exposeFunction("remote", request -> servers.get().answer((String) request[0]));
+    page.setContent(
+        PlayPage.html(
+            new ElectionPlay(),
+            "with your servers",
+            "let stopped; const answer = r => stopped ? Promise.reject(stopped) : remote(r);"));
+    page.evaluate(CLOCK);
+    page.evaluate("() => openPlay()");
+    click("[data-command='timeout n1']");
+    click("[data-command='timeout n2']");
+    page.evaluate("() => { stopped = new Error('The servers were stopped'); }");
+    click("#run");
+    pass(1);
+    assertThat(page.locator("#notice")).hasText("The servers were stopped.");
+    assertThat(page.locator("#run")).hasText("Let time run");
+    servers.set(answers(new ElectionPlay(BrokenParts.ALONE)));
+    page.evaluate("() => { stopped = null; return openPlay(); }");
+    assertThat(page.locator("#alarm")).containsText("term 1 has two leaders");
+    assertThat(page.locator("#notice")).isEmpty();
+  }
+
+  private static PlayAnswers answers(LessonPlay lesson) {
+    return new PlayAnswers((name, bug) -> Optional.of(lesson));
   }
 }

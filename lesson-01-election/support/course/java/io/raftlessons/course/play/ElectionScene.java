@@ -38,8 +38,8 @@ public final class ElectionScene {
               the copies equal, one server must be in charge: the **leader**. At the moment there \
               is none.
 
-              Each server has a timer. When it expires, the server tries to become the leader. In \
-              real life this happens at a random time. Here, it happens when you click.
+              The ring around each server is its timer. When it expires, the server tries to \
+              become the leader. In this scene time is paused, so a timer waits for your click.
 
               At **n1**, click **Let its timer expire**.""",
               situation -> "timeout n1",

@@ -50,8 +50,8 @@ public interface LessonPlay {
   /** Returns what the user can try in a play without a scene, in the format of a scene's texts. */
   default String ideas() {
     return """
-        Nothing happens unless you cause it: a message waits until you deliver or lose it, and a \
-        timer expires only when you click. So you can delay any message as long as you like.
+        While time is paused, a message waits until you deliver or lose it, and a timer expires \
+        only when you click. **Let time run** shows how the servers go on by themselves.
 
         If a step breaks a rule of Raft, the page names the rule. **Undo** goes back, and from \
         there you can continue in another way.""";

@@ -18,7 +18,9 @@ public final class MessageWords {
           message.getPreVoteReply().getGranted() ? "Yes, I would" : "No, I would not";
       case REQUEST_VOTE -> "Please vote for me";
       case REQUEST_VOTE_REPLY ->
-          message.getRequestVoteReply().getGranted() ? "Yes, you have my vote" : "No";
+          message.getRequestVoteReply().getGranted()
+              ? "Yes, you have my vote"
+              : "No, I refuse my vote";
       case APPEND_ENTRIES -> append(message.getAppendEntries());
       case APPEND_ENTRIES_REPLY -> reply(message.getAppendEntriesReply());
       case INSTALL_SNAPSHOT -> "Replace your log by this snapshot";
@@ -47,7 +49,10 @@ public final class MessageWords {
 
   private static String reply(AppendEntriesReply reply) {
     if (!reply.getSuccess()) {
-      return "No, I lack entry " + reply.getPrevLogIndex();
+      // Every log has the entry 0, so the reason must be the term.
+      return reply.getPrevLogIndex() == 0
+          ? "No, I do not follow you"
+          : "No, I lack entry " + reply.getPrevLogIndex();
     }
     long last = reply.getPrevLogIndex() + reply.getCount();
     return reply.getCount() == 0 ? "Yes, I follow you" : "I have stored entry " + last;

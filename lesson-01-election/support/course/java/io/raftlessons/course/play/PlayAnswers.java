@@ -4,6 +4,7 @@ import io.raftlessons.course.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,14 +13,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the requests of the page. This class uses no thread, file, socket or clock, so it also
  * runs as JavaScript in a browser.
+ *
+ * <p>An answer depends only on its request. But the servers of the last request are kept, so a
+ * request that continues the same play costs only its new steps. Create other answers when the code
+ * of the servers changes.
  */
 public final class PlayAnswers {
   /** Maximum number of lines of a play. */
-  static final int MAX_LINES = 600;
+  static final int MAX_LINES = 2_000;
 
-  private static final Pattern FIRST_LINE = Pattern.compile("(\\S+) (free|seed|\\d{1,4}) ?(\\S*)");
+  private static final Pattern FIRST_LINE =
+      Pattern.compile("(\\S+) (free|live|seed|\\d{1,4}) ?(\\S*)");
 
   private final BiFunction<String, String, Optional<LessonPlay>> lessons;
+
+  /** A play, and the lesson, the scene and the bug with which it was requested. */
+  private record Kept(String key, Playback played) {}
+
+  /** The last play; null while a request uses it, so that two threads never share servers. */
+  private final AtomicReference<@Nullable Kept> kept = new AtomicReference<>();
 
   /**
    * Creates the answers.
@@ -35,16 +47,17 @@ public final class PlayAnswers {
    * Plays lines from the beginning, or chooses random ones.
    *
    * @param request the first line is {@code LESSON SCENE [BUG]}, such as {@code lesson-01-election
-   *     free E10}. The scene is a number, or {@code free}, and the lines of the play follow. If it
-   *     is {@code seed}, the seed of a random play follows
+   *     free E10}. The scene is a number, or {@code free}, and the lines of the play follow. {@code
+   *     live} is like {@code free}, with a shorter answer for a page on which time runs. If the
+   *     scene is {@code seed}, the seed of a random play follows
    * @return the data that the page shows as JSON, or the start of the random play, or only {@code
    *     refused} with the reason
    */
   public String answer(String request) {
-    return Json.text(play(List.of(request.split("\n"))));
+    return play(List.of(request.split("\n")));
   }
 
-  private Map<String, Object> play(List<String> request) {
+  private String play(List<String> request) {
     Matcher first = FIRST_LINE.matcher(request.get(0));
     if (!first.matches()) {
       return refused("the first line must be LESSON SCENE [BUG]");
@@ -59,21 +72,30 @@ public final class PlayAnswers {
     }
     if (first.group(2).equals("seed")) {
       return lines.size() == 1 && lines.get(0).matches("\\d{1,18}")
-          ? RandomPlay.of(lesson.get(), Long.parseLong(lines.get(0))).data(lesson.get())
+          ? Json.text(RandomPlay.of(lesson.get(), Long.parseLong(lines.get(0))).data(lesson.get()))
           : refused("a seed is a number with at most 18 digits");
     }
     @Nullable Scene scene = null;
-    if (!first.group(2).equals("free")) {
+    boolean live = first.group(2).equals("live");
+    if (!live && !first.group(2).equals("free")) {
       int number = Integer.parseInt(first.group(2));
       if (number >= lesson.get().scenes().size()) {
         return refused("there is no scene " + number);
       }
       scene = lesson.get().scenes().get(number);
     }
-    return PlayJson.of(Playback.of(lesson.get(), scene, lines), lines);
+    String key = first.group(1) + " " + (live ? "free" : first.group(2)) + " " + first.group(3);
+    Kept last = kept.getAndSet(null);
+    Playback played =
+        last != null && last.key().equals(key) && last.played().continueWith(lines)
+            ? last.played()
+            : Playback.of(lesson.get(), scene, lines);
+    String answer = Json.text(live ? PlayJson.live(played, lines) : PlayJson.of(played, lines));
+    kept.set(new Kept(key, played));
+    return answer;
   }
 
-  static Map<String, Object> refused(String reason) {
-    return Map.of("refused", reason);
+  static String refused(String reason) {
+    return Json.text(Map.of("refused", reason));
   }
 }

@@ -1,11 +1,12 @@
 package io.raftlessons.course.play;
 
+import io.raftlessons.course.trace.Excerpt;
 import io.raftlessons.course.trace.MessageText;
-import io.raftlessons.course.trace.RunDescription;
-import io.raftlessons.course.trace.TracePage;
+import io.raftlessons.script.RunningTime;
 import io.raftlessons.script.Situation;
 import io.raftlessons.script.Situation.MessageInFlight;
 import io.raftlessons.script.Situation.ServerState;
+import io.raftlessons.script.Timers;
 import io.raftlessons.wire.Envelope;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,12 +15,27 @@ import java.util.TreeSet;
 
 /** Converts the result of a play into the data of its page. */
 final class PlayJson {
+  /** Number of events in the diagram while time runs. */
+  private static final int LIVE_EVENTS = 30;
+
   private PlayJson() {}
 
-  /** Returns the data that the page shows after some lines. */
+  /** Returns the data that the page shows after some lines. Times are in microseconds. */
   static Map<String, Object> of(Playback played, List<String> lines) {
+    Map<String, Object> json = of(played, lines, Excerpt.MAX_EVENTS);
+    json.put("script", ScriptText.of(lines, played.traces()));
+    return json;
+  }
+
+  /** Returns the data without the script and the older events, which grow while time runs. */
+  static Map<String, Object> live(Playback played, List<String> lines) {
+    return of(played, lines, LIVE_EVENTS);
+  }
+
+  private static Map<String, Object> of(Playback played, List<String> lines, int events) {
     Situation situation = played.situation();
     Map<String, Object> json = new LinkedHashMap<>();
+    json.put("time", time(played.timers()));
     json.put("servers", situation.servers().stream().map(PlayJson::server).toList());
     json.put("messages", situation.messages().stream().map(PlayJson::message).toList());
     json.put("cuts", situation.cuts());
@@ -30,12 +46,22 @@ final class PlayJson {
             .map(PlayJson::choice)
             .toList());
     json.put("events", played.events());
-    json.put("script", ScriptText.of(lines, played.traces()));
     played.stop().ifPresent(stop -> json.put("stop", stop(stop)));
     played.broken().ifPresent(rule -> json.put("broken", broken(rule)));
     played.scene().ifPresent(scene -> json.put("scene", scene(played, scene, situation)));
-    json.put("run", TracePage.data(played.recording(), about(played)));
+    json.put("run", played.excerpt().data(events, played.broken().isEmpty(), MessageWords::of));
     return json;
+  }
+
+  private static Map<String, Object> time(Timers timers) {
+    Map<String, Object> due = new LinkedHashMap<>();
+    timers.dueAt().forEach((server, at) -> due.put(server, at / 1_000));
+    return map(
+        "now", timers.now() / 1_000,
+        "next", timers.nextEvent() / 1_000,
+        "latency", RunningTime.LATENCY / 1_000,
+        "due", due,
+        "cutOff", timers.cutOff().stream().map(PlayJson::message).toList());
   }
 
   private static Map<String, Object> server(ServerState server) {
@@ -51,8 +77,10 @@ final class PlayJson {
     Envelope message = flying.message();
     return map(
         "place", flying.place(),
+        "sent", flying.sentAt() / 1_000,
         "from", message.getFrom(),
         "to", message.getTo(),
+        "term", message.getTerm(),
         "words", MessageWords.of(message),
         "label", MessageText.label(message),
         "style", MessageText.style(message));
@@ -91,27 +119,6 @@ final class PlayJson {
         ended ? scene.end() : scene.steps().get(step).task(),
         "next",
         ended ? "" : scene.steps().get(step).next().apply(situation));
-  }
-
-  private static RunDescription about(Playback played) {
-    int last =
-        Math.max(
-            0, played.events().isEmpty() ? 0 : played.events().get(played.events().size() - 1) - 1);
-    String rule = played.broken().map(BrokenRule::name).orElse("");
-    String text = played.broken().map(BrokenRule::seen).orElse("");
-    return new RunDescription(
-        "play",
-        played.lesson().lesson(),
-        RunDescription.currentImpl(),
-        "",
-        null,
-        rule.isEmpty(),
-        rule,
-        text,
-        last,
-        "",
-        0,
-        0);
   }
 
   /** Returns a map with these keys and values, which alternate. */

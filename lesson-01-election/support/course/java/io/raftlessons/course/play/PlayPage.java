@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Creates the page of a play as HTML. */
 public final class PlayPage {
@@ -22,16 +23,20 @@ public final class PlayPage {
     FRAME
   }
 
+  /** The scripts of the page, in the order in which they run. */
+  private static final List<String> SCRIPTS =
+      List.of("elements", "play", "clock", "picture", "cards", "history", "guide", "free", "page");
+
   private PlayPage() {}
 
   /**
-   * Returns the page that needs no server, with the first scene of the first lesson.
+   * Returns the page that needs no server, on which the servers of the first lesson run.
    *
    * @param servers a script that defines the function {@code answer}, which does the same as {@link
    *     PlayAnswers#answer}
    */
   public static String html(List<LessonPlay> lessons, String servers) throws IOException {
-    return html(lessons, PlayStart.ofScene(lessons.get(0), 0), Home.FILE, "", servers);
+    return html(lessons, PlayStart.free(lessons.get(0)), Home.FILE, "", servers);
   }
 
   /**
@@ -86,14 +91,17 @@ public final class PlayPage {
     return TracePage.filled(
         Resources.text(PlayPage.class, "play.html"),
         Map.of(
-            "TITLE", TracePage.escape(start.title() + " - Raft in Five Lessons"),
+            "TITLE",
+                TracePage.escape(
+                    (home == Home.FILE ? "" : start.title() + " - ") + "Raft in Five Lessons"),
             "PLAY_CSS", Resources.text(PlayPage.class, "play.css"),
             "DATA", Json.text(data),
             "SERVERS", servers,
+            "LINKS", home == Home.FILE ? Resources.text(PlayPage.class, "links.html") : "",
             "SCRIPT",
-                Resources.text(PlayPage.class, "cards.js")
-                    + Resources.text(PlayPage.class, "free.js")
-                    + Resources.text(PlayPage.class, "play.js")));
+                SCRIPTS.stream()
+                    .map(name -> Resources.text(PlayPage.class, name + ".js"))
+                    .collect(Collectors.joining("\n"))));
   }
 
   /** Returns what the page offers for a lesson. */

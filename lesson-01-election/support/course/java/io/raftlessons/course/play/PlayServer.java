@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Serves the page of a play to browsers on this computer. The server keeps no state: with each
- * request, the page sends all lines of the play, and receives what they lead to.
+ * Serves the page of a play to browsers on this computer. With each request, the page sends all
+ * lines of the play, and receives what they lead to.
  *
  * <p>Other web pages in the same browser can send requests to this server. So each request must
  * have the token that is part of the page's address, and the Host header of this server.

@@ -8,6 +8,7 @@ import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.bugs.MutantLoader;
 import io.raftlessons.course.play.Playback.Stop;
+import io.raftlessons.course.trace.Excerpt;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,54 @@ public abstract class PlaySuite {
   @Test
   void textsNameNoCommandOfTheTerminal() throws IOException {
     assertThat(Json.text(PlayPage.data(play()))).doesNotContain("./");
+  }
+
+  @Test
+  void runningTimeReplacesACrashedLeader() {
+    List<String> lines = new ArrayList<>(play().opening());
+    for (int round = 0; round < 3; round++) {
+      lines.add("run 1500");
+      String leader = leaderAfter(lines);
+      lines.addAll(List.of("crash " + leader, "run 1500"));
+      assertThat(leaderAfter(lines)).isNotEqualTo(leader);
+      lines.add("restart " + leader);
+    }
+  }
+
+  @Test
+  void heartbeatsOfRunningTimeAddNothingToTheDiagram() {
+    List<String> lines = new ArrayList<>(play().opening());
+    lines.add("run 1500");
+    Playback played = Playback.of(play(), null, lines);
+    Object before = played.excerpt().data(Excerpt.MAX_EVENTS, true, MessageWords::of).get("ev");
+    lines.add("run 500");
+    assertThat(played.continueWith(lines)).isTrue();
+    assertThat(played.excerpt().data(Excerpt.MAX_EVENTS, true, MessageWords::of))
+        .containsEntry("ev", before);
+  }
+
+  private String leaderAfter(List<String> lines) {
+    Playback played = Playback.of(play(), null, lines);
+    assertThat(played.stop()).isEmpty();
+    assertThat(played.broken()).isEmpty();
+    assertThat(played.situation().leader()).as("the leader after %s", lines).isPresent();
+    return played.situation().leader().orElseThrow().id();
+  }
+
+  /** The page lets time run in small parts, and undo plays the same time in one part. */
+  @Test
+  void timeThatRunsInPartsAfterARandomPlayShowsTheSamePageAsAtOnce() {
+    List<String> lines = new ArrayList<>(RandomPlay.of(play(), 1).lines());
+    lines.add("run 1");
+    Playback inParts = Playback.of(play(), null, lines);
+    for (int millis = 8; millis < 700; millis += 7) {
+      lines.set(lines.size() - 1, "run " + millis);
+      assertThat(inParts.continueWith(lines)).isTrue();
+    }
+    assertThat(inParts.stop()).isEmpty();
+    assertThat(inParts.broken()).isEmpty();
+    assertThat(Json.text(PlayJson.of(inParts, lines)))
+        .isEqualTo(Json.text(PlayJson.of(Playback.of(play(), null, lines), lines)));
   }
 
   /** Also tests that the checks accept everything that correct servers do. */

@@ -1,29 +1,36 @@
 package io.raftlessons.course.play;
 
 import io.raftlessons.course.NotStarted;
-import io.raftlessons.course.trace.Recording;
+import io.raftlessons.course.trace.Excerpt;
 import io.raftlessons.script.ClientChecks;
 import io.raftlessons.script.CommandRun;
 import io.raftlessons.script.ScriptException;
 import io.raftlessons.script.Situation;
+import io.raftlessons.script.Timers;
 import io.raftlessons.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays all lines of a play from the beginning. The page keeps no other state than these lines, so
- * the same lines always show the same page. A line is a command, or a comment that begins with
- * {@code #}.
+ * Plays the lines of a play. The page keeps no other state than these lines, so the same lines
+ * always show the same page, whether they are played at once or in parts. A line is a command, or a
+ * comment that begins with {@code #}.
  */
 final class Playback {
   /** The comment or command at which a play ended early, and the reason. */
   record Stop(int line, String reason) {}
 
+  private static final Pattern RUN = Pattern.compile("run (\\d{1,9})");
+
   private final LessonPlay lesson;
   private final @Nullable Scene scene;
   private final CommandRun run;
+  private final Excerpt excerpt;
+  private final List<String> lines = new ArrayList<>();
   private final ClientChecks clients = new ClientChecks();
   private final List<List<String>> traces = new ArrayList<>();
   private final List<Integer> events = new ArrayList<>();
@@ -36,6 +43,7 @@ final class Playback {
     this.lesson = lesson;
     this.scene = scene;
     run = new CommandRun(lesson.servers(), lesson.commands(), lesson.wording(), lesson.checks());
+    excerpt = run.excerpt();
   }
 
   /**
@@ -45,17 +53,59 @@ final class Playback {
    */
   static Playback of(LessonPlay lesson, @Nullable Scene scene, List<String> lines) {
     Playback playback = new Playback(lesson, scene);
-    for (int i = 0; i < lines.size() && playback.goesOn(); i++) {
-      playback.play(i, lines.get(i).strip());
-    }
+    playback.playRest(lines);
     return playback;
+  }
+
+  /**
+   * Goes on to the end of other lines, if they begin with the lines that were played. Time may run
+   * longer in the last of these.
+   *
+   * @return false if the other lines must be played from the beginning; nothing has changed then
+   */
+  boolean continueWith(List<String> others) {
+    int last = lines.size() - 1;
+    if (last < 0
+        || others.size() <= last
+        || !others.subList(0, last).equals(lines.subList(0, last))) {
+      return false;
+    }
+    if (!others.get(last).equals(lines.get(last))) {
+      long ran = runMillis(lines.get(last));
+      long longer = runMillis(others.get(last)) - ran;
+      // A scene looks at the servers after each line, so it would notice the parts of a run.
+      if (ran == 0 || longer <= 0 || scene != null || !goesOn()) {
+        return false;
+      }
+      lines.set(last, others.get(last));
+      traces.get(last).addAll(play(last, "run " + longer));
+      events.set(last, run.events());
+    }
+    playRest(others);
+    return true;
+  }
+
+  /** Returns for how long a line lets time run, or 0 if it is another line. */
+  private static long runMillis(String line) {
+    Matcher matcher = RUN.matcher(line);
+    return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
+  }
+
+  private void playRest(List<String> all) {
+    for (int i = lines.size(); i < all.size() && goesOn(); i++) {
+      lines.add(all.get(i));
+      traces.add(new ArrayList<>(play(i, all.get(i).strip())));
+      events.add(run.events());
+      followScene();
+    }
   }
 
   private boolean goesOn() {
     return stop == null && broken == null;
   }
 
-  private void play(int line, String text) {
+  /** Plays a line and returns its trace. */
+  private List<String> play(int line, String text) {
     List<String> trace = List.of();
     try {
       if (text.startsWith("#")) {
@@ -79,12 +129,15 @@ final class Playback {
     } catch (RuntimeException | AssertionError failure) {
       stop = new Stop(line, "the command failed: " + failure);
     }
-    traces.add(trace);
-    events.add(run.events());
-    if (scene != null && line + 1 >= scene.setup().size() && goesOn()) {
+    excerpt.update(runMillis(text) == 0);
+    return trace;
+  }
+
+  private void followScene() {
+    if (scene != null && lines.size() >= scene.setup().size() && goesOn()) {
       while (step < scene.steps().size() && scene.steps().get(step).done().test(situation())) {
         step++;
-        stepBegan = line + 1;
+        stepBegan = lines.size();
       }
     }
   }
@@ -131,8 +184,12 @@ final class Playback {
     return events;
   }
 
-  /** Ends the recording and returns it. */
-  Recording recording() {
-    return run.recording();
+  Timers timers() {
+    return run.timers();
+  }
+
+  /** Returns the last events, without the heartbeats during which time has run. */
+  Excerpt excerpt() {
+    return excerpt;
   }
 }

@@ -1,6 +1,5 @@
 package io.raftlessons.course.play;
 
-import io.raftlessons.course.Json;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -25,7 +24,7 @@ record TimedAnswers(UnaryOperator<String> answers, Duration limit)
     try {
       return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      return refused(
+      return PlayAnswers.refused(
           "the servers did not finish this step within "
               + limit.toSeconds()
               + " s. Look for an endless loop, and start ./lab play again");
@@ -33,11 +32,7 @@ record TimedAnswers(UnaryOperator<String> answers, Duration limit)
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return refused("the server is stopping");
+      return PlayAnswers.refused("the server is stopping");
     }
-  }
-
-  private static String refused(String reason) {
-    return Json.text(PlayAnswers.refused(reason));
   }
 }

@@ -76,6 +76,13 @@ final class FaultBands {
     recording.faults.add(new Fault(fault.from(), at, fault.kind(), fault.nodes(), fault.text()));
   }
 
+  /** Returns the faults that have ended, and the others as if they lasted for ever. */
+  List<Fault> soFar() {
+    List<Fault> faults = new ArrayList<>(recording.faults);
+    open.forEach(f -> faults.add(new Fault(f.from(), -1, f.kind(), f.nodes(), f.text())));
+    return faults;
+  }
+
   /**
    * Ends all faults at the end of the run. A pause ends at the first event after its end time, and
    * a cut lasts until the end of the run.

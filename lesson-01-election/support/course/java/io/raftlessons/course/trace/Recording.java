@@ -1,5 +1,6 @@
 package io.raftlessons.course.trace;
 
+import io.raftlessons.wire.Envelope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,6 +84,7 @@ public final class Recording {
   /** A message, and whether it arrived. */
   static final class Message {
     final int number;
+    final Envelope envelope;
     final String type;
     final String from;
     final String to;
@@ -90,9 +92,6 @@ public final class Recording {
 
     /** Summarizes the message in a few words. */
     final String label;
-
-    /** The values of the message's fields, by name. */
-    final Map<String, String> fields;
 
     /** The CSS class that determines how the message is drawn. */
     final String style;
@@ -105,23 +104,20 @@ public final class Recording {
     /** Why the message or a copy of it was lost; empty if nothing was lost. */
     String lost = "";
 
-    Message(
-        int number,
-        String type,
-        String from,
-        String to,
-        int sentBy,
-        String label,
-        Map<String, String> fields,
-        String style) {
+    Message(int number, Envelope envelope, int sentBy) {
       this.number = number;
-      this.type = type;
-      this.from = from;
-      this.to = to;
+      this.envelope = envelope;
       this.sentBy = sentBy;
-      this.label = label;
-      this.fields = fields;
-      this.style = style;
+      type = MessageText.type(envelope);
+      from = envelope.getFrom();
+      to = envelope.getTo();
+      label = MessageText.label(envelope);
+      style = MessageText.style(envelope);
+    }
+
+    /** Returns the values of the message's fields, by name. */
+    Map<String, String> fields() {
+      return MessageText.fields(envelope);
     }
 
     /** Returns the fate of the message, such as {@code delivered} or {@code dropped}. */

@@ -17,7 +17,6 @@ import io.raftlessons.sim.Trace;
 import io.raftlessons.wire.Envelope;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -107,6 +106,16 @@ public final class RunRecorder implements Recorder {
   /** Returns the number of recorded events. */
   public int events() {
     return recording.events.size();
+  }
+
+  /** Returns the recording, which is not complete and goes on. */
+  Recording soFar() {
+    return recording;
+  }
+
+  /** Returns the faults that have ended, and the cuts that still last. */
+  List<Recording.Fault> faultsSoFar() {
+    return bands.soFar();
   }
 
   /** Completes the recording after the end of the run and returns it. */
@@ -409,16 +418,7 @@ public final class RunRecorder implements Recorder {
 
   private void sent(Event by, Envelope message) {
     int number = recording.messages.size();
-    recording.messages.add(
-        new Message(
-            number,
-            MessageText.type(message),
-            message.getFrom(),
-            message.getTo(),
-            by.number,
-            MessageText.label(message),
-            new LinkedHashMap<>(MessageText.fields(message)),
-            MessageText.style(message)));
+    recording.messages.add(new Message(number, message, by.number));
     numbers.put(message, number);
     String why = lostEarly.remove(message);
     if (why != null) {

@@ -68,7 +68,7 @@ final class TraceJson {
     json.put("key", keyframes(kept));
     int whole = kept.size() < run.size() ? run.size() - WHOLE_AT_END : 0;
     json.put("ev", kept.stream().map(event -> event(event, event.number >= whole)).toList());
-    json.put("msg", run.messages.stream().map(m -> isSeen(m, whole) ? message(m) : 0).toList());
+    json.put("msg", run.messages.stream().map(m -> isSeen(m, whole) ? withFields(m) : 0).toList());
     json.put("fault", run.faults.stream().map(TraceJson::fault).toList());
     json.put("op", run.calls.stream().map(this::call).toList());
     return json;
@@ -142,7 +142,7 @@ final class TraceJson {
     return keyframes;
   }
 
-  private static Map<String, Object> event(Event event, boolean whole) {
+  static Map<String, Object> event(Event event, boolean whole) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("i", event.number);
     json.put("t", event.nanos / 1_000 / 1_000.0);
@@ -184,7 +184,13 @@ final class TraceJson {
     return message.sentBy >= whole || message.receivedBy.stream().anyMatch(event -> event >= whole);
   }
 
-  private static Map<String, Object> message(Message message) {
+  private static Map<String, Object> withFields(Message message) {
+    Map<String, Object> json = message(message);
+    json.put("f", message.fields());
+    return json;
+  }
+
+  static Map<String, Object> message(Message message) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("id", message.number);
     json.put("type", message.type);
@@ -198,11 +204,10 @@ final class TraceJson {
     if (!message.lost.isEmpty()) {
       json.put("lost", message.lost);
     }
-    json.put("f", message.fields);
     return json;
   }
 
-  private static Map<String, Object> fault(Fault fault) {
+  static Map<String, Object> fault(Fault fault) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("from", fault.from());
     json.put("to", fault.to());

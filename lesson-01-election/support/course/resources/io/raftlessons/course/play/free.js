@@ -5,6 +5,23 @@ const ofSize = (play, size) => ({...play, lines: play.lines.map(line => line.rep
 
 const select = (id, label, options, chosen) => el('label', {}, label, el('select', {id}, options.map(([value, text]) => el('option', {value, selected: value == chosen}, text))));
 
+/* Returns the free play that the controls describe. */
+function chosenFreePlay() {
+  const bug = $('bug')?.value || '';
+  return {...ofSize(lesson(play).free, $('size')?.value), bug, ...bug && {title: 'Find the bug'}};
+}
+
+/* Shows the controls of free play. They stay while the play is the same, because the user may be typing. */
+let shownSettings;
+function showSettings() {
+  const hidden = play.scene >= 0 || play.watch, shows = hidden ? '' : [play.lesson, serversOf(play), play.bug, play.seed].join();
+  if (shows === shownSettings) return;
+  const focused = $('settings').contains(document.activeElement) && document.activeElement.id;
+  shownSettings = shows;
+  $('settings').replaceChildren(...hidden ? [] : settings(play, lesson(play)));
+  if (focused) $(focused)?.focus();
+}
+
 /* Returns the controls that only free play has. */
 function settings(play, lesson) {
   const bugs = lesson.bugs.map(bug => [bug.id, bug.title]);
@@ -23,6 +40,6 @@ function ideas(play, lesson, bug) {
 /* Returns the part of the page's address that leads to a random play, and the play to which an address leads. */
 const linkTo = play => play.seed ? `#seed=${play.seed}&lesson=${play.lesson.slice(8, 9)}${play.bug && '&bug=' + play.bug}` : '#';
 function linked() {
-  const link = new URLSearchParams(location.hash.slice(1)), lesson = P.lessons.find(l => l.name.startsWith('lesson-0' + (link.get('lesson') || 1)));
-  return link.has('seed') && lesson && {lesson: lesson.name, seed: link.get('seed'), bug: link.get('bug') || ''};
+  const address = new URLSearchParams(location.hash.slice(1)), lesson = P.lessons.find(l => l.name.startsWith('lesson-0' + (address.get('lesson') || 1)));
+  return address.has('seed') && lesson && {lesson: lesson.name, seed: address.get('seed'), bug: address.get('bug') || ''};
 }

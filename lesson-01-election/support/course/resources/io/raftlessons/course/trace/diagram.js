@@ -43,9 +43,8 @@ function wrap(text, columns) {
 const short = text => text.replace(/\S{49,}/g, word => word.slice(0, 30) + '…' + word.slice(-10));
 const clip = lines => lines.length > LINES ? [...lines.slice(0, LINES - 1), lines[LINES - 1].slice(0, -1) + '…'] : lines;
 
-/* Returns the text beside an event: the message that it processes, and the result. A bare diagram has no such texts. */
+/* Returns the text beside an event: the message that it processes, and the result. */
 function labelLines(e) {
-  if (view.bare && e.n) return [''];
   const clients = D.op.length ? D.geo.client : 0, x = laneX[e.n];
   const room = !e.n ? width - GUTTER - 30 : shown.length > 3 ? Math.min(width - clients - x - 28, laneW * 1.85) : laneW - 30;
   const message = e.m !== undefined ? MSG[e.m].l : '';
@@ -130,13 +129,13 @@ function svgOf(y0, y1, live) {
   for (const f of D.fault) {
     const a = yOf[at(f.from)], b = f.to < 0 ? height : yOf[at(f.to)];
     if (a === undefined || b === undefined || !inWin(a, b)) continue;
-    const lanes = f.nodes.length ? f.nodes.filter(n => laneX[n] !== undefined) : [null];
-    for (const n of lanes) out.push(`<rect class="band" x="${n ? laneX[n] - 22 : GUTTER}" y="${a}" width="${n ? 44 : width - GUTTER}" height="${Math.max(2, b - a)}"><title>${esc(f.kind + ' ' + f.text)}</title></rect>`);
+    const lanes = f.nodes.length ? f.nodes.filter(n => laneX[n] !== undefined) : [null], half = view.bare ? 14 : 22;
+    for (const n of lanes) out.push(`<rect class="band" x="${n ? laneX[n] - half : GUTTER}" y="${a}" width="${n ? 2 * half : width - GUTTER}" height="${Math.max(2, b - a)}"><title>${esc(f.kind + ' ' + f.text)}</title></rect>`);
   }
   for (const n of shown) lane(out, n, y0, y1, inWin);
   clients(out, inWin);
   for (const m of LIVE) arrows(out, m, inWin);
-  for (const r of vis) rowText(out, r);
+  for (const r of vis) if (view.bare) mark(out, EV[r.p], r.y + ROW / 2 + 4); else rowText(out, r);
   return out.join('');
 }
 
@@ -185,8 +184,9 @@ function arrows(out, m, inWin) {
     arrow(out, m, xa, a, xb, b, !s || !r);
   }
   if (!s || !inWin(s.y, s.y + ROW * 2)) return;
-  if (m.lost || !ends.length) {
-    const a = yOf[m.s], x = xa + (xb - xa) * .42, y = a + ROW * .55, sign = xb > xa ? 1 : -1;
+  if (m.lost || !ends.length && m.r.length === m.recv.length) {
+    const a = yOf[m.s], sign = xb > xa ? 1 : -1, far = view.bare && Math.abs(xb - xa) > laneW + 1;
+    const x = view.bare ? xa + sign * 20 : xa + (xb - xa) * .42, y = a + ROW * (far ? .25 : .55);
     out.push(`<path class="msg ${m.c} lost" d="M${xa + sign * 8} ${a}L${x} ${y}"/>`);
     out.push(m.lost ? `<path class="cross" d="M${x - 5} ${y - 5}l10 10m0 -10l-10 10"><title>${esc(m.l)}: ${esc(m.lost)}</title></path>` : `<circle class="dot" cx="${x}" cy="${y}" r="3"><title>${esc(m.l)}: still in flight</title></circle>`);
   }
@@ -219,13 +219,20 @@ function rowText(out, r) {
   if (!e.n) { out.push(`<text class="fault" x="${GUTTER + 4}" y="${y}" pointer-events="none">⚡ ${textLines(r.lines, GUTTER + 20, '', 0)}</text>`); return; }
   const x = laneX[e.n];
   if (x === undefined) return;
-  if (e.k === 'crash' || e.k === 'stop') out.push(`<circle class="dot" cx="${x}" cy="${y - 4}" r="7"/><path class="cross" d="M${x - 4} ${y - 8}l8 8m0 -8l-8 8" pointer-events="none"/>`);
-  else if (e.k === 'fault') out.push(`<text class="fault" x="${x - 6}" y="${y}" pointer-events="none">⚡</text>`);
-  else out.push(`<circle class="dot ${e.k}" cx="${x}" cy="${y - 4}" r="${e.k === 'recv' ? 3.4 : 4}" pointer-events="none"/>`);
-  if (e.disk) out.push(`<path class="msg oth" d="M${x - 13} ${y - 8}v8m-3 -3l3 3l3 -3" pointer-events="none"/>`);
+  mark(out, e, y);
+  if (e.disk) out.push(`<path class="msg oth disk" d="M${x - 13} ${y - 8}v8m-3 -3l3 3l3 -3" pointer-events="none"/>`);
   const m = e.m !== undefined ? MSG[e.m] : null, style = m ? 'f-' + m.c : down(e) && e.k !== 'start' ? 'fault' : '';
   const whole = (m ? m.type + ' from ' + m.from + ' ' : '') + e.l;
   out.push(`<text x="${x + 17}" y="${y}" pointer-events="none">${textLines(r.lines, x + 17, style, m ? m.l.length : e.l.length)}<title>${esc(whole)}</title></text>`);
+}
+
+/* Draws the sign of an event on its lane. A bare diagram has these signs, but no texts. */
+function mark(out, e, y) {
+  const x = laneX[e.n];
+  if (x === undefined) return;
+  if (e.k === 'crash' || e.k === 'stop') out.push(`<circle class="dot" cx="${x}" cy="${y - 4}" r="7"/><path class="cross" d="M${x - 4} ${y - 8}l8 8m0 -8l-8 8" pointer-events="none"/>`);
+  else if (e.k === 'fault') out.push(`<text class="fault" x="${x - 6}" y="${y}" pointer-events="none">⚡</text>`);
+  else out.push(`<circle class="dot ${e.k}" cx="${x}" cy="${y - 4}" r="${e.k === 'recv' ? 3.4 : 4}" pointer-events="none"/>`);
 }
 
 /* Returns the lines of a label. The first characters have a separate style. */

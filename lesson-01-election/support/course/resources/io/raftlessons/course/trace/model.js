@@ -21,7 +21,7 @@ function load(data) {
   EV = D.ev; MSG = D.msg; NODES = D.nodes; N = EV.length;
   UNIT = NODES.includes('raft') ? 'segment' : 'term';
   place = new Map(EV.map((e, p) => [e.i, p]));
-  LIVE = MSG.filter(Boolean);
+  LIVE = Object.values(MSG).filter(Boolean);
   LIVE.forEach(m => { m.s = at(m.sent) ?? -1; m.r = m.recv.map(i => place.get(i)).filter(p => p !== undefined); });
   life = {}; past = [];
   const last = {}, now = {};

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.course.trace.DescribedStep;
 import io.raftlessons.emptypage.RaftServer.Entry;
@@ -48,6 +49,7 @@ final class PlayedServer implements Server {
             envelope ->
                 host.loop("raft")
                     .execute(() -> started.receive(names.indexOf(envelope.getFrom()), envelope)));
+    started.scheduleTick();
   }
 
   @Override
@@ -105,6 +107,17 @@ final class PlayedServer implements Server {
 
     void tick() {
       step("time", () -> watched().tick());
+    }
+
+    /** Sets the timer by which this server ticks while the command {@code run} lets time run. */
+    private void scheduleTick() {
+      host.loop("raft")
+          .schedule(
+              StageDriver.TICK_MILLIS * CoreFixture.MS,
+              () -> {
+                tick();
+                scheduleTick();
+              });
     }
 
     void propose(String command) {

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.log.script;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.LogConfig;
+import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.log.LogServer;
 import io.raftlessons.cluster.log.LogStep;
 import io.raftlessons.cluster.log.OpeningDelay;
@@ -61,6 +62,7 @@ final class PartitionNode implements PartitionLog.Listener {
   private final Actor observer;
   private final LogServer copies = TestedLog.PARTS.server().create(CONFIG);
   private final PartitionLog log;
+  private final ObservedWatch watch;
 
   /** The ids of all segments that this node has had a copy of, oldest first. */
   private final Set<String> segments = new TreeSet<>();
@@ -114,15 +116,19 @@ final class PartitionNode implements PartitionLog.Listener {
       copies.load(change, loop.now());
       noteOnDisk(change);
     }
+    OpeningDelay delay = new OpeningDelay(CONFIG, () -> 0);
+    LogParts parts = TestedLog.PARTS;
+    ObservedWatch observed = new ObservedWatch(parts.watch().create(delay, loop.now()));
+    watch = observed;
     log =
         new PartitionLog(
             CONFIG,
-            TestedLog.PARTS,
+            new LogParts(parts.server(), (sameDelay, now) -> observed, parts.opener()),
             0,
             id,
             diskId,
             this::nextSegment,
-            new OpeningDelay(CONFIG, () -> 0),
+            delay,
             copies,
             () -> nodes,
             this,
@@ -146,6 +152,11 @@ final class PartitionNode implements PartitionLog.Listener {
           run("time", this::repeatRequests);
           tick();
         });
+  }
+
+  /** Returns when this node opens a segment; empty if it leads or already opens one. */
+  OptionalLong timer() {
+    return log.leads() || opening ? OptionalLong.empty() : watch.expiresAt(loop.now());
   }
 
   /** Returns the number of steps that have changed or sent something. */

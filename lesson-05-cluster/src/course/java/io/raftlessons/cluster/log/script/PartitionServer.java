@@ -9,6 +9,7 @@ import io.raftlessons.script.Server;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,11 @@ final class PartitionServer implements Server {
       throw new IllegalStateException(RAFT + " stores no records");
     }
     return node;
+  }
+
+  @Override
+  public OptionalLong timer() {
+    return node == null ? OptionalLong.empty() : node.timer();
   }
 
   @Override

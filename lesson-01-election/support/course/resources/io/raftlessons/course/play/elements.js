@@ -1,0 +1,40 @@
+/* ---- creating and updating the elements of the page ---- */
+
+function filled(element, attributes, children) {
+  for (const name in attributes) if (attributes[name] !== undefined && attributes[name] !== false) element.setAttribute(name, attributes[name]);
+  element.append(...children.flat(2).filter(child => child !== ''));
+  return element;
+}
+
+/* Create an element of HTML or of SVG. Children that are strings become text, never HTML. */
+const el = (tag, attributes, ...children) => filled(document.createElement(tag), attributes, children);
+const shape = (tag, attributes, ...children) => filled(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
+
+/* Gives an element new children, and changes only what differs. While time runs, a replaced button would lose a click or the focus. */
+function update(parent, children) {
+  const wanted = children.flat(2).filter(child => child !== '');
+  wanted.forEach((fresh, i) => {
+    const old = parent.childNodes[i];
+    if (!old) parent.append(fresh);
+    else if (old.nodeName !== fresh.nodeName) old.replaceWith(fresh);
+    else if (old.nodeType === Node.TEXT_NODE) { if (old.data !== fresh.data) old.data = fresh.data; }
+    else {
+      for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name) && name !== 'open') old.removeAttribute(name);
+      for (const {name, value} of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+      update(old, [...fresh.childNodes]);
+    }
+  });
+  while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
+}
+
+/* Returns the paragraphs of a text in which **, * and ` enclose bold words, emphasised words and code. */
+function paragraphs(text) {
+  return text.trim().split(/\n\n+/).map(paragraph => el('p', {}, paragraph.split(/(\*\*.+?\*\*|\*.+?\*|`.+?`)/).map(part =>
+    part.startsWith('**') ? el('b', {}, part.slice(2, -2)) : part.startsWith('*') ? el('i', {}, part.slice(1, -1)) : part.startsWith('`') ? el('code', {}, part.slice(1, -1)) : part)));
+}
+
+/* Returns a link into the course, or '' if this page has no links. */
+function link(id) {
+  const original = $('links').content.getElementById(id);
+  return original ? el('a', {href: original.getAttribute('href')}, original.textContent) : '';
+}

@@ -1,0 +1,23 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.script.CommandRun;
+import org.junit.jupiter.api.Test;
+
+class StoryPlayTest {
+  @Test
+  void runningTimeTicksTheServersUntilACrashedLeaderIsReplaced() {
+    StoryPlay play = new StoryPlay(PlainRaft::new, Goal.REPLICATION);
+    CommandRun run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());
+    play.opening().forEach(run::run);
+    run.run("run 2000");
+    String leader = run.situation().leader().orElseThrow().id();
+    run.run("propose " + leader + " x");
+    run.run("crash " + leader);
+    run.run("run 2000");
+    assertThat(run.situation().leader().orElseThrow().id()).isNotEqualTo(leader);
+  }
+}
