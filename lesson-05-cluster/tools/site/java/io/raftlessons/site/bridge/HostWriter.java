@@ -1,0 +1,202 @@
+package io.raftlessons.site.bridge;
+
+import static org.objectweb.asm.Opcodes.*;
+
+import io.raftlessons.site.interpreter.Host;
+import io.raftlessons.site.interpreter.Hosts;
+import io.raftlessons.site.interpreter.Slots;
+import io.raftlessons.site.interpreter.StudentObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.commons.GeneratorAdapter;
+import org.objectweb.asm.tree.ClassNode;
+
+/**
+ * Writes the subclass of {@link BrowserHost} that has the table and the calls. Only TeaVM can use
+ * this class, because the calls ignore the rules of access.
+ */
+final class HostWriter {
+  private static final String NAME = "io/raftlessons/site/bridge/GeneratedHost";
+  private static final String PARENT = Type.getInternalName(BrowserHost.class);
+  private static final Type OBJECT = Type.getType(Object.class);
+
+  /** The descriptor of {@link Host#call}, and the indexes of its parameters. */
+  private static final String CALL = "(I[I[Ljava/lang/Object;I)V";
+
+  private static final int NUMBER = 0;
+  private static final int INTS = 1;
+  private static final int REFS = 2;
+  private static final int AT = 3;
+
+  /** A method has 2 to this power of calls. Browsers do not optimize a very long function. */
+  private static final int GROUP_BITS = 5;
+
+  /** The characters in one constant. A class file allows 65,535 bytes. */
+  private static final int CONSTANT_LENGTH = 60_000;
+
+  private HostWriter() {}
+
+  /** Returns the internal name of the shell of a class. */
+  static String shellOf(String base) {
+    return "io/raftlessons/site/bridge/Shell_" + base.replace('/', '_');
+  }
+
+  /** Returns the class that replaces {@link Hosts}. */
+  static ClassNode hosts() {
+    ClassNode type = new ClassNode();
+    type.visit(V17, ACC_PUBLIC, Type.getInternalName(Hosts.class), null, "java/lang/Object", null);
+    GeneratorAdapter code =
+        Bytecode.addMethod(type, ACC_STATIC, "create", "()" + Type.getDescriptor(Host.class));
+    code.visitTypeInsn(NEW, NAME);
+    code.dup();
+    code.visitMethodInsn(INVOKESPECIAL, NAME, "<init>", "()V", false);
+    code.returnValue();
+    code.endMethod();
+    return type;
+  }
+
+  static ClassNode host(CallTable table) {
+    ClassNode type = new ClassNode();
+    type.visit(V17, ACC_PUBLIC | ACC_FINAL, NAME, null, PARENT, null);
+    GeneratorAdapter constructor = Bytecode.addMethod(type, ACC_PUBLIC, "<init>", "()V");
+    constructor.loadThis();
+    constructor.visitMethodInsn(INVOKESPECIAL, PARENT, "<init>", "()V", false);
+    constructor.returnValue();
+    constructor.endMethod();
+    addTable(type, table.text());
+    addCalls(type, table.calls());
+    return type;
+  }
+
+  private static void addTable(ClassNode type, String text) {
+    GeneratorAdapter code = Bytecode.addMethod(type, 0, "table", "()Ljava/lang/String;");
+    code.push("");
+    for (int from = 0; from < text.length(); from += CONSTANT_LENGTH) {
+      code.push(text.substring(from, Math.min(text.length(), from + CONSTANT_LENGTH)));
+      code.visitMethodInsn(
+          INVOKEVIRTUAL,
+          "java/lang/String",
+          "concat",
+          "(Ljava/lang/String;)Ljava/lang/String;",
+          false);
+    }
+    code.returnValue();
+    code.endMethod();
+  }
+
+  /** Adds {@link Host#call} as two levels of switches. */
+  private static void addCalls(ClassNode type, List<Call> calls) {
+    int size = 1 << GROUP_BITS;
+    List<Consumer<GeneratorAdapter>> groups = new ArrayList<>();
+    for (int from = 0; from < calls.size(); from += size) {
+      String name = "callsFrom" + from;
+      List<Consumer<GeneratorAdapter>> cases = new ArrayList<>();
+      for (Call call : calls.subList(from, Math.min(calls.size(), from + size))) {
+        cases.add(code -> run(code, call));
+      }
+      addSwitch(Bytecode.addMethod(type, ACC_STATIC, name, CALL), IAND, size - 1, cases);
+      groups.add(
+          code -> {
+            code.loadArgs();
+            code.visitMethodInsn(INVOKESTATIC, NAME, name, CALL, false);
+          });
+    }
+    addSwitch(Bytecode.addMethod(type, ACC_PUBLIC, "call", CALL), ISHR, GROUP_BITS, groups);
+  }
+
+  /** Writes a method that selects a case by an operation on the number of the call. */
+  private static void addSwitch(
+      GeneratorAdapter code, int operation, int operand, List<Consumer<GeneratorAdapter>> cases) {
+    Label[] labels = cases.stream().map(each -> new Label()).toArray(Label[]::new);
+    Label end = new Label();
+    code.loadArg(NUMBER);
+    code.push(operand);
+    code.visitInsn(operation);
+    code.visitTableSwitchInsn(0, labels.length - 1, end, labels);
+    for (int i = 0; i < labels.length; i++) {
+      code.mark(labels[i]);
+      cases.get(i).accept(code);
+      code.returnValue();
+    }
+    code.mark(end);
+    code.returnValue();
+    code.endMethod();
+  }
+
+  private static void run(GeneratorAdapter code, Call call) {
+    Type result = call.result();
+    if (result.getSort() != Type.VOID) {
+      code.loadArg(Slots.holdsInt(result) ? INTS : REFS);
+      code.loadArg(AT);
+    }
+    if (call.kind() == Call.Kind.CONSTRUCTOR) {
+      code.newInstance(result);
+      code.dup();
+    } else if (call.kind() == Call.Kind.SHELL) {
+      newShell(code, call.owner());
+    }
+    int slot = call.skippedSlots();
+    for (Type parameter : call.parameters()) {
+      load(code, parameter, slot);
+      slot += parameter.getSize();
+    }
+    invoke(code, call);
+    if (Slots.holdsInt(result)) {
+      code.arrayStore(Type.INT_TYPE);
+    } else if (result.getSort() != Type.VOID) {
+      code.valueOf(result);
+      code.arrayStore(OBJECT);
+    }
+  }
+
+  /** Pushes a new shell twice. It has its class before the constructor of its base class runs. */
+  private static void newShell(GeneratorAdapter code, String base) {
+    Type fields = Type.getType(StudentObject.class);
+    code.visitTypeInsn(NEW, shellOf(base));
+    code.dup();
+    load(code, fields, 0);
+    String descriptor = Type.getMethodDescriptor(Type.VOID_TYPE, OBJECT, fields);
+    code.visitMethodInsn(INVOKESTATIC, PARENT, "assignClass", descriptor, false);
+    code.dup();
+  }
+
+  private static void load(GeneratorAdapter code, Type type, int slot) {
+    code.loadArg(Slots.holdsInt(type) ? INTS : REFS);
+    code.loadArg(AT);
+    if (slot > 0) {
+      code.push(slot);
+      code.visitInsn(IADD);
+    }
+    if (Slots.holdsInt(type)) {
+      code.arrayLoad(Type.INT_TYPE);
+    } else {
+      code.arrayLoad(OBJECT);
+      Bytecode.fromRef(code, type);
+    }
+  }
+
+  private static void invoke(GeneratorAdapter code, Call call) {
+    String owner = call.owner();
+    String name = call.name();
+    String descriptor = call.descriptor();
+    boolean ofInterface = CallTable.load(owner).isInterface();
+    switch (call.kind()) {
+      case LITERAL -> code.push(Type.getObjectType(owner));
+      case STATIC -> code.visitMethodInsn(INVOKESTATIC, owner, name, descriptor, ofInterface);
+      case VIRTUAL ->
+          code.visitMethodInsn(
+              ofInterface ? INVOKEINTERFACE : INVOKEVIRTUAL, owner, name, descriptor, ofInterface);
+      case CONSTRUCTOR -> code.visitMethodInsn(INVOKESPECIAL, owner, name, descriptor, false);
+      case SHELL ->
+          code.visitMethodInsn(
+              INVOKESPECIAL, shellOf(owner), name, ShellWriter.constructorFor(descriptor), false);
+      case GET_STATIC -> code.visitFieldInsn(GETSTATIC, owner, name, descriptor);
+      case GET -> code.visitFieldInsn(GETFIELD, owner, name, descriptor);
+      case PUT_STATIC -> code.visitFieldInsn(PUTSTATIC, owner, name, descriptor);
+      case PUT -> code.visitFieldInsn(PUTFIELD, owner, name, descriptor);
+    }
+  }
+}

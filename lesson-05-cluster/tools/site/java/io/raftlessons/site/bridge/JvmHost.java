@@ -1,0 +1,190 @@
+package io.raftlessons.site.bridge;
+
+import static org.objectweb.asm.Opcodes.*;
+
+import io.raftlessons.site.interpreter.Host;
+import io.raftlessons.site.interpreter.Library;
+import io.raftlessons.site.interpreter.Slots;
+import io.raftlessons.site.interpreter.StudentClass;
+import io.raftlessons.site.interpreter.StudentObject;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+
+/**
+ * The host on a JVM, on which tests find the interpreter's bugs without a build of TeaVM. It calls
+ * the library through method handles, and defines a shell of its own for each student's class.
+ */
+final class JvmHost extends ClassLoader implements Host {
+  /** Creates hosts that share the calls of one API. */
+  static final class Factory implements Supplier<Host> {
+    private static final AtomicInteger SHELL_COUNT = new AtomicInteger();
+
+    private final List<Call> calls;
+    private final Library library;
+    private final ShellWriter shells;
+    private final Map<Call, MethodHandle> handles = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Class<?>> baseShells = new ConcurrentHashMap<>();
+
+    Factory(CallTable table) {
+      calls = table.calls();
+      library = new Library(table.text());
+      shells = new ShellWriter(table);
+    }
+
+    @Override
+    public Host get() {
+      return new JvmHost(this);
+    }
+
+    /** Defines a shell in the package of a class, where it can override package-private methods. */
+    private Class<?> defineBeside(Class<?> base) {
+      String name = Type.getInternalName(base) + "$Shell" + SHELL_COUNT.incrementAndGet();
+      try {
+        return lookupIn(base).defineClass(Bytecode.toBytes(shells.write(name, base, List.of())));
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  private final Factory shared;
+
+  /** The constructors of the student's classes, by class name and descriptor. */
+  private final Map<String, MethodHandle> constructors = new HashMap<>();
+
+  private JvmHost(Factory shared) {
+    super(JvmHost.class.getClassLoader());
+    this.shared = shared;
+  }
+
+  @Override
+  public Library library() {
+    return shared.library;
+  }
+
+  @Override
+  public void call(int number, int[] ints, Object[] refs, int at) {
+    Call call = shared.calls.get(number);
+    List<Type> parameters = call.parameters();
+    Object[] arguments = new Object[parameters.size()];
+    int slot = at + call.skippedSlots();
+    for (int i = 0; i < arguments.length; i++) {
+      arguments[i] = Slots.read(parameters.get(i), ints, refs, slot);
+      slot += parameters.get(i).getSize();
+    }
+    MethodHandle handle =
+        call.kind() == Call.Kind.SHELL
+            ? constructor(((StudentObject) refs[at]).type().hostClass(), call.descriptor())
+            : shared.handles.computeIfAbsent(call, JvmHost::handle);
+    Object result = JvmHost.<RuntimeException>invoke(handle, arguments);
+    if (Slots.holdsInt(call.result())) {
+      ints[at] = Slots.toInt(result);
+    } else if (call.result().getSort() != Type.VOID) {
+      refs[at] = result;
+    }
+  }
+
+  /** Invokes a handle, and lets even a checked exception pass. */
+  @SuppressWarnings("unchecked")
+  private static <T extends Throwable> Object invoke(MethodHandle handle, Object[] arguments)
+      throws T {
+    try {
+      return handle.invokeWithArguments(arguments);
+    } catch (Throwable failure) {
+      throw (T) failure;
+    }
+  }
+
+  private MethodHandle constructor(Class<?> shell, String descriptor) {
+    return constructors.computeIfAbsent(
+        shell.getName() + descriptor,
+        key -> {
+          try {
+            return MethodHandles.publicLookup()
+                .findConstructor(shell, methodType(ShellWriter.constructorFor(descriptor)));
+          } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+          }
+        });
+  }
+
+  private static MethodHandle handle(Call call) {
+    Class<?> owner = CallTable.load(call.owner());
+    String name = call.name();
+    String descriptor = call.descriptor();
+    try {
+      MethodHandles.Lookup lookup = lookupIn(owner);
+      MethodHandle handle =
+          switch (call.kind()) {
+            case LITERAL -> MethodHandles.constant(Class.class, owner);
+            case STATIC -> lookup.findStatic(owner, name, methodType(descriptor));
+            case VIRTUAL -> lookup.findVirtual(owner, name, methodType(descriptor));
+            case CONSTRUCTOR, SHELL -> lookup.findConstructor(owner, methodType(descriptor));
+            case GET_STATIC -> lookup.findStaticGetter(owner, name, fieldType(descriptor));
+            case GET -> lookup.findGetter(owner, name, fieldType(descriptor));
+            case PUT_STATIC -> lookup.findStaticSetter(owner, name, fieldType(descriptor));
+            case PUT -> lookup.findSetter(owner, name, fieldType(descriptor));
+          };
+      return handle.asFixedArity();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot link " + call, e);
+    }
+  }
+
+  private static MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
+    return isOfJdk(type)
+        ? MethodHandles.publicLookup()
+        : MethodHandles.privateLookupIn(type, MethodHandles.lookup());
+  }
+
+  private static boolean isOfJdk(Class<?> type) {
+    return type.getName().startsWith("java.");
+  }
+
+  private static MethodType methodType(String descriptor) {
+    return MethodType.fromMethodDescriptorString(descriptor, JvmHost.class.getClassLoader());
+  }
+
+  private static Class<?> fieldType(String descriptor) {
+    return methodType("()" + descriptor).returnType();
+  }
+
+  @Override
+  public Class<?> define(StudentClass type) {
+    String name = type.binaryName().replace('.', '/');
+    ClassNode node = type.isInterface() ? emptyInterface(name, type) : shell(name, type);
+    if (name.contains("$")) {
+      // As a local class, it has a simple name without needing its enclosing class.
+      node.visitOuterClass("java/lang/Object", null, null);
+      String simpleName = type.simpleName();
+      node.visitInnerClass(name, null, simpleName.isEmpty() ? null : simpleName, node.access);
+    }
+    byte[] bytes = Bytecode.toBytes(node);
+    return defineClass(type.binaryName(), bytes, 0, bytes.length);
+  }
+
+  private static ClassNode emptyInterface(String name, StudentClass type) {
+    ClassNode node = new ClassNode();
+    node.visit(
+        V17, ACC_PUBLIC | ACC_INTERFACE | ACC_ABSTRACT, name, null, "java/lang/Object", null);
+    type.interfaces().forEach(each -> node.interfaces.add(Type.getInternalName(each)));
+    return node;
+  }
+
+  private ClassNode shell(String name, StudentClass type) {
+    Class<?> parent = type.superclass();
+    if (!isOfJdk(parent) && parent.getClassLoader() != this) {
+      parent = shared.baseShells.computeIfAbsent(parent, shared::defineBeside);
+    }
+    return shared.shells.write(name, parent, type.interfaces());
+  }
+}

@@ -1,0 +1,40 @@
+package io.raftlessons.site.interpreter;
+
+/** Makes the exceptions in the student's code look like those of a JVM. */
+final class Failures {
+  /** TeaVM reports an error of JavaScript as a RuntimeException whose message begins with this. */
+  private static final String JAVASCRIPT = "(JavaScript) ";
+
+  private Failures() {}
+
+  /** Throws an exception, even a checked one. The result only lets the caller write a throw. */
+  static RuntimeException raise(Throwable failure) {
+    return Failures.<RuntimeException>raiseAs(failure);
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <T extends Throwable> RuntimeException raiseAs(Throwable failure) throws T {
+    throw (T) failure;
+  }
+
+  static ClassCastException wrongClass(String actual, String wanted) {
+    return new ClassCastException("class " + actual + " cannot be cast to class " + wanted);
+  }
+
+  /** Returns the exception that a JVM throws where a browser reports this failure. */
+  static Throwable translate(Throwable failure) {
+    String text = failure.getClass() == RuntimeException.class ? failure.getMessage() : null;
+    if (text == null || !text.startsWith(JAVASCRIPT)) {
+      return failure;
+    } else if (text.contains("call stack") || text.contains("too much recursion")) {
+      return new StackOverflowError();
+    } else if (text.contains("ivision by zero") || text.contains("invalid divisor")) {
+      return new ArithmeticException("/ by zero");
+    } else if (text.contains("TypeError")) {
+      return text.contains("null") ? new NullPointerException() : new ClassCastException();
+    } else if (text.contains("array length") || text.contains("allocation")) {
+      return new OutOfMemoryError("Java heap space");
+    }
+    return failure;
+  }
+}

@@ -1,0 +1,20 @@
+package io.raftlessons.site.interpreter;
+
+/** Connects one {@link Interpreter} with the library, in a browser or on a JVM. */
+public interface Host {
+  /** Returns the numbers of the calls. */
+  Library library();
+
+  /**
+   * Runs a call of the library. The arguments lie in the slots from {@code at} on, as {@link
+   * Machine} describes them. The result replaces the first of these slots.
+   */
+  void call(int number, int[] ints, Object[] refs, int at);
+
+  /**
+   * Returns a new class with the name and the parents of a student's class. The shells of its
+   * objects are instances of this class, so casts, arrays and {@code getClass} need no special
+   * case.
+   */
+  Class<?> define(StudentClass type);
+}

@@ -1,0 +1,149 @@
+package io.raftlessons.site.interpreter;
+
+import static org.objectweb.asm.Opcodes.ACC_ABSTRACT;
+import static org.objectweb.asm.Opcodes.ACC_NATIVE;
+import static org.objectweb.asm.Opcodes.ACC_STATIC;
+import static org.objectweb.asm.Opcodes.ACC_SYNTHETIC;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.FieldNode;
+import org.objectweb.asm.tree.LineNumberNode;
+
+/**
+ * Runs the classes of a student, with static fields of their own. Their objects are instances of
+ * their parents in the library, so compiled code uses them like any other. An exception that passes
+ * through the student's code has the student's frames as its stack trace.
+ *
+ * <p>Only one thread at a time may use an interpreter and its objects.
+ */
+public final class Interpreter {
+  private final Machine machine;
+  private final Linker linker;
+
+  /**
+   * Loads class files without running any of their code.
+   *
+   * @param eachTurn runs before each backward jump, and may throw to end an endless loop
+   */
+  public Interpreter(Map<String, byte[]> classesByBinaryName, Runnable eachTurn) {
+    Host host = Hosts.create();
+    machine = new Machine(host, eachTurn);
+    linker = new Linker(classesByBinaryName.values(), host, machine);
+  }
+
+  /** Returns all that the browser cannot run in the classes, sorted by file and line. */
+  public List<Problem> problems() {
+    Set<Problem> found = new LinkedHashSet<>();
+    for (StudentClass type : linker.studentClasses()) {
+      try {
+        type.hostClass();
+      } catch (Unsupported unsupported) {
+        found.add(problemOf(type, unsupported));
+      }
+      for (Code code : type.methods.values()) {
+        if (code.has(ACC_NATIVE)) {
+          found.add(problemOf(type, new Unsupported("the native method " + code.node.name)));
+        } else if (!code.has(ACC_ABSTRACT)) {
+          code.first();
+          found.addAll(code.problems);
+        }
+      }
+    }
+    List<Problem> sorted = new ArrayList<>(found);
+    sorted.sort(Comparator.comparing(Problem::file).thenComparingInt(Problem::line));
+    return sorted;
+  }
+
+  /** Reports a class at the first line of its code, because a class file has no line of its own. */
+  private static Problem problemOf(StudentClass type, Unsupported unsupported) {
+    int first = Integer.MAX_VALUE;
+    for (Code code : type.methods.values()) {
+      for (AbstractInsnNode node : code.node.instructions) {
+        if (node instanceof LineNumberNode number && !code.has(ACC_SYNTHETIC)) {
+          first = Math.min(first, number.line);
+        }
+      }
+    }
+    int line = first == Integer.MAX_VALUE ? 1 : first;
+    return new Problem(type.file(), line, String.valueOf(unsupported.getMessage()));
+  }
+
+  public boolean has(String binaryName) {
+    return find(binaryName) != null;
+  }
+
+  /**
+   * Returns a new object of a student's class. It throws whatever the constructor throws.
+   *
+   * @param arguments the arguments, with each primitive value in its own wrapper class
+   * @throws NoSuchMethodException if the class is missing or abstract, or lacks the constructor
+   */
+  public Object create(String binaryName, String constructorDescriptor, Object... arguments)
+      throws NoSuchMethodException {
+    StudentClass type = find(binaryName);
+    Code constructor = type == null ? null : type.methods.get("<init>" + constructorDescriptor);
+    if (type == null || constructor == null || (type.node.access & ACC_ABSTRACT) != 0) {
+      throw new NoSuchMethodException(binaryName + ".<init>" + constructorDescriptor);
+    }
+    type.initialize();
+    Invocation call = new Invocation(machine, constructor);
+    call.addRef(new StudentObject(type, type.instanceLayout));
+    Type[] parameters = Type.getArgumentTypes(constructorDescriptor);
+    for (int i = 0; i < parameters.length; i++) {
+      if (Slots.holdsInt(parameters[i])) {
+        call.addInt(Slots.toInt(arguments[i]));
+      } else if (parameters[i].getSize() == 2) {
+        call.addWide(arguments[i]);
+      } else {
+        call.addRef(arguments[i]);
+      }
+    }
+    return call.runForRef();
+  }
+
+  /**
+   * Initializes all classes, and returns their static fields by names such as {@code
+   * MyRaft$Role.LEADER}. Fields that the compiler has added are left out. A value may be null.
+   *
+   * @throws ExceptionInInitializerError if a static initializer throws an exception
+   */
+  public Map<String, Object> staticFields() {
+    Map<String, Object> values = new TreeMap<>();
+    for (StudentClass type : linker.studentClasses()) {
+      String prefix = type.node.name.substring(type.node.name.lastIndexOf('/') + 1) + ".";
+      for (FieldNode field : type.node.fields) {
+        if ((field.access & (ACC_STATIC | ACC_SYNTHETIC)) == ACC_STATIC) {
+          type.initialize();
+          int slot = type.staticLayout.slot(field.name);
+          values.put(
+              prefix + field.name,
+              Slots.read(Type.getType(field.desc), type.statics.ints, type.statics.refs, slot));
+        }
+      }
+    }
+    return values;
+  }
+
+  /** Returns the running frames of the student's code, from the innermost on. */
+  public StackTraceElement[] stack() {
+    return machine.stack();
+  }
+
+  /** Returns how often compiled code has called the student's code while none of it was running. */
+  public int entries() {
+    return machine.entries;
+  }
+
+  private @Nullable StudentClass find(String binaryName) {
+    return linker.studentClass(binaryName.replace('.', '/'));
+  }
+}

@@ -1,0 +1,122 @@
+package io.raftlessons.site.interpreter;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The compiled classes that a student's code may use, and the number of each call.
+ *
+ * <p>The bridge describes them in a table of lines. The first character of a line says what
+ * follows. The key of a method or a constructor is its name and its descriptor.
+ */
+public final class Library {
+  /** The result of {@link #find} for a call that the browser lacks. */
+  static final int MISSING = -1;
+
+  /** Begins a class. The following lines belong to it. */
+  public static final char CLASS = '=';
+
+  /** Names a parent of the class. The superclass is the first. */
+  public static final char PARENT = '^';
+
+  /** Gives the key of a call. Calls are numbered in the order of the table, from 0. */
+  public static final char CALL = '+';
+
+  /** Names an interface that a student's subclass of the class may implement. */
+  public static final char INTERFACE = ':';
+
+  /** Gives the key of a method that the library would call although a student has overridden it. */
+  public static final char NOT_FORWARDED = '!';
+
+  /** The key of the call that returns the {@link Class}. */
+  public static final String LITERAL = "class";
+
+  /** The keys of the calls that read and write a field begin with these, and end with its name. */
+  public static final String GET = "get ";
+
+  public static final String PUT = "put ";
+
+  /** The key of the call that creates a {@link Shell} is this and a constructor's descriptor. */
+  public static final String SHELL = "shell ";
+
+  private static final class Entry {
+    final List<String> parents = new ArrayList<>();
+    final Map<String, Integer> calls = new HashMap<>();
+    final Set<String> interfaces = new HashSet<>();
+    final Set<String> notForwarded = new HashSet<>();
+  }
+
+  private final Map<String, Entry> classes = new HashMap<>();
+  private final Entry unknown = new Entry();
+
+  public Library(String table) {
+    Entry entry = unknown;
+    int calls = 0;
+    for (int from = 0; from < table.length(); ) {
+      int end = table.indexOf('\n', from);
+      String text = table.substring(from + 1, end);
+      switch (table.charAt(from)) {
+        case CLASS -> {
+          entry = new Entry();
+          classes.put(text, entry);
+        }
+        case PARENT -> entry.parents.add(text);
+        case CALL -> entry.calls.put(text, calls++);
+        case INTERFACE -> entry.interfaces.add(text);
+        case NOT_FORWARDED -> entry.notForwarded.add(text);
+        default -> throw new IllegalArgumentException("unknown line in the table: " + text);
+      }
+      from = end + 1;
+    }
+  }
+
+  /** Returns the number of a call that belongs to exactly this class, or {@link #MISSING}. */
+  int declared(String owner, String key) {
+    return entry(owner).calls.getOrDefault(key, MISSING);
+  }
+
+  /** Returns the number of a call of a class or of one of its ancestors, or {@link #MISSING}. */
+  int find(String owner, String key) {
+    int number = declared(owner, key);
+    for (String parent : entry(owner).parents) {
+      if (number == MISSING) {
+        number = find(parent, key);
+      }
+    }
+    return number;
+  }
+
+  /** Returns whether a class or one of its superclasses declares a method. */
+  boolean superclassesDeclare(String owner, String key) {
+    List<String> parents = entry(owner).parents;
+    return declared(owner, key) != MISSING
+        || (!parents.isEmpty() && superclassesDeclare(parents.get(0), key));
+  }
+
+  /** Returns whether a student's subclass of {@code base} may implement an interface. */
+  boolean combines(String base, String anInterface) {
+    return entry(base).interfaces.contains(anInterface) || inherits(base, anInterface);
+  }
+
+  /** Returns whether the library would ignore a student's method that overrides this one. */
+  boolean ignoresOverride(String parent, String key) {
+    return entry(parent).notForwarded.contains(key);
+  }
+
+  private boolean inherits(String type, String ancestor) {
+    for (String parent : entry(type).parents) {
+      if (inherits(parent, ancestor)) {
+        return true;
+      }
+    }
+    return type.equals(ancestor);
+  }
+
+  private Entry entry(String name) {
+    return classes.getOrDefault(name, unknown);
+  }
+}

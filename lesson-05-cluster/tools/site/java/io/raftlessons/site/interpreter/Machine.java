@@ -1,0 +1,310 @@
+package io.raftlessons.site.interpreter;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs instructions. All frames lie in one stack of {@link Slots}, and the frame of a callee begins
+ * at the caller's first argument. As on the JVM, a {@code long} or a {@code double} takes two
+ * slots. A call among the student's methods does not recurse, so the small stack of JavaScript does
+ * not limit its depth.
+ */
+@SuppressWarnings("ReferenceEquality")
+final class Machine {
+  private static final int MAX_DEPTH = 8_000;
+  private static final int MAX_SLOTS = 48_000;
+
+  /** The slots above the last frame, into which the library writes the arguments of a call. */
+  private static final int ARGUMENT_SLOTS = 256;
+
+  /** The JVM's limit for the length of a stack trace. */
+  private static final int MAX_TRACE = 1_024;
+
+  final int[] ints = new int[MAX_SLOTS + ARGUMENT_SLOTS];
+  final Object[] refs = new Object[MAX_SLOTS + ARGUMENT_SLOTS];
+
+  private final Host host;
+  private final Runnable eachTurn;
+
+  /** The instruction at which each frame below the running one waits. The lowest entry is null. */
+  private final Instruction[] callers = new Instruction[MAX_DEPTH];
+
+  /** The number of entries in {@link #callers}. */
+  private int depth;
+
+  /** The running instruction, or null if none of the student's code runs. */
+  private @Nullable Instruction current;
+
+  /** The first slot of the running frame. */
+  private int frame;
+
+  /** The exception that received a stack trace last, or null. */
+  private @Nullable Throwable lastFailure;
+
+  /** The number of calls of {@link #run} that found no frame. */
+  int entries;
+
+  Machine(Host host, Runnable eachTurn) {
+    this.host = host;
+    this.eachTurn = eachTurn;
+  }
+
+  int firstFreeSlot() {
+    return current == null ? 0 : frame + current.method.frameSize;
+  }
+
+  /** Runs a method whose arguments begin at a slot, and leaves its result in that slot. */
+  void run(Code code, int at) {
+    Instruction outer = current;
+    int outerFrame = frame;
+    int outerDepth = depth;
+    entries += outerDepth == 0 ? 1 : 0;
+    try {
+      Instruction next = enter(code, at);
+      while (true) {
+        try {
+          execute(next, outerDepth + 1);
+          return;
+        } catch (Throwable failure) {
+          next = unwind(traced(failure), outerDepth + 1);
+        }
+      }
+    } finally {
+      current = outer;
+      frame = outerFrame;
+      depth = outerDepth;
+    }
+  }
+
+  /** Returns the running frames, from the innermost on. */
+  StackTraceElement[] stack() {
+    List<StackTraceElement> trace = new ArrayList<>();
+    for (int level = depth; level >= 0 && trace.size() < MAX_TRACE; level--) {
+      Instruction at = level == depth ? current : callers[level];
+      if (at != null && !DynamicCalls.isHelper(at.method.owner.node)) {
+        StudentClass type = at.method.owner;
+        trace.add(
+            new StackTraceElement(
+                type.binaryName(), at.method.node.name, type.node.sourceFile, at.line));
+      }
+    }
+    return trace.toArray(new StackTraceElement[0]);
+  }
+
+  /** Returns the Java exception for a failure, with the student's frames as its stack trace. */
+  private Throwable traced(Throwable failure) {
+    if (failure != lastFailure) {
+      Throwable translated = Failures.translate(failure);
+      StackTraceElement[] known = translated.getStackTrace();
+      Linker linker = Objects.requireNonNull(current).method.owner.linker;
+      // An exception that is thrown again keeps the frames of its first throw.
+      if (known.length == 0
+          || linker.studentClass(known[0].getClassName().replace('.', '/')) == null) {
+        translated.setStackTrace(stack());
+      }
+      lastFailure = translated;
+      return translated;
+    }
+    return failure;
+  }
+
+  /** Pushes a frame, and returns its first instruction. */
+  @SuppressWarnings("NullAway") // the lowest caller is null
+  private Instruction enter(Code code, int at) {
+    if (depth == MAX_DEPTH || at + code.frameSize > MAX_SLOTS) {
+      throw new StackOverflowError();
+    }
+    Instruction first = code.first();
+    callers[depth++] = current;
+    frame = at;
+    current = first;
+    return first;
+  }
+
+  /** Pops a frame, and returns the call that had pushed it. */
+  private Instruction leave() {
+    Instruction call = callers[--depth];
+    frame -= call.a;
+    current = call;
+    return call;
+  }
+
+  /**
+   * Returns the handler of an exception, or throws it if no frame from {@code floor} on has one.
+   */
+  private Instruction unwind(Throwable failure, int floor) {
+    for (Instruction at = Objects.requireNonNull(current); ; at = leave()) {
+      for (Code.Handler handler : at.method.handlers) {
+        if (handler.from() <= at.position
+            && at.position < handler.to()
+            && handler.type().isInstance(failure)) {
+          refs[frame + at.method.node.maxLocals] = failure;
+          return handler.first();
+        }
+      }
+      if (depth == floor) {
+        throw Failures.raise(failure);
+      }
+    }
+  }
+
+  /**
+   * Runs until the frame at the depth {@code floor} returns. This loop takes most of the time, so
+   * it has only the frequent operations and no {@code try}.
+   */
+  private void execute(Instruction first, int floor) {
+    int[] ints = this.ints;
+    Object[] refs = this.refs;
+    int base = frame;
+    // Most accesses are to the fields of one object. The machine itself is never that object.
+    Object recent = this;
+    StudentObject fields = first.method.owner.statics;
+    Instruction next = first;
+    while (true) {
+      Instruction in = next;
+      current = in;
+      next = in.next;
+      int a = base + in.a;
+      switch (in.op) {
+        case Op.MOVE_INT -> ints[base + in.to] = ints[a];
+        case Op.MOVE_REF -> refs[base + in.to] = refs[a];
+        case Op.CONSTANT_INT -> ints[base + in.to] = in.number;
+        case Op.CONSTANT_REF -> refs[base + in.to] = in.constant;
+        case Op.INCREMENT -> ints[base + in.to] += in.number;
+        case Op.ADD -> ints[base + in.to] = ints[a] + ints[base + in.b];
+        case Op.SUBTRACT -> ints[base + in.to] = ints[a] - ints[base + in.b];
+        case Op.ARITHMETIC -> Arithmetic.run(in.number, ints, refs, base + in.to, a, base + in.b);
+        case Op.IF_ZERO -> next = ints[a] == 0 ? in.target : next;
+        case Op.IF_NEGATIVE -> next = ints[a] < 0 ? in.target : next;
+        case Op.IF_POSITIVE -> next = ints[a] > 0 ? in.target : next;
+        case Op.IF_EQUAL -> next = ints[a] == ints[base + in.b] ? in.target : next;
+        case Op.IF_LESS -> next = ints[a] < ints[base + in.b] ? in.target : next;
+        case Op.IF_GREATER -> next = ints[a] > ints[base + in.b] ? in.target : next;
+        case Op.IF_SAME -> next = refs[a] == refs[base + in.b] ? in.target : next;
+        case Op.IF_NULL -> next = refs[a] == null ? in.target : next;
+        case Op.TURN -> eachTurn.run();
+        case Op.GET_INT, Op.GET_REF, Op.PUT_INT, Op.PUT_REF, Op.CALL_VIRTUAL -> {
+          if (refs[a] != recent) {
+            fields = StudentObject.of(notNull(refs[a], in));
+            recent = refs[a];
+          }
+          switch (in.op) {
+            case Op.GET_INT -> ints[base + in.to] = fields.ints[in.number];
+            case Op.GET_REF -> refs[base + in.to] = fields.refs[in.number];
+            case Op.PUT_INT -> fields.ints[in.number] = ints[base + in.b];
+            case Op.PUT_REF -> fields.refs[in.number] = refs[base + in.b];
+            default -> {
+              next = callVirtual(in, fields.type, a);
+              base = frame;
+            }
+          }
+        }
+        case Op.GET_STATIC_INT -> ints[base + in.to] = statics(in).ints[in.number];
+        case Op.GET_STATIC_REF -> refs[base + in.to] = statics(in).refs[in.number];
+        case Op.CALL_STATIC, Op.CALL_DIRECT -> {
+          if (in.op == Op.CALL_DIRECT) {
+            notNull(refs[a], in);
+          } else if (!in.owner.initialized) {
+            in.owner.initialize();
+          }
+          next = enter(in.directCallee(), a);
+          base = a;
+        }
+        case Op.CALL_LIBRARY, Op.CALL_LIBRARY_ON_OBJECT -> {
+          if (in.op == Op.CALL_LIBRARY_ON_OBJECT) {
+            notNull(refs[a], in);
+          }
+          host.call(in.number, ints, refs, a);
+        }
+        case Op.RETURN, Op.RETURN_INT, Op.RETURN_REF -> {
+          if (in.op == Op.RETURN_INT) {
+            ints[base] = ints[a];
+          } else if (in.op == Op.RETURN_REF) {
+            refs[base] = refs[a];
+          }
+          if (depth == floor) {
+            return;
+          }
+          next = leave().next;
+          base = frame;
+        }
+        case Op.CAST -> {
+          if (refs[a] != null && !in.accepts(refs[a])) {
+            throw Failures.wrongClass(refs[a].getClass().getName(), in.type.getName());
+          }
+        }
+        case Op.INSTANCE_OF -> ints[base + in.to] = refs[a] != null && in.accepts(refs[a]) ? 1 : 0;
+        case Op.ARRAY -> ArrayAccess.run(in, notNull(refs[a], in), ints, refs, base);
+        default -> next = executeRare(in, a);
+      }
+    }
+  }
+
+  /** Runs one instruction, and returns the next. */
+  private Instruction executeRare(Instruction in, int a) {
+    switch (in.op) {
+      case Op.NOTHING -> {}
+      case Op.SWITCH -> {
+        int index = Arrays.binarySearch(in.keys, ints[a]);
+        return index < 0 ? in.next : in.targets[index];
+      }
+      case Op.PUT_STATIC_INT -> statics(in).ints[in.number] = ints[a];
+      case Op.PUT_STATIC_REF -> statics(in).refs[in.number] = refs[a];
+      case Op.CALL_INHERITED -> callInherited(in, a);
+      case Op.NEW -> {
+        in.owner.initialize();
+        refs[frame + in.to] = new StudentObject(in.owner, in.owner.instanceLayout);
+      }
+      case Op.NEW_ARRAY -> refs[frame + in.to] = ArrayAccess.create(in.type, ints, a, in.number);
+      case Op.CHECK_NOT_NULL -> notNull(refs[a], in);
+      case Op.THROW -> throw Failures.raise((Throwable) notNull(refs[a], in));
+      case Op.UNSUPPORTED -> throw (Unsupported) in.constant;
+      default -> throw new IllegalStateException("unknown operation " + in.op);
+    }
+    return in.next;
+  }
+
+  /** Calls a method of a student's object, and returns the next instruction. */
+  private Instruction callVirtual(Instruction in, StudentClass receiver, int a) {
+    if (receiver != in.owner) {
+      in.callee = receiver.select(in.key);
+      if (in.callee == null) {
+        in.number = receiver.libraryMethod(in.key);
+      }
+      in.owner = receiver;
+    }
+    if (in.callee != null) {
+      return enter(in.callee, a);
+    }
+    host.call(in.number, ints, refs, a);
+    return in.next;
+  }
+
+  /** Calls {@code super.method(...)} of the library. The shell then skips the student's method. */
+  private void callInherited(Instruction in, int a) {
+    StudentObject receiver = StudentObject.of(refs[a]);
+    receiver.inherited = in.key;
+    try {
+      host.call(in.number, ints, refs, a);
+    } finally {
+      receiver.inherited = null;
+    }
+  }
+
+  private static StudentObject statics(Instruction in) {
+    if (!in.owner.initialized) {
+      in.owner.initialize();
+    }
+    return in.owner.statics;
+  }
+
+  private static Object notNull(@Nullable Object value, Instruction in) {
+    if (value == null) {
+      throw new NullPointerException(NullMessage.of(in));
+    }
+    return value;
+  }
+}

@@ -1,0 +1,11 @@
+package io.raftlessons.site.interpreter;
+
+/** Says that the browser cannot run a part of the student's code. */
+final class Unsupported extends LinkageError {
+  private static final long serialVersionUID = 1;
+
+  /** Takes the part as a noun phrase, such as {@code Thread.sleep}. */
+  Unsupported(String part) {
+    super("The browser cannot run " + part + ". ./lab can run it in a clone of the course.");
+  }
+}
