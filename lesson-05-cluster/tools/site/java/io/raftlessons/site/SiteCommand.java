@@ -3,6 +3,7 @@ package io.raftlessons.site;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.site.compiler.CompilerBuild;
 import io.raftlessons.site.pages.Site;
+import io.raftlessons.site.raft.RaftProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ class SiteCommand {
   private static Map<String, ProgramBuild> programs() {
     Map<String, ProgramBuild> programs = new LinkedHashMap<>();
     programs.put("compiler", CompilerBuild::write);
+    programs.put(RaftProgram.NAME, RaftProgram::write);
     return programs;
   }
 

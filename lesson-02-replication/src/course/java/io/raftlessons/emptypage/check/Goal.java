@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.check;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A stage of the exercise. Each stage includes the rules of the stages before it. */
 public enum Goal {
@@ -16,6 +17,13 @@ public enum Goal {
     this.title = title;
     this.points = points;
     this.walks = walks;
+  }
+
+  /** Returns the stage with a number, such as "2", or all stages for "". */
+  public static List<Goal> named(String number) {
+    return Stream.of(values())
+        .filter(goal -> number.isEmpty() || number.equals(Integer.toString(goal.number())))
+        .toList();
   }
 
   /** Returns the number of the stage, from 1. */

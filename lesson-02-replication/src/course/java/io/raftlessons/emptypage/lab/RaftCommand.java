@@ -69,17 +69,13 @@ public final class RaftCommand implements LessonCommand {
       throw new UsageException(
           "there is no stage '" + String.join(" ", args) + "'.\n" + USAGE.strip());
     }
-    List<Goal> goals =
-        first.isEmpty()
-            ? List.of(Goal.values())
-            : List.of(Goal.values()[Integer.parseInt(first) - 1]);
     Map<String, byte[]> classes = compile();
     if (classes.values().stream().anyMatch(RaftCommand::usesOurSolution)) {
       throw new UsageException("your class uses PlainRaft, which is our solution. Write your own");
     }
     LoadedSolution solution = new LoadedSolution(new RaftClass(MY_RAFT, classes));
     lastStory.delete();
-    Grading grading = new Grading(goals, out::println);
+    Grading grading = new Grading(Goal.named(first), out::println);
     grading.grade(solution);
     Optional<Verdict> told = grading.told();
     Optional<Story> story = told.flatMap(Verdict::story).filter(found -> !found.moves().isEmpty());

@@ -1,0 +1,130 @@
+package io.raftlessons.site.raft;
+
+import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.Verdict;
+import io.raftlessons.emptypage.lab.Grading;
+import io.raftlessons.site.worker.Page;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One grading of the empty page in a browser, with its progress and its result for the page. */
+final class BrowserGrading implements Grading.Solution {
+  private static final int WALKS_BETWEEN_REPORTS = 25;
+
+  private final InterpretedSolution solution;
+  private final Factory factory;
+  private final List<Goal> goals;
+  private final Prints prints;
+  private final List<String> report = new ArrayList<>();
+  private final Grading grading;
+
+  BrowserGrading(InterpretedSolution solution, List<Goal> goals, Prints prints) {
+    this.solution = solution;
+    this.goals = goals;
+    this.prints = prints;
+    factory = solution.factory();
+    grading = new Grading(goals, report::add);
+  }
+
+  /** Grades the stages, and returns the result in the format of the page. */
+  Map<String, Object> run() throws InterruptedException {
+    grading.grade(this);
+    Map<String, Object> result = result(grading.score());
+    Optional<Verdict> told = grading.told();
+    told.ifPresent(verdict -> result.put("story", story(verdict)));
+    result.put("printed", prints.take());
+    return result;
+  }
+
+  @Override
+  public Map<String, String> staticFields() {
+    return solution.staticFields();
+  }
+
+  @Override
+  public Verdict check(Goal goal) {
+    int before = walks(goals.subList(0, goals.indexOf(goal)));
+    if (before > 0) {
+      Map<String, Object> progress = progress(goal, before);
+      progress.put("first", result("Stage " + (goal.number() - 1) + " has passed."));
+      Page.progress(progress);
+    }
+    return Checker.check(
+        factory,
+        goal,
+        0,
+        walks -> {
+          if (walks % WALKS_BETWEEN_REPORTS == 0) {
+            Page.progress(progress(goal, before + walks));
+          }
+        });
+  }
+
+  @Override
+  public boolean hasPrinted() {
+    return !prints.isEmpty();
+  }
+
+  private static int walks(List<Goal> some) {
+    return some.stream().mapToInt(Goal::walks).sum();
+  }
+
+  private Map<String, Object> progress(Goal goal, int done) {
+    String title = "Stage " + goal.number() + ": " + goal.title();
+    return new LinkedHashMap<>(Map.of("done", done, "total", walks(goals), "title", title));
+  }
+
+  private Map<String, Object> result(String headline) {
+    List<Verdict> verdicts = grading.verdicts();
+    List<Object> rows = new ArrayList<>();
+    for (int i = 0; i < goals.size(); i++) {
+      rows.add(row(goals.get(i), verdicts.stream().skip(i).findFirst()));
+    }
+    List<String> notes =
+        verdicts.stream()
+            .filter(verdict -> verdict.story().isPresent())
+            .filter(verdict -> !grading.told().equals(Optional.of(verdict)))
+            .map(verdict -> Grading.lostPoints(verdict.goal()))
+            .toList();
+    return new LinkedHashMap<>(
+        Map.of(
+            "passed", grading.passed(),
+            "report", List.copyOf(report),
+            "headline", headline,
+            "notes", notes,
+            "points", grading.points(),
+            "max", grading.maxPoints(),
+            "rows", rows,
+            "red", List.of(),
+            "printed", List.of()));
+  }
+
+  private static Map<String, Object> row(Goal goal, Optional<Verdict> verdict) {
+    return Map.of(
+        "id", Integer.toString(goal.number()),
+        "title", goal.title(),
+        "points", verdict.map(Verdict::points).orElse(0),
+        "max", goal.points(),
+        "state", verdict.map(found -> found.passed() ? "passed" : "failed").orElse("not run"));
+  }
+
+  /** Returns a story for the page. Afterwards, the prints are those of this story alone. */
+  private Map<String, Object> story(Verdict verdict) {
+    Story story = verdict.story().orElseThrow();
+    if (story.moves().isEmpty()) {
+      return Map.of("lines", story.lines());
+    }
+    StagePlays plays = new StagePlays(factory);
+    if (hasPrinted()) {
+      prints.take();
+      plays.play(verdict.goal(), story.script());
+    }
+    return Map.of("lines", story.lines(), "play", plays.start(verdict.goal(), story.script()));
+  }
+}

@@ -1,0 +1,102 @@
+package io.raftlessons.site.raft;
+
+import io.raftlessons.course.Json;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.site.interpreter.Programs;
+import io.raftlessons.site.worker.Page;
+import java.util.List;
+import java.util.Map;
+import org.teavm.jso.JSExport;
+
+/** The program that runs in a Web Worker: {@code ./lab raft} and {@code ./lab play raft}. */
+public final class BrowserRaft {
+  private static final Prints PRINTS = new Prints();
+
+  /** The student's class files by their names; empty until a {@link #load} has succeeded. */
+  private static Map<String, byte[]> classes = Map.of();
+
+  private static StagePlays plays = new StagePlays(PlainRaft::new);
+
+  static {
+    PRINTS.capture();
+  }
+
+  private BrowserRaft() {}
+
+  /** Takes the student's compiled files. Returns their errors as JSON. */
+  @JSExport
+  public static String load(String[] names, String[] texts, String[] types, String[] base64) {
+    Map<String, byte[]> compiled = Page.classes(types, base64);
+    InterpretedSolution solution = new InterpretedSolution(compiled);
+    List<Map<String, Object>> errors =
+        solution.problems().stream()
+            .map(problem -> Page.error(problem.file(), problem.line(), problem.message(), names))
+            .toList();
+    if (errors.isEmpty()) {
+      classes = compiled;
+      plays = new StagePlays(solution.factory());
+    }
+    return Json.text(Map.of("errors", errors, "open", List.of(), "warnings", List.of()));
+  }
+
+  /**
+   * Grades the loaded files, and returns the result as JSON.
+   *
+   * @param stage the number of a stage, or "" for all
+   */
+  @JSExport
+  public static String grade(String stage) throws InterruptedException {
+    PRINTS.take();
+    try {
+      if (classes.isEmpty()) {
+        throw new UsageException("there is no compiled MyRaft.java");
+      }
+      List<Goal> goals = Goal.named(stage.strip());
+      if (goals.isEmpty()) {
+        throw new UsageException("there is no stage '" + stage + "'");
+      }
+      return Json.text(new BrowserGrading(new InterpretedSolution(classes), goals, PRINTS).run());
+    } catch (UsageException e) {
+      return Json.text(refusal(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static Map<String, Object> refusal(String reason) {
+    return Map.of(
+        "passed", false,
+        "report", List.of("lab: " + reason),
+        "headline", Character.toUpperCase(reason.charAt(0)) + reason.substring(1),
+        "notes", List.of(),
+        "rows", List.of(),
+        "red", List.of(),
+        "printed", PRINTS.take());
+  }
+
+  /** Answers a request of the play page. */
+  @JSExport
+  public static String answer(String request) {
+    String answer = plays.answer(request);
+    if (!PRINTS.isEmpty()) {
+      Page.printed(String.join("\n", PRINTS.take()) + "\n");
+    }
+    return answer;
+  }
+
+  /** Runs a main method, so that the tests of the interpreter need no program of their own. */
+  @JSExport
+  public static String runProgram(String[] types, String[] base64) {
+    try {
+      return Programs.run(types, base64);
+    } finally {
+      PRINTS.capture();
+    }
+  }
+
+  /** Returns the start of a play without a story, as JSON. */
+  @JSExport
+  public static String free() {
+    return Json.text(plays.free());
+  }
+}

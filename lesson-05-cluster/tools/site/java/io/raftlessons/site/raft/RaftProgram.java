@@ -1,0 +1,31 @@
+package io.raftlessons.site.raft;
+
+import io.raftlessons.page.JavaScriptBuild;
+import io.raftlessons.site.SiteFiles;
+import io.raftlessons.site.api.StudentApi;
+import io.raftlessons.site.bridge.Bridge;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Compiles {@link BrowserRaft} to JavaScript. */
+public final class RaftProgram {
+  public static final String NAME = "raft";
+
+  private RaftProgram() {}
+
+  /** Writes the script and the signatures. */
+  public static void write() throws IOException {
+    Path scratch = Files.createDirectories(Path.of("target", "course-classes", NAME));
+    StudentApi api = StudentApi.ofEmptyPage();
+    Bridge.write(api, scratch);
+    Files.writeString(
+        SiteFiles.script(NAME),
+        new JavaScriptBuild(BrowserRaft.class)
+            .generated(scratch)
+            .substitutes("io.raftlessons.site.substitutes")
+            .quickAnalysis()
+            .script());
+    Files.write(SiteFiles.signatures(NAME), api.signatures());
+  }
+}
