@@ -20,19 +20,23 @@ import java.util.stream.Stream;
  *
  * @param failedStage the stage that this variant must fail; 0 for a right design
  */
-record Variant(String name, int failedStage, List<Edit> edits) {
-  record Edit(String find, String replace) {}
+public record Variant(String name, int failedStage, List<Edit> edits) {
+  public record Edit(String find, String replace) {}
 
-  static final Path PLAIN_RAFT = Path.of("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
+  /** The directory of lesson 2, as the tests of any lesson reach it. */
+  private static final Path LESSON = Path.of("../lesson-02-replication");
+
+  static final Path PLAIN_RAFT =
+      LESSON.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
 
   private static final Pattern EDIT = Pattern.compile("(?m)((?:^-.*\n)+)((?:^\\+.*\n)+)");
   private static final Pattern STAGE = Pattern.compile("(?m)^fails stage (\\d)$");
 
   /** Returns the right variants, and then the wrong ones. */
-  static List<Variant> all() throws IOException {
+  public static List<Variant> all() throws IOException {
     Map<String, Variant> variants = new LinkedHashMap<>();
     for (String file : List.of("right.txt", "wrong.txt")) {
-      String text = TextFile.readString(Path.of("src/test/resources/emptypage", file));
+      String text = TextFile.readString(LESSON.resolve("src/test/resources/emptypage/" + file));
       Stream.of(text.split("(?m)^== ", -1))
           .skip(1)
           .map(block -> parse(block, variants))
@@ -62,12 +66,17 @@ record Variant(String name, int failedStage, List<Edit> edits) {
   }
 
   String source() throws IOException {
+    return source(name);
+  }
+
+  /** Returns the source code, in which the class has another name. */
+  public String source(String className) throws IOException {
     String source = oneLine(TextFile.readString(PLAIN_RAFT));
     for (Edit edit : edits) {
       assertThat(source).as("the source of " + name).containsOnlyOnce(edit.find());
       source = source.replace(edit.find(), edit.replace());
     }
-    return source.replace("PlainRaft", name);
+    return source.replace("PlainRaft", className);
   }
 
   @Override
