@@ -24,20 +24,15 @@ import org.teavm.diagnostics.Problem;
 import org.teavm.extension.spi.reflection.ReflectionPolicy;
 import org.teavm.extension.spi.resources.ResourcesPolicy;
 import org.teavm.extension.spi.substitution.SubstitutionPolicy;
-import org.teavm.model.BasicBlock;
 import org.teavm.model.ClassHolder;
 import org.teavm.model.ClassHolderSource;
 import org.teavm.model.ClassHolderTransformerContext;
 import org.teavm.model.ClassReader;
-import org.teavm.model.ElementModifier;
-import org.teavm.model.Instruction;
 import org.teavm.model.MethodHolder;
 import org.teavm.model.MethodReader;
 import org.teavm.model.PreOptimizingClassHolderSource;
 import org.teavm.model.ReferenceCache;
 import org.teavm.model.emit.ProgramEmitter;
-import org.teavm.model.instructions.MonitorEnterInstruction;
-import org.teavm.model.instructions.MonitorExitInstruction;
 import org.teavm.model.util.ModelUtils;
 import org.teavm.parsing.ClasspathClassHolderSource;
 import org.teavm.parsing.resource.ResourceProvider;
@@ -73,7 +68,6 @@ public final class JavaScriptBuild {
   private Class<?> policy = PagePolicy.class;
   private boolean strict;
   private boolean quick;
-  private boolean withoutMonitors;
 
   public JavaScriptBuild(Class<?> entry) {
     this.entry = entry;
@@ -121,16 +115,6 @@ public final class JavaScriptBuild {
   /** Finds the reachable code with less time and memory. The script then contains more of it. */
   public JavaScriptBuild quickAnalysis() {
     quick = true;
-    return this;
-  }
-
-  /**
-   * Removes {@code synchronized}, which a script with one thread does not need. If a program can
-   * start a thread anywhere, TeaVM turns each method that may reach a monitor into a coroutine,
-   * which is bigger and much slower.
-   */
-  public JavaScriptBuild withoutMonitors() {
-    withoutMonitors = true;
     return this;
   }
 
@@ -205,9 +189,6 @@ public final class JavaScriptBuild {
     compiler.installPlugins();
     compiler.add(this::addMethods);
     compiler.add(this::omitMethods);
-    if (withoutMonitors) {
-      compiler.add((type, context) -> type.getMethods().forEach(JavaScriptBuild::removeMonitors));
-    }
     compiler.setEntryPoint(entry.getName());
     MemoryBuildTarget output = new MemoryBuildTarget();
     compiler.build(output, "script");
@@ -252,19 +233,6 @@ public final class JavaScriptBuild {
         if (!method.getName().startsWith("<")) {
           Optional.ofNullable(type.getMethod(method.getDescriptor())).ifPresent(type::removeMethod);
           type.addMethod(ModelUtils.copyMethod(method));
-        }
-      }
-    }
-  }
-
-  private static void removeMonitors(MethodHolder method) {
-    method.getModifiers().remove(ElementModifier.SYNCHRONIZED);
-    if (method.hasProgram()) {
-      for (BasicBlock block : method.getProgram().getBasicBlocks()) {
-        for (Instruction each : block) {
-          if (each instanceof MonitorEnterInstruction || each instanceof MonitorExitInstruction) {
-            each.delete();
-          }
         }
       }
     }

@@ -10,9 +10,12 @@ import java.util.List;
 public final class CompilerBuild {
   private static final String ECJ = "org.eclipse.jdt.internal.compiler.";
 
-  /** The methods that need something that TeaVM lacks, and that never run here. */
+  /** Methods that never run here. All except the first need something that TeaVM lacks. */
   private static final List<String> OMITTED =
       List.of(
+          // Only ecj's own tests make it sleep. With this method, TeaVM would turn each method that
+          // may reach it into a coroutine, which is bigger and much slower.
+          "java.lang.Thread#sleep",
           // The sources are in memory, so ecj reads no file.
           ECJ + "problem.ProblemReporter#cannotReadSource",
           "java.nio.file.Files#readString",
@@ -33,7 +36,6 @@ public final class CompilerBuild {
             .policy(CompilerPolicy.class)
             .omitting(OMITTED)
             .strict()
-            .withoutMonitors()
             .script();
     Files.writeString(SiteFiles.script("compiler"), script);
   }

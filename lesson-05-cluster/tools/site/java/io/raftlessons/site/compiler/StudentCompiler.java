@@ -78,6 +78,7 @@ public final class StudentCompiler {
       useStringConcatFactory = false;
       warningThreshold = new IrritantSet(UsingDeprecatedAPI);
       infoThreshold.clearAll();
+      analyseResourceLeaks = false;
       // No annotation in the student's code may hide that the browser cannot run something.
       suppressWarnings = false;
       reportDeprecationInsideDeprecatedCode = true;
