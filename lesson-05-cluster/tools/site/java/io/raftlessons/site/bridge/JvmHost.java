@@ -17,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.objectweb.asm.Type;
+import org.objectweb.asm.commons.GeneratorAdapter;
+import org.objectweb.asm.commons.Method;
 import org.objectweb.asm.tree.ClassNode;
 
 /**
@@ -55,6 +57,9 @@ final class JvmHost extends ClassLoader implements Host {
       }
     }
   }
+
+  /** The static field in which the class of an enum holds its {@link StudentClass}. */
+  private static final String ENUM_FIELD = "studentClass";
 
   private final Factory shared;
 
@@ -168,8 +173,33 @@ final class JvmHost extends ClassLoader implements Host {
       String simpleName = type.simpleName();
       node.visitInnerClass(name, null, simpleName.isEmpty() ? null : simpleName, node.access);
     }
+    if (type.isEnum()) {
+      addValues(node);
+    }
     byte[] bytes = Bytecode.toBytes(node);
-    return defineClass(type.binaryName(), bytes, 0, bytes.length);
+    Class<?> defined = defineClass(type.binaryName(), bytes, 0, bytes.length);
+    if (type.isEnum()) {
+      try {
+        defined.getField(ENUM_FIELD).set(null, type);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+    return defined;
+  }
+
+  /** Adds the method {@code values}, through which the JDK finds the constants of an enum. */
+  private static void addValues(ClassNode node) {
+    Type source = Type.getType(StudentClass.class);
+    node.access |= ACC_ENUM;
+    node.innerClasses.forEach(inner -> inner.access |= ACC_ENUM);
+    node.visitField(ACC_PUBLIC | ACC_STATIC, ENUM_FIELD, source.getDescriptor(), null, null);
+    GeneratorAdapter code =
+        Bytecode.addMethod(node, ACC_PUBLIC | ACC_STATIC, "values", "()Ljava/lang/Object;");
+    code.getStatic(Type.getObjectType(node.name), ENUM_FIELD, source);
+    code.invokeVirtual(source, Method.getMethod("Object enumConstants()"));
+    code.returnValue();
+    code.endMethod();
   }
 
   private static ClassNode emptyInterface(String name, StudentClass type) {

@@ -76,6 +76,10 @@ public final class StudentCompiler {
       originalSourceLevel = ClassFileConstants.JDK17;
       targetJDK = ClassFileConstants.JDK17;
       useStringConcatFactory = false;
+      // Without this, ecj compiles "finally" to an instruction that Java 17 does not have.
+      inlineJsrBytecode = true;
+      // The message of a NullPointerException names the variable.
+      produceDebugAttributes |= ClassFileConstants.ATTR_VARS;
       warningThreshold = new IrritantSet(UsingDeprecatedAPI);
       infoThreshold.clearAll();
       analyseResourceLeaks = false;

@@ -32,9 +32,7 @@ class InterpreterTest {
   @ParameterizedTest
   @MethodSource("io.raftlessons.site.interpreter.TestProgram#all")
   void programPrintsTheSameAsOnTheJvm(TestProgram program) throws ReflectiveOperationException {
-    assertThat(Programs.run(program.classes()).lines())
-        .as(program::name)
-        .containsExactlyElementsOf(program.outputOnJvm().lines().toList());
+    program.assertSameAsOnJvm(Programs.run(program.classes()));
   }
 
   @Test
@@ -65,7 +63,8 @@ class InterpreterTest {
     List<Integer> turns = new ArrayList<>();
     Interpreter interpreter =
         new Interpreter(
-            compile("class Task implements Runnable { public void run() {\n while (true) {} } }"),
+            compile(
+                "class Task implements Runnable { public void run() {\n for (int i = 0; i >= 0; i |= 1) { hashCode(); }\n } }"),
             () -> {
               turns.add(1);
               if (turns.size() == 100) {
@@ -142,7 +141,8 @@ class InterpreterTest {
   @Test
   void overrideThatTheLibraryWouldIgnoreIsAProblem() {
     Interpreter interpreter =
-        load("class Task extends Exception { public Throwable fillInStackTrace() { return this; } }");
+        load(
+            "class Task extends Exception { public Throwable fillInStackTrace() { return this; } }");
 
     assertThat(interpreter.problems())
         .singleElement()

@@ -107,7 +107,8 @@ final class RandomProgram {
     return switch (random.nextInt(depth == 0 ? 7 : 14)) {
       case 0, 1 -> variable(type, 2) + " = " + number(type, 3) + ";";
       case 2 -> variable(type, 2) + pick(List.of(" += ", " -= ", " *= ", " /= ")) + any(2) + ";";
-      case 3 -> "text.append(\"<\" + %s + %s);".formatted(printable(type, number(type, 3)), truth(2));
+      case 3 ->
+          "text.append(\"<\" + %s + %s);".formatted(printable(type, number(type, 3)), truth(2));
       case 4 -> "list.set(%s & 3, %s);".formatted(number("int", 1), number("int", 2));
       case 5 -> "map.merge(%s & 3, %s, Long::sum);".formatted(number("int", 1), number("long", 2));
       case 6 -> "cell = %s ? new Cell() : new OtherCell();".formatted(truth(2));
@@ -143,7 +144,8 @@ final class RandomProgram {
       case 0, 1 -> type + "Local";
       case 2 -> type + "Static";
       case 3 -> "cell." + type + "Field";
-      default -> "%sArray[%s & %d]".formatted(type, number("int", depth - 1), 1 + random.nextInt(3));
+      default ->
+          "%sArray[%s & %d]".formatted(type, number("int", depth - 1), 1 + random.nextInt(3));
     };
   }
 
@@ -183,7 +185,8 @@ final class RandomProgram {
       case 12 ->
           "apply((x, y) -> x %s y + intStatic++, %s, %s)"
               .formatted(pick(List.of("*", "/", "^")), number("long", depth), number("int", depth));
-      case 13 -> "new Pair(%s, %s).hashCode()".formatted(number("int", depth), number("long", depth));
+      case 13 ->
+          "new Pair(%s, %s).hashCode()".formatted(number("int", depth), number("long", depth));
       case 14 ->
           "switch (Colour.values()[%s & 1]) { case RED -> %s; case GREEN, BLUE -> %s; }"
               .formatted(number("int", depth), number(type, depth), number(type, depth));
@@ -203,7 +206,8 @@ final class RandomProgram {
       case 2 -> "!" + truth(depth - 1);
       case 3 -> "(cell instanceof OtherCell)";
       default ->
-          "(%s %s %s)".formatted(truth(depth - 1), pick(List.of("&&", "||", "^")), truth(depth - 1));
+          "(%s %s %s)"
+              .formatted(truth(depth - 1), pick(List.of("&&", "||", "^")), truth(depth - 1));
     };
   }
 

@@ -1,5 +1,7 @@
 package io.raftlessons.site.interpreter;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftlessons.site.api.StudentApi;
 import io.raftlessons.site.compiler.StudentCompiler;
 import java.io.IOException;
@@ -46,7 +48,7 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
   static Map<String, byte[]> compile(Map<String, String> files) {
     StudentCompiler.Result result = COMPILER.compile(files);
     if (!result.errors().isEmpty()) {
-      throw new IllegalArgumentException(result.errors() + " in\n" + files);
+      throw new IllegalArgumentException(result.errors().toString());
     }
     return result.classes();
   }
@@ -57,6 +59,19 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Fails at the first line in which an output differs from that on the JVM. */
+  void assertSameAsOnJvm(String output) throws ReflectiveOperationException {
+    List<String> actual = output.lines().toList();
+    List<String> expected = outputOnJvm().lines().toList();
+    assertThat(expected).isNotEmpty();
+    for (int i = 0; i < Math.min(actual.size(), expected.size()); i++) {
+      assertThat(actual.get(i))
+          .as("%s, line %d of the output", name, i + 1)
+          .isEqualTo(expected.get(i));
+    }
+    assertThat(actual).as(name).hasSameSizeAs(expected);
   }
 
   /** Returns the output of the program when the JVM itself runs it, with assertions enabled. */
