@@ -65,6 +65,7 @@ final class PlainJavadoc {
         .map(this::text)
         .collect(Collectors.joining())
         .replaceAll(" *\n[ \n]*", "\n")
+        .replaceAll(" +", " ")
         .strip();
   }
 

@@ -1,0 +1,65 @@
+package io.raftlessons.site.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests what is offered. {@code StudentCompilerTest} tests the signatures. */
+class StudentApiTest {
+  private static final StudentApi JDK = StudentApi.ofJdk();
+
+  private static List<String> names(StudentApi api) {
+    return api.members().stream()
+        .map(member -> member.owner().replaceFirst(".*/", "") + "." + member.name())
+        .toList();
+  }
+
+  @Test
+  void offersMembersThatTeaVmDeclaresInAnotherForm() {
+    assertThat(names(JDK))
+        .contains("Object.<init>", "Throwable.<init>", "System.out", "Boolean.TRUE", "String.lines")
+        .contains("StringBuilder.length");
+  }
+
+  @Test
+  void offersNoClockThreadReflectionOrRandomNumberWithoutASeed() {
+    assertThat(names(JDK))
+        .doesNotContain("System.nanoTime", "System.currentTimeMillis", "Math.random")
+        .doesNotContain("Object.wait", "TimeUnit.sleep", "Class.forName", "BaseStream.parallel");
+  }
+
+  @Test
+  void offersNoMemberThatOnlyLaterJdksOrOnlyTheJdkHave() {
+    assertThat(names(JDK)).contains("List.get").doesNotContain("List.getFirst", "Math.fma");
+  }
+
+  @Test
+  void publicAncestorsOfTheJdksClassesAreOfferedIfTheyHaveMethodsForStudents() {
+    assertThat(JDK.classes().stream().flatMap(name -> ClassFiles.withAncestors(name).stream()))
+        .filteredOn(name -> name.startsWith("java/util/") && !JDK.classes().contains(name))
+        .allMatch(name -> ClassFiles.read(name).methods.isEmpty());
+  }
+
+  @Test
+  void lessonOffersItsOwnMessagesAndItsReferenceAsAParent() throws IOException {
+    StudentApi api = StudentApi.ofLesson(Lesson.all().get(0));
+    assertThat(api.classes())
+        .contains("io/raftlessons/wire/RequestVoteReply", "io/raftlessons/core/Step")
+        .doesNotContain("io/raftlessons/wire/InstallSnapshot", "io/raftlessons/core/RaftCore");
+    assertThat(api.parents())
+        .contains("io/raftlessons/election/ReferenceElection", "java/util/Comparator")
+        .doesNotContain("java/util/List");
+    assertThat(names(api)).contains("AbstractElection.votes", "AbstractElection.refuse");
+  }
+
+  @Test
+  void emptyPageOffersTheInterfaceWithoutOurSolution() {
+    assertThat(StudentApi.ofEmptyPage().classes())
+        .filteredOn(name -> !name.startsWith("java/"))
+        .contains("io/raftlessons/emptypage/RaftServer$Saved")
+        .allMatch(name -> name.startsWith("io/raftlessons/emptypage/RaftServer"));
+  }
+}
