@@ -1,0 +1,122 @@
+package io.raftlessons.site.agreement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.browser.Chromium;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.UsageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Grades the same submissions with the built programs in Chromium and on a JVM, and prints the
+ * verdicts side by side.
+ *
+ * <p>{@code -Dsite.programs=lesson-1,raft} selects programs. {@code -Dagreement.all=true} replaces
+ * the quick sample by all submissions with all tests. {@code -Dagreement.only=REGEX} selects
+ * submissions by their names.
+ */
+class AgreementTest {
+  private static final String EMPTY_PAGE = "raft";
+  private static final List<String> PROGRAMS =
+      List.of("lesson-1", EMPTY_PAGE, "lesson-2", "lesson-3", "lesson-4");
+  private static final String ROW = "%-40s %-6s %-32s %-32s %6s  %s%n";
+
+  static Stream<String> programs() {
+    String chosen = System.getProperty("site.programs", String.join(",", PROGRAMS));
+    // The compiler takes part in every comparison.
+    List<String> names =
+        Stream.of(chosen.strip().split("\\s*,\\s*"))
+            .filter(name -> !name.equals("compiler"))
+            .toList();
+    for (String name : names) {
+      if (!PROGRAMS.contains(name)) {
+        throw UsageException.unknown("program", name, PROGRAMS);
+      }
+    }
+    return names.stream();
+  }
+
+  @ParameterizedTest
+  @MethodSource("programs")
+  void browserAndJvmGiveTheSameVerdicts(String program, @TempDir Path directory)
+      throws IOException, InterruptedException {
+    boolean emptyPage = program.equals(EMPTY_PAGE);
+    Lesson lesson = Lesson.all().get(emptyPage ? 1 : Integer.parseInt(program.substring(7)) - 1);
+    Submissions choice = new Submissions(Boolean.getBoolean("agreement.all"));
+    List<Submission> submissions =
+        (emptyPage ? choice.ofEmptyPage() : choice.ofLesson(lesson))
+            .stream()
+                .filter(each -> each.name().matches(System.getProperty("agreement.only", ".*")))
+                .toList();
+    assertThat(submissions).as("the selected submissions").isNotEmpty();
+    SoftAssertions softly = new SoftAssertions();
+    try (JvmGrader jvm = new JvmGrader(program, lesson, submissions, directory)) {
+      List<Timed> results = gradeInBrowser(program, submissions);
+      System.out.printf(ROW, program, "grades", "JVM", "Chromium", "time", "reports");
+      for (int i = 0; i < submissions.size(); i++) {
+        Submission submission = submissions.get(i);
+        Verdict expected = Verdict.parse(jvm.result(i), !emptyPage);
+        Verdict actual = Verdict.parse(results.get(i).json(), !emptyPage);
+        print(submission, expected, actual, results.get(i).nanos());
+        compare(softly, submission, expected, actual);
+      }
+    }
+    softly.assertAll();
+  }
+
+  private record Timed(String json, long nanos) {}
+
+  private static List<Timed> gradeInBrowser(String program, List<Submission> submissions)
+      throws IOException {
+    List<Timed> results = new ArrayList<>();
+    try (Chromium chromium = Chromium.start();
+        BrowserGrader browser = new BrowserGrader(chromium, program)) {
+      for (Submission submission : submissions) {
+        System.out.printf(
+            "%s: %s (%d of %d)%n",
+            program, submission.name(), results.size() + 1, submissions.size());
+        long began = System.nanoTime();
+        String json = browser.grade(submission);
+        results.add(new Timed(json, System.nanoTime() - began));
+      }
+    }
+    return results;
+  }
+
+  private static void print(Submission submission, Verdict jvm, Verdict browser, long nanos) {
+    String graded = submission.arguments().replaceAll(" ?-D\\S+", "");
+    System.out.printf(
+        ROW,
+        submission.name(),
+        graded.isEmpty() ? "all" : graded,
+        jvm.summary(),
+        browser.summary(),
+        "%.1f s".formatted(nanos / 1e9),
+        jvm.equals(browser) ? "equal" : "DIFFERENT");
+  }
+
+  private static void compare(
+      SoftAssertions softly, Submission submission, Verdict jvm, Verdict browser) {
+    String name = submission.name();
+    if (submission.right()) {
+      softly.assertThat(jvm.passed()).as("%s passes on the JVM: %s", name, jvm.report()).isTrue();
+    }
+    softly.assertThat(browser.passed()).as("%s passes", name).isEqualTo(jvm.passed());
+    softly
+        .assertThat(String.join("\n", browser.report()))
+        .as("the report on %s", name)
+        .isEqualTo(String.join("\n", jvm.report()));
+    softly
+        .assertThat(browser.red())
+        .as("the red tests of %s", name)
+        .containsExactlyElementsOf(jvm.red());
+  }
+}

@@ -1,0 +1,83 @@
+package io.raftlessons.site.agreement;
+
+import com.microsoft.playwright.Page;
+import io.raftlessons.browser.Chromium;
+import io.raftlessons.course.Json;
+import io.raftlessons.site.SiteFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Compiles and grades submissions in Chromium, with the programs that the site contains. */
+final class BrowserGrader implements AutoCloseable {
+  private static final String COMPILER = "compiler";
+
+  private final String program;
+  private final Page page;
+
+  BrowserGrader(Chromium chromium, String program) throws IOException {
+    this.program = program;
+    page = chromium.browser().newPage();
+    try (InputStream script =
+        Objects.requireNonNull(BrowserGrader.class.getResourceAsStream("workers.js"))) {
+      String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+      page.addScriptTag(new Page.AddScriptTagOptions().setContent(text));
+    }
+    for (String name : List.of(COMPILER, program)) {
+      page.evaluate(
+          "([name, script]) => startWorker(name, script)",
+          List.of(name, Files.readString(built(SiteFiles.script(name)))));
+    }
+    byte[] signatures = Files.readAllBytes(built(SiteFiles.signatures(program)));
+    call(COMPILER, "signatures", Base64.getEncoder().encodeToString(signatures));
+  }
+
+  private static Path built(Path file) {
+    if (!Files.exists(file)) {
+      throw new IllegalStateException(file + " is missing. Build it with ./mvnw -q -Psite test");
+    }
+    return file;
+  }
+
+  /** Returns the result as JSON. Errors in the files become a report that has not passed. */
+  String grade(Submission submission) {
+    List<String> names = List.copyOf(submission.files().keySet());
+    List<String> texts = List.copyOf(submission.files().values());
+    JsonNode compiled = JsonMapper.shared().readTree(call(COMPILER, "compile", names, texts));
+    JsonNode errors = compiled.path("errors");
+    if (errors.isEmpty()) {
+      List<String> types = List.copyOf(compiled.path("classes").propertyNames());
+      List<String> classes =
+          types.stream().map(type -> compiled.path("classes").path(type).asString()).toList();
+      String loaded = call(program, "load", names, texts, types, classes);
+      errors = JsonMapper.shared().readTree(loaded).path("errors");
+    }
+    if (errors.isEmpty()) {
+      return call(program, "grade", submission.arguments());
+    }
+    List<String> report = new ArrayList<>(List.of("does not compile"));
+    errors.forEach(error -> report.add(error.toString()));
+    return Json.text(Map.of("passed", false, "report", report));
+  }
+
+  private String call(String worker, String function, Object... arguments) {
+    return (String)
+        page.evaluate(
+            "([worker, name, args]) => callWorker(worker, name, args)",
+            List.of(worker, function, List.of(arguments)));
+  }
+
+  @Override
+  public void close() {
+    page.close();
+  }
+}

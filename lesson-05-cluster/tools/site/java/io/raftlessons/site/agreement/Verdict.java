@@ -1,0 +1,49 @@
+package io.raftlessons.site.agreement;
+
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The result of a grading, without what depends on the speed of the machine.
+ *
+ * @param report the lines that {@code ./lab} prints
+ * @param red each failed test with its message. The report has room for only a few of them
+ */
+record Verdict(boolean passed, List<String> report, List<String> red) {
+  /**
+   * Reads the result of a program's function {@code grade}, or of {@link JvmGrader}.
+   *
+   * @param withTests whether the result lists failed tests. The empty page has only its report
+   */
+  static Verdict parse(String json, boolean withTests) {
+    JsonNode result = JsonMapper.shared().readTree(json);
+    List<String> report = new ArrayList<>();
+    result
+        .path("report")
+        .forEach(line -> report.add(line.asString().replaceFirst(" +[\\d.]+ s$", "")));
+    List<String> red = new ArrayList<>();
+    if (withTests) {
+      for (JsonNode test : result.path("red")) {
+        // The page has buttons instead of these commands.
+        List<String> why =
+            test.path("why").asString().lines().filter(line -> !line.contains("./lab")).toList();
+        red.add(test.path("id").asString() + ": " + String.join("\n", why));
+      }
+    }
+    return new Verdict(result.path("passed").asBoolean(), report, red);
+  }
+
+  /** Returns a few words for a table. */
+  String summary() {
+    String line =
+        report.stream()
+            .filter(each -> each.startsWith("Your own Raft: "))
+            .findFirst()
+            .orElse(report.isEmpty() ? "" : report.get(0));
+    String words =
+        line.replace("Your own Raft: ", "") + (red.isEmpty() ? "" : " " + red.size() + " red");
+    return words.replaceFirst("^Lesson \\d: ", "");
+  }
+}

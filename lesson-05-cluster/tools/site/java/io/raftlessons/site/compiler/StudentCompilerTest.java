@@ -1,0 +1,177 @@
+package io.raftlessons.site.compiler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.site.agreement.Submission;
+import io.raftlessons.site.agreement.Submissions;
+import io.raftlessons.site.api.StudentApi;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the compiler of the page on a JVM. */
+class StudentCompilerTest {
+  private static final String FILE = "io/raftlessons/election/Sample.java";
+  private static final StudentCompiler LESSON_1 = compilerOf(1);
+
+  /** The line of the statements in {@link #file}. */
+  private static final int LINE = 6;
+
+  private static StudentCompiler compilerOf(int lesson) {
+    try {
+      return new StudentCompiler(StudentApi.ofLesson(Lesson.all().get(lesson - 1)).signatures());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String file(String statements) {
+    return """
+        package io.raftlessons.election;
+        import java.util.*;
+        import java.nio.file.*;
+        class Sample {
+          void run(io.raftlessons.core.Step step, io.raftlessons.wire.Envelope message) throws Exception {
+            %s
+          }
+        }
+        """
+        .formatted(statements);
+  }
+
+  private static StudentCompiler.Result compile(String statements) {
+    return LESSON_1.compile(Map.of(FILE, file(statements)));
+  }
+
+  private static CompileError onlyError(String statements) {
+    StudentCompiler.Result result = compile(statements);
+    assertThat(result.classes()).isEmpty();
+    assertThat(result.errors()).hasSize(1);
+    CompileError error = result.errors().get(0);
+    assertThat(error.file()).isEqualTo(FILE);
+    assertThat(error.line()).isEqualTo(LINE);
+    return error;
+  }
+
+  private static void assertAllCompile(StudentCompiler compiler, List<Submission> submissions) {
+    for (Submission submission : submissions) {
+      StudentCompiler.Result result = compiler.compile(submission.files());
+      assertThat(result.errors()).as(submission.name()).isEmpty();
+      for (String path : submission.files().keySet()) {
+        assertThat(result.classes()).containsKey(path.replace(".java", "").replace('/', '.'));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void startersSolutionsAndKnownBugsCompile(int lesson) throws IOException {
+    assertAllCompile(
+        compilerOf(lesson), new Submissions(true).ofLesson(Lesson.all().get(lesson - 1)));
+  }
+
+  @Test
+  void designsForTheEmptyPageCompile() throws IOException {
+    assertAllCompile(
+        new StudentCompiler(StudentApi.ofEmptyPage().signatures()),
+        new Submissions(true).ofEmptyPage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Thread.sleep(1);                                     | the class Thread
+          Files.readString(null);                              | the class Files
+          java.util.concurrent.CompletableFuture<String> f;    | the class CompletableFuture
+          ElectionNode node;                                   | the class ElectionNode
+          long now = System.nanoTime();                        | System.nanoTime()
+          Runnable clock = System::nanoTime;                   | System.nanoTime()
+          @SuppressWarnings("all") long t = System.nanoTime(); | System.nanoTime()
+          Object in = System.in;                               | System.in
+          new Random();                                        | new Random()
+          Collections.shuffle(new ArrayList<String>());        | Collections.shuffle(List<?>)
+          List.of(1).parallelStream();                         | Collection.parallelStream()
+          getClass().getDeclaredMethods();                     | Class.getDeclaredMethods()
+          java.sql.Date date;                                  | the package java.sql
+          org.slf4j.Logger log;                                | the package org.slf4j
+          """)
+  void javaThatThePageCannotRunIsNamedAndPointsToLab(String statements, String what) {
+    assertThat(onlyError(statements).message())
+        .startsWith("This page cannot run " + what + ". ")
+        .endsWith("download your file and run it with ./lab.");
+  }
+
+  /** Without this overload in the signatures, ecj would call {@code append(Object)}. */
+  @Test
+  void missingOverloadIsReportedAndNotReplacedByAnother() {
+    assertThat(onlyError("new StringBuilder().append((StringBuffer) null);").message())
+        .startsWith("This page cannot run StringBuilder.append(StringBuffer).");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          step.curentTerm();     | curentTerm | The method curentTerm() is undefined for the type Step.
+          List.of(1).getFirst(); | getFirst   | The method getFirst() is undefined for the type List<Integer>.
+          Thred thread;          | Thred      | Thred cannot be resolved to a type.
+          Role r = Role.LEADER;  | Role       | Role cannot be resolved to a type. Add "import io.raftlessons.core.Role;" at the top.
+          int x = 17             | 17         | Syntax error: ";" is missing after this.
+          step.now;              | now        | Syntax error: this statement or declaration is incomplete.
+          """)
+  void mistakeGetsTheUsualErrorAtItsPlace(String statements, String place, String message) {
+    CompileError error = onlyError(statements);
+    assertThat(error.message()).isEqualTo(message);
+    assertThat(file(statements).substring(error.from(), error.to())).isEqualTo(place);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "int[] copy = new int[1].clone();",
+        "System.out.println(message.toString() + new StringBuilder().length() + Long.MAX_VALUE);",
+        "@org.jspecify.annotations.Nullable Object nothing = new Object();",
+        "throw new Throwable(\"\") instanceof Exception e ? e : new Exception();",
+        "try (AutoCloseable resource = () -> {}) { assert step != null; }",
+        "new Random(7).nextInt(3); new PriorityQueue<Long>().peek(); new BitSet().set(1);"
+      })
+  void ordinaryJavaCompiles(String statements) {
+    assertThat(compile(statements).errors()).isEmpty();
+  }
+
+  @Test
+  void deprecatedCodeOfTheStudentIsNoError() {
+    Map<String, String> files =
+        Map.of(
+            "Old.java", "@Deprecated class Old { @Deprecated static void run() {} }",
+            "User.java", "class User { void run() { Old.run(); } }");
+    assertThat(LESSON_1.compile(files).classes()).containsOnlyKeys("Old", "User");
+  }
+
+  @Test
+  void byteOrderMarkIsNoError() {
+    assertThat(LESSON_1.compile(Map.of(FILE, "\uFEFF" + file(""))).errors()).isEmpty();
+  }
+
+  @Test
+  void classFilesHaveLineNumbersAndNoStringConcatFactory() {
+    Map<String, byte[]> classes = compile("class Local {} String s = \"\" + step.now();").classes();
+    assertThat(classes)
+        .containsOnlyKeys(
+            "io.raftlessons.election.Sample", "io.raftlessons.election.Sample$1Local");
+    assertThat(
+            new String(classes.get("io.raftlessons.election.Sample"), StandardCharsets.ISO_8859_1))
+        .contains("LineNumberTable", "Sample.java", "StringBuilder")
+        .doesNotContain("StringConcatFactory");
+  }
+}
