@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.raftlessons.course.play.LessonPlay;
@@ -307,6 +308,21 @@ class PlayPageBrowserTest {
     click("#resume");
     awaitStep(2, 3);
     assertThat(page.locator("#guide")).containsText("Your turn (2 of 8)");
+  }
+
+  @Test
+  void undoAfterALongRunShowsTheSameServersAndNoArrowCrossesAText() throws IOException {
+    open(new ReplicationPlay(), "", ColorScheme.LIGHT, 1280, 800);
+    page.evaluate("() => then(() => act('run 9000'))");
+    String servers = page.textContent("#picture");
+    click("[data-command='propose n2 x1']");
+    click("#undo");
+    assertThat(page.textContent("#picture")).isEqualTo(servers);
+    assertThat(page.locator("#run")).hasText("Let time run");
+    assertThat(page.innerText("#events")).contains("n2 applies up to 1").doesNotContain("starts");
+    BoundingBox diagram = page.locator("#win").boundingBox();
+    assertThat(diagram.x + diagram.width)
+        .isLessThanOrEqualTo(page.locator("#events b").first().boundingBox().x);
   }
 
   @Test

@@ -85,7 +85,7 @@ function onward() {
     el('div', {class: 'ways'},
       playButton(scene, play.watch ? 'Hold an election by hand' : 'Next: ' + scene?.title, ended),
       ended ? playButton(own.free, 'Free play') : '',
-      playButton(hunt, found ? 'Find another bug' : 'Find the bug'),
+      playButton(hunt, found ? 'Find another bug' : 'Find the bug', ended && !scene),
       link(own.name)),
     P.home === 'LAB' ? paragraphs(findBug + '`./lab` names your next exercise.') : ''];
 }

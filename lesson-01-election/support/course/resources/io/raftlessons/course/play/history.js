@@ -1,5 +1,6 @@
 /* ---- what has happened: a sentence for each event, beside the lanes and arrows of the diagram ---- */
 const LANE = 40;                                           // the distance between two lanes, in pixels
+const REQUEST = /^(propose|read|append|transfer|add|remove|snapshot) (?!\d+:)/; // begins the label of a call from a client or an operator
 let states = {};                                           // the fields of each server after the last event
 let drawn = '';                                            // identifies what the diagram shows
 
@@ -23,10 +24,13 @@ function told(e) {
   if (!e.n) return [e.k === 'say' ? e.l : e.l === 'heal' ? 'All links are repaired' : e.l.replace(/^cut (\S+) <> \*$/, '$1 is cut off from all').replace(/^cut (\S+) <> (\S+)$/, '$1 is cut off from $2')];
   const received = e.m === undefined ? undefined : MSG[e.m];
   const sent = (e.out || []).map(number => MSG[number]).filter((m, i, all) => all.findIndex(other => nameOf(other) === nameOf(m)) === i);
-  const cause = received ? ['gets ', quoted(received), ` from ${received.from}`] : e.k === 'synced' ? ['has written to disk'] : e.k === 'call' ? ['is asked to'] : e.k === 'time' && !e.l.startsWith('starts') && lifeAt(e.n, place.get(e.i) - 1)[1] !== 'LEADER' ? ['times out'] : [];
-  const results = [e.l === 'on disk' ? '' : e.l, ...e.notes || []].filter(Boolean).map(text => [text]);
+  const asked = e.k === 'call' && REQUEST.test(e.l), leads = lifeAt(e.n, place.get(e.i) - 1)[1] === 'LEADER';
+  const cause = received ? ['gets ', quoted(received), ` from ${received.from}`]
+    : e.k === 'synced' ? ['has written to disk' + (e.l.startsWith('on disk') ? e.l.slice('on disk'.length) : '')]
+    : e.k === 'time' && !e.l.startsWith('starts') && !leads ? ['times out'] : [];
+  const results = [e.l.startsWith('on disk') ? '' : (asked ? 'is asked to ' : '') + e.l, ...e.notes || []].filter(Boolean).map(text => [text]);
   if (sent.length) results.push(['sends ', sent.map((m, i) => [i ? ' and ' : '', quoted(m)])].flat(2));
-  const parts = results.flatMap((result, i) => [i ? '; ' : !cause.length ? '' : e.k === 'call' ? ' ' : result[0] === 'sends ' ? ' and ' : ': ', ...result]);
+  const parts = results.flatMap((result, i) => [i ? '; ' : !cause.length ? '' : result[0] === 'sends ' ? ' and ' : ': ', ...result]);
   return [el('b', {}, e.n), ' ', ...cause, ...parts.length || cause.length ? parts : ['has nothing to do']];
 }
 
@@ -62,5 +66,5 @@ function showLegend() {
 
 function drawLogs(from) {
   const withLog = NODES.filter(n => (states[n] || {}).log), before = EV.findIndex(e => e.i >= from) - 1;
-  $('logs').innerHTML = withLog.length ? logs(states, clock.running || before < -1 ? states : before < 0 ? D.key[0].state : stateAfter(before), withLog) : '';
+  $('logs').innerHTML = withLog.some(n => states[n].log !== '[]') ? logs(states, clock.running || before < -1 ? states : before < 0 ? D.key[0].state : stateAfter(before), withLog) : '';
 }

@@ -74,6 +74,7 @@ const flip = () => theme(view.theme === 'dark' ? 'light' : 'dark');
 const paused = action => then(async () => { if (!current) return; await pause(); notice = ''; await action(); });
 const undo = () => paused(() => play.at > first(play) && goTo(back()));
 const redo = () => paused(() => play.at < play.lines.length && goTo(forward()));
+const startAtTop = choose => then(async () => { await start(choose()); scrollTo(0, 0); $('side').scrollTop = $('table').scrollTop = 0; });
 const runOrPause = () => then(() => clock.running ? pause() : run());
 function help() {
   $('commands').replaceChildren(...Object.entries((play ? lesson(play) : P.lessons[0]).commands).flatMap(([usage, meaning]) => [el('dt', {}, usage), el('dd', {}, paragraphs(meaning))]));
@@ -106,7 +107,7 @@ document.addEventListener('click', e => {
   if (!target) return;
   const command = target.dataset.command || target.dataset.does, chosen = PLAYS[target.dataset.play];
   if (command) then(() => act(command));
-  else if (chosen) then(async () => { await start(chosen); scrollTo(0, 0); $('side').scrollTop = 0; });
+  else if (chosen) startAtTop(() => chosen);
   else BUTTONS[target.id]?.();
 });
 document.addEventListener('keydown', e => {
@@ -114,8 +115,8 @@ document.addEventListener('keydown', e => {
   if (e.ctrlKey || e.metaKey || e.altKey || typing || document.querySelector('dialog[open]')) return;
   if (KEYS[e.key]) { e.preventDefault(); KEYS[e.key](); }
 });
-$('plays').onchange = () => { const chosen = PLAYS[shownEntry = $('plays').value]; then(() => start(chosen)); };
-$('settings').onchange = e => e.target.id === 'seed' || then(() => start(chosenFreePlay()));
+$('plays').onchange = () => { const chosen = PLAYS[shownEntry = $('plays').value]; startAtTop(() => chosen); };
+$('settings').onchange = e => e.target.id === 'seed' || startAtTop(chosenFreePlay);
 $('settings').onsubmit = e => { e.preventDefault(); then(() => random({...play, seed: $('seed').value})); };
 $('technical').onchange = () => { const on = $('technical').checked; then(() => { play.technical = on; drawn = ''; show(current); }); };
 $('slider').oninput = () => {

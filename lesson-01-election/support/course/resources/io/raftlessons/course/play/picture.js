@@ -14,8 +14,8 @@ function paint(now) {
   update($('picture'), [
     shape('g', {}, links.map(([a, b]) => wire(field, a, b))),
     shape('g', {}, current.servers.map(server => disc(field, server, now))),
-    shape('g', {}, darts(field, current.messages, now), darts(field, lost, now)),
     shape('g', {}, names(field, links, [...current.messages, ...lost])),
+    shape('g', {}, darts(field, current.messages, now), darts(field, lost, now)),
     shape('text', {class: 'clock', x: 12, y: 20}, clock.running ? `${((now - 1e6) / 1e6).toFixed(2)} s` : 'paused')]);
 }
 
@@ -65,7 +65,7 @@ function disc(field, server, now) {
     shape('circle', {class: 'body', r: radius}),
     shape('text', {class: 'id', y: timed ? 1 : 6}, server.id),
     shape('text', {class: 'left', y: radius > 30 ? 17 : 14}, !timed ? '' : left || clock.running ? `${Math.ceil(left / 1000)} ms` : 'due'),
-    shape('text', {class: 'caption', y: y < field.h / 2 ? -outer - 7 : outer + 17}, shape('tspan', {}, caption), term(server) ? ` in term ${term(server)}` : ''));
+    shape('text', {class: 'caption', y: y < field.h / 2 ? -outer - 7 : outer + 17}, shape('tspan', {}, caption), term(server) && (field.w > 480 || current.servers.length < 5) ? ` in term ${term(server)}` : ''));
 }
 
 /* Draws each message as far as it has come. Messages that are delayed by hand queue up behind each other. */
