@@ -2,6 +2,7 @@ package io.raftlessons.site;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.site.compiler.CompilerBuild;
+import io.raftlessons.site.lesson.build.LessonProgram;
 import io.raftlessons.site.pages.Site;
 import io.raftlessons.site.raft.RaftProgram;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +29,8 @@ class SiteCommand {
     Map<String, ProgramBuild> programs = new LinkedHashMap<>();
     programs.put("compiler", CompilerBuild::write);
     programs.put(RaftProgram.NAME, RaftProgram::write);
+    IntStream.rangeClosed(1, LessonProgram.LESSONS)
+        .forEach(n -> programs.put(LessonProgram.name(n), () -> LessonProgram.write(n)));
     return programs;
   }
 

@@ -111,7 +111,7 @@ public final class StudentCode {
       throws IOException {
     if (!last.texts().equals(texts)) {
       try {
-        last = compile(texts, USUAL_LIBRARIES.asPredicate());
+        last = compile(texts, entry -> USUAL_LIBRARIES.matcher(entry).find());
       } catch (IllegalStateException mayNeedAnotherLibrary) {
         last = compile(texts, entry -> true);
       }

@@ -62,7 +62,7 @@ public final class GradedTests {
       Pattern pattern = Pattern.compile("\\Q" + name.strip().replace("*", "\\E.*\\Q") + "\\E");
       List<GradedTest> found =
           tests.stream()
-              .filter(test -> names(test).stream().anyMatch(pattern.asMatchPredicate()))
+              .filter(test -> names(test).stream().anyMatch(n -> pattern.matcher(n).matches()))
               .toList();
       if (found.isEmpty()) {
         Set<String> known = new TreeSet<>();

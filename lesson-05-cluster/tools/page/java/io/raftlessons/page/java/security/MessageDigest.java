@@ -1,19 +1,36 @@
-package io.raftlessons.page.io.raftlessons.snapshots;
+package io.raftlessons.page.java.security;
 
 import static java.lang.Integer.rotateRight;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** Computes the SHA-256 itself, because TeaVM has no {@code MessageDigest}. */
-public final class SnapshotChecksum {
+/** Computes SHA-256 (FIPS 180-4), because TeaVM has no digests. */
+public final class MessageDigest {
   private static final int[] PRIMES =
       IntStream.rangeClosed(2, 311)
           .filter(n -> IntStream.range(2, n).noneMatch(divisor -> n % divisor == 0))
           .toArray();
 
+  private static final int[] START =
+      Arrays.stream(PRIMES).limit(8).map(prime -> fraction(Math.sqrt(prime))).toArray();
+  private static final int[] ROUNDS =
+      Arrays.stream(PRIMES).map(prime -> fraction(Math.cbrt(prime))).toArray();
+
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  private final int[] words = new int[64];
+
+  private MessageDigest() {}
+
+  public static MessageDigest getInstance(String algorithm) throws NoSuchAlgorithmException {
+    if (!algorithm.equals("SHA-256")) {
+      throw new NoSuchAlgorithmException(algorithm);
+    }
+    return new MessageDigest();
+  }
 
   public void update(ByteBuffer data) {
     while (data.hasRemaining()) {
@@ -21,24 +38,32 @@ public final class SnapshotChecksum {
     }
   }
 
-  public long value() {
+  public byte[] digest(byte[] last) {
+    bytes.write(last, 0, last.length);
+    return digest();
+  }
+
+  public byte[] digest() {
     ByteBuffer padded = ByteBuffer.allocate((bytes.size() + 72) / 64 * 64);
     padded.put(bytes.toByteArray()).put((byte) 0x80);
     padded.putLong(padded.capacity() - 8, bytes.size() * 8L).rewind();
     bytes.reset();
-    int[] hash = IntStream.range(0, 8).map(i -> fraction(Math.sqrt(PRIMES[i]))).toArray();
+    int[] hash = START.clone();
     while (padded.hasRemaining()) {
       addBlock(hash, padded);
     }
-    return (long) hash[0] << 32 | hash[1] & 0xffffffffL;
+    ByteBuffer digest = ByteBuffer.allocate(32);
+    for (int word : hash) {
+      digest.putInt(word);
+    }
+    return digest.array();
   }
 
   private static int fraction(double root) {
     return (int) (long) ((root - Math.floor(root)) * (1L << 32));
   }
 
-  private static void addBlock(int[] hash, ByteBuffer block) {
-    int[] words = new int[64];
+  private void addBlock(int[] hash, ByteBuffer block) {
     int[] now = hash.clone();
     for (int i = 0; i < 64; i++) {
       if (i < 16) {
@@ -51,11 +76,13 @@ public final class SnapshotChecksum {
       }
       int e = now[4];
       int first = now[7] + (rotateRight(e, 6) ^ rotateRight(e, 11) ^ rotateRight(e, 25));
-      first += (e & now[5] ^ ~e & now[6]) + fraction(Math.cbrt(PRIMES[i])) + words[i];
+      first += (e & now[5] ^ ~e & now[6]) + ROUNDS[i] + words[i];
       int a = now[0];
       int second = rotateRight(a, 2) ^ rotateRight(a, 13) ^ rotateRight(a, 22);
       second += a & now[1] ^ a & now[2] ^ now[1] & now[2];
-      System.arraycopy(now, 0, now, 1, 7);
+      for (int j = 7; j > 0; j--) {
+        now[j] = now[j - 1];
+      }
       now[4] += first;
       now[0] = first + second;
     }

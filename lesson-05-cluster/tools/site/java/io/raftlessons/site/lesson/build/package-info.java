@@ -1,0 +1,5 @@
+/** Generates what the program of a lesson needs, and compiles this program to JavaScript. */
+@NullMarked
+package io.raftlessons.site.lesson.build;
+
+import org.jspecify.annotations.NullMarked;

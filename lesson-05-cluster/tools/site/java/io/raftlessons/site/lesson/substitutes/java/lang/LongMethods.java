@@ -1,0 +1,17 @@
+package io.raftlessons.site.lesson.substitutes.java.lang;
+
+import org.jspecify.annotations.Nullable;
+
+/** Methods of {@link Long} that TeaVM lacks. */
+final class LongMethods {
+  private LongMethods() {}
+
+  public static @Nullable Long getLong(String key) {
+    String value = System.getProperty(key);
+    return value == null ? null : Long.valueOf(value);
+  }
+
+  public static Long getLong(String key, long otherwise) {
+    return Long.valueOf(System.getProperty(key, Long.toString(otherwise)));
+  }
+}
