@@ -115,8 +115,8 @@ class AgreementTest {
         .as("the report on %s", name)
         .isEqualTo(String.join("\n", jvm.report()));
     softly
-        .assertThat(browser.red())
+        .assertThat(String.join("\n", browser.red()))
         .as("the red tests of %s", name)
-        .containsExactlyElementsOf(jvm.red());
+        .isEqualTo(String.join("\n", jvm.red()));
   }
 }

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,24 +54,25 @@ public final class StudentFiles {
   public List<Bug> bugs() throws IOException {
     List<Bug> bugs = new ArrayList<>();
     for (Bug bug : lesson.publicBugs()) {
-      if (changedBy(bug).isPresent()) {
+      if (!changedBy(bug).isEmpty()) {
         bugs.add(bug);
       }
     }
     return bugs;
   }
 
-  /** Returns the first exercise whose solution a bug changes. */
-  Optional<Assignment> changedBy(Bug bug) throws IOException {
+  /** Returns the ids of the exercises whose solutions a bug changes. */
+  Set<String> changedBy(Bug bug) throws IOException {
+    Set<String> ids = new TreeSet<>();
     for (Assignment exercise : Assignment.of(lesson)) {
       for (ExerciseMethod method : exercise.methods()) {
         if (isIn(bug, method.part())
             && !mutant(bug, method.part()).contains(String.join("\n", method.solution()))) {
-          return Optional.of(exercise);
+          ids.add(exercise.id());
         }
       }
     }
-    return Optional.empty();
+    return ids;
   }
 
   /** Returns the solution with one of the {@link #bugs} in it. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -56,8 +57,9 @@ public final class Submissions {
     List<Bug> bugs = files.bugs();
     for (int i = 0; i < bugs.size(); i++) {
       Bug bug = bugs.get(i);
-      String exercise = files.changedBy(bug).orElseThrow().id();
-      String arguments = all || i % BUGS_PER_LONG_RUN == 0 ? FEW_SEEDS : exercise + NO_LONG_RUNS;
+      Set<String> exercises = files.changedBy(bug);
+      boolean whole = all || exercises.size() > 1 || i % BUGS_PER_LONG_RUN == 0;
+      String arguments = whole ? FEW_SEEDS : exercises.iterator().next() + NO_LONG_RUNS;
       chosen.add(new Submission("bug " + bug.id(), files.with(bug), arguments, false));
     }
     return chosen;
