@@ -32,6 +32,8 @@ public final class LessonProgram {
       List.of(
           "io.raftlessons.course.exercise.CompilerErrors#of",
           "io.raftlessons.course.exercise.StudentClasses#addTo",
+          "io.raftlessons.runtime.ThreadEventLoop#close",
+          "io.raftlessons.runtime.ThreadEventLoop#wake",
           "org.assertj.core.configuration.Configuration#applyAndDisplay",
           "org.assertj.core.internal.Failures#threadDumpDescription",
           "org.objectweb.asm.ClassWriter#getCommonSuperClass");
