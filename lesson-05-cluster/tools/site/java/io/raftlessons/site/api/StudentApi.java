@@ -56,7 +56,7 @@ public final class StudentApi {
 
   private final ApiRules rules = new ApiRules();
   private final SortedSet<String> classes = new TreeSet<>(rules.classes());
-  private final SortedSet<String> parents = new TreeSet<>(rules.parents());
+  private final Set<String> parents = new TreeSet<>(rules.parents());
   private final List<Declaration> declarations = new ArrayList<>();
 
   /** The packages of the student's classes, whose members need not be public. */
@@ -137,7 +137,7 @@ public final class StudentApi {
 
   /** Returns the types that a student's class may extend or implement, or write a lambda for. */
   public Set<String> parents() {
-    return Collections.unmodifiableSortedSet(parents);
+    return Collections.unmodifiableSet(parents);
   }
 
   /** Returns the declarations that the compiler in the browser reads. */

@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.function.Predicate;
 
 /** A view of a sorted set. Each method that could change the set throws, as in the JDK. */
+@SuppressWarnings("JdkObsolete")
 public final class UnmodifiableSortedSet<T> extends AbstractSet<T> implements SortedSet<T> {
   private final SortedSet<T> set;
 
