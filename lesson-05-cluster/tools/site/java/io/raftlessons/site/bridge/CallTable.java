@@ -135,7 +135,11 @@ final class CallTable {
           case CONSTRUCTOR ->
               Modifier.isAbstract(type.getModifiers()) || (ofJdk && !isPublic(member));
           // The call of the overridden method does the same. This halves the generated code.
-          case VIRTUAL -> ofJdk && parentsOf(type).stream().anyMatch(each -> offers(each, key));
+          // The methods of a final class stay, because a direct call is faster.
+          case VIRTUAL ->
+              ofJdk
+                  && !Modifier.isFinal(type.getModifiers())
+                  && parentsOf(type).stream().anyMatch(each -> offers(each, key));
           default -> false;
         };
     if (!needless) {

@@ -6,8 +6,11 @@ import io.raftlessons.site.interpreter.Host;
 import io.raftlessons.site.interpreter.Hosts;
 import io.raftlessons.site.interpreter.Slots;
 import io.raftlessons.site.interpreter.StudentObject;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.Type;
@@ -37,7 +40,26 @@ final class HostWriter {
   /** The characters in one constant. A class file allows 65,535 bytes. */
   private static final int CONSTANT_LENGTH = 60_000;
 
+  private static final Map<String, Method> CORRECTIONS = corrections();
+
   private HostWriter() {}
+
+  private static Map<String, Method> corrections() {
+    Map<String, Method> corrections = new HashMap<>();
+    for (Method method : Corrections.class.getDeclaredMethods()) {
+      Corrections.Of of = method.getAnnotation(Corrections.Of.class);
+      if (of != null) {
+        String owner = Type.getInternalName(of.value());
+        List<Type> parameters = List.of(Type.getArgumentTypes(method));
+        corrections.put(keyOf(owner, method.getName(), parameters), method);
+      }
+    }
+    return corrections;
+  }
+
+  private static String keyOf(String owner, String name, List<Type> parameters) {
+    return owner + "." + name + parameters;
+  }
 
   /** Returns the internal name of the shell of a class. */
   static String shellOf(String base) {
@@ -143,7 +165,14 @@ final class HostWriter {
       load(code, parameter, slot);
       slot += parameter.getSize();
     }
-    invoke(code, call);
+    Method correction = CORRECTIONS.get(keyOf(call.owner(), call.name(), call.parameters()));
+    if (correction == null) {
+      invoke(code, call);
+    } else {
+      String owner = Type.getInternalName(Corrections.class);
+      String descriptor = Type.getMethodDescriptor(correction);
+      code.visitMethodInsn(INVOKESTATIC, owner, call.name(), descriptor, false);
+    }
     if (Slots.holdsInt(result)) {
       code.arrayStore(Type.INT_TYPE);
     } else if (result.getSort() != Type.VOID) {

@@ -8,7 +8,7 @@ import org.objectweb.asm.Type;
  * The JVM's instructions from IADD to DCMPG. TeaVM's own arithmetic differs from the JVM's: it
  * divides by zero, calculates a {@code float} as a {@code double}, and does not saturate casts.
  */
-final class Arithmetic {
+public final class Arithmetic {
   /** The results of the conversions from I2L to I2S, as descriptors. */
   private static final String CONVERTED = "JFDIFDIJDIJFIII";
 
@@ -132,14 +132,16 @@ final class Arithmetic {
     return (double) (exact ? x : (x & ~lowBits) | (lowBits + 1));
   }
 
-  private static int toInt(double x) {
+  /** Casts as the JVM does: the result for a value out of range is the nearest limit. */
+  public static int toInt(double x) {
     if (Double.isNaN(x)) {
       return 0;
     }
     return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, x));
   }
 
-  private static long toLong(double x) {
+  /** Casts as the JVM does: the result for a value out of range is the nearest limit. */
+  public static long toLong(double x) {
     if (Double.isNaN(x)) {
       return 0;
     }

@@ -85,15 +85,35 @@ final class ArrayAccess {
         throw new NegativeArraySizeException(String.valueOf(ints[slot]));
       }
     }
-    Object array = Array.newInstance(elementType(type), ints[first]);
+    Object array = newArray(elementType(type), ints[first]);
     for (int i = 0; count > 1 && i < ints[first]; i++) {
       ((Object[]) array)[i] = create(elementType(type), ints, first + 1, count - 1);
     }
     return array;
   }
 
+  /** Returns a new array. TeaVM's {@link Array#newInstance} fills a primitive array with null. */
+  private static Object newArray(Class<?> element, int length) {
+    if (!element.isPrimitive()) {
+      return Array.newInstance(element, length);
+    } else if (element == int.class) {
+      return new int[length];
+    } else if (element == long.class) {
+      return new long[length];
+    } else if (element == boolean.class) {
+      return new boolean[length];
+    } else if (element == byte.class) {
+      return new byte[length];
+    } else if (element == char.class) {
+      return new char[length];
+    } else if (element == short.class) {
+      return new short[length];
+    }
+    return element == float.class ? new float[length] : new double[length];
+  }
+
   private static Object copy(Object array) {
-    Object copy = Array.newInstance(elementType(array.getClass()), length(array));
+    Object copy = newArray(elementType(array.getClass()), length(array));
     System.arraycopy(array, 0, copy, 0, length(array));
     return copy;
   }
