@@ -185,8 +185,9 @@
       </build>
     </profile>
     <profile>
-      <!-- The profile "site" of the parent describes the command. -->
+      <!-- The profile "site" of the parent describes the command. With -Dsite.sources, any other command compiles the site's code too. -->
       <id>site</id>
+      <activation><property><name>site.sources</name></property></activation>
       <dependencies>
         <dependency><groupId>org.teavm</groupId><artifactId>teavm-classlib</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>

@@ -31,6 +31,7 @@ class RootListingTest {
           "mvnw.cmd",
           ".mvn",
           ".ci",
+          ".github",
           ".run",
           ".vscode",
           ".dockerignore",

@@ -1,0 +1,51 @@
+# Builds the course as a web site, checks that the site and a JVM give the same verdicts, and publishes
+# the site with GitHub Pages. docs/instructor.md says how to turn this on.
+name: site
+
+on:
+  push:
+    branches: [main]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+# A later run waits, so that an older site never replaces a newer one.
+concurrency:
+  group: site
+  cancel-in-progress: false
+
+jobs:
+  build:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Build the site
+        run: ./mvnw -B -q -Psite test
+      - name: Compare the site with the JVM, in all lessons
+        run: ./mvnw -B -q -Psite -Dagreement.all=true -Dtest='**/site/**/*Test' test
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: lesson-05-cluster/target/course
+
+  publish:
+    needs: build
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.pages.outputs.page_url }}
+    steps:
+      - id: pages
+        uses: actions/deploy-pages@v4
