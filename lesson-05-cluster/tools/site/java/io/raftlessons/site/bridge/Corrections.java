@@ -3,12 +3,11 @@ package io.raftlessons.site.bridge;
 import io.raftlessons.site.interpreter.Arithmetic;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
-import java.util.ListIterator;
+import java.util.Arrays;
 import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Methods that the student's code calls in place of those of TeaVM's library, whose results differ
@@ -24,80 +23,6 @@ final class Corrections {
   }
 
   private Corrections() {}
-
-  @Of(List.class)
-  static Object get(List<?> list, int index) {
-    return list.get(checked(index, list));
-  }
-
-  @Of(List.class)
-  static Object set(List<Object> list, int index, Object element) {
-    return list.set(list instanceof ArrayList ? checked(index, list) : index, element);
-  }
-
-  @Of(List.class)
-  static Object remove(List<?> list, int index) {
-    return list.remove(list instanceof ArrayList ? checked(index, list) : index);
-  }
-
-  private static int checked(int index, List<?> list) {
-    if (index < 0 || index >= list.size()) {
-      throw new IndexOutOfBoundsException(
-          "Index " + index + " out of bounds for length " + list.size());
-    }
-    return index;
-  }
-
-  @Of(List.class)
-  static List<?> subList(List<?> list, int from, int to) {
-    if (from < 0 || to > list.size()) {
-      throw new IndexOutOfBoundsException(from < 0 ? "fromIndex = " + from : "toIndex = " + to);
-    }
-    if (from > to) {
-      throw new IllegalArgumentException("fromIndex(" + from + ") > toIndex(" + to + ")");
-    }
-    return list.subList(from, to);
-  }
-
-  @Of(Iterable.class)
-  static Iterator<?> iterator(Iterable<?> elements) {
-    return elements instanceof List<?> list ? new Cursor(list) : elements.iterator();
-  }
-
-  @Of(Iterable.class)
-  static void forEach(Iterable<Object> elements, Consumer<Object> action) {
-    if (elements instanceof List<Object> list) {
-      new Cursor(list).forEachRemaining(action);
-    } else {
-      elements.forEach(action);
-    }
-  }
-
-  /** Ends at the list's current size, so it notices the same changes as the JDK's iterator. */
-  private static final class Cursor implements Iterator<Object> {
-    private final List<?> list;
-    private final ListIterator<?> position;
-
-    Cursor(List<?> list) {
-      this.list = list;
-      position = list.listIterator();
-    }
-
-    @Override
-    public boolean hasNext() {
-      return position.nextIndex() != list.size();
-    }
-
-    @Override
-    public Object next() {
-      return position.next();
-    }
-
-    @Override
-    public void remove() {
-      position.remove();
-    }
-  }
 
   @Of(Enum.class)
   @SuppressWarnings("EnumOrdinal")
@@ -157,5 +82,73 @@ final class Corrections {
   @Of(Double.class)
   static long longValue(Double x) {
     return Arithmetic.toLong(x);
+  }
+
+  @Of(Stream.class)
+  static Stream<?> skip(Stream<?> stream, long count) {
+    return stream.skip(notNegative(count));
+  }
+
+  @Of(Stream.class)
+  static Stream<?> limit(Stream<?> stream, long count) {
+    return stream.limit(notNegative(count));
+  }
+
+  @Of(IntStream.class)
+  static IntStream skip(IntStream stream, long count) {
+    return stream.skip(notNegative(count));
+  }
+
+  @Of(IntStream.class)
+  static IntStream limit(IntStream stream, long count) {
+    return stream.limit(notNegative(count));
+  }
+
+  @Of(LongStream.class)
+  static LongStream skip(LongStream stream, long count) {
+    return stream.skip(notNegative(count));
+  }
+
+  @Of(LongStream.class)
+  static LongStream limit(LongStream stream, long count) {
+    return stream.limit(notNegative(count));
+  }
+
+  private static long notNegative(long count) {
+    if (count < 0) {
+      throw new IllegalArgumentException(Long.toString(count));
+    }
+    return count;
+  }
+
+  @Of(Arrays.class)
+  static void fill(int[] array, int from, int to, int value) {
+    checkRange(array.length, from, to);
+    Arrays.fill(array, from, to, value);
+  }
+
+  @Of(Arrays.class)
+  static void sort(int[] array, int from, int to) {
+    checkRange(array.length, from, to);
+    Arrays.sort(array, from, to);
+  }
+
+  @Of(Arrays.class)
+  static void fill(long[] array, int from, int to, long value) {
+    checkRange(array.length, from, to);
+    Arrays.fill(array, from, to, value);
+  }
+
+  @Of(Arrays.class)
+  static void sort(long[] array, int from, int to) {
+    checkRange(array.length, from, to);
+    Arrays.sort(array, from, to);
+  }
+
+  private static void checkRange(int length, int from, int to) {
+    if (from <= to && (from < 0 || to > length)) {
+      throw new ArrayIndexOutOfBoundsException(
+          "Array index out of range: " + (from < 0 ? from : to));
+    }
   }
 }

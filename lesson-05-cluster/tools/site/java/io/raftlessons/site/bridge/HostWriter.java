@@ -46,7 +46,9 @@ final class HostWriter {
 
   private static Map<String, Method> corrections() {
     Map<String, Method> corrections = new HashMap<>();
-    for (Method method : Corrections.class.getDeclaredMethods()) {
+    List<Method> methods = new ArrayList<>(List.of(Corrections.class.getDeclaredMethods()));
+    methods.addAll(List.of(CollectionCorrections.class.getDeclaredMethods()));
+    for (Method method : methods) {
       Corrections.Of of = method.getAnnotation(Corrections.Of.class);
       if (of != null) {
         String owner = Type.getInternalName(of.value());
@@ -169,7 +171,7 @@ final class HostWriter {
     if (correction == null) {
       invoke(code, call);
     } else {
-      String owner = Type.getInternalName(Corrections.class);
+      String owner = Type.getInternalName(correction.getDeclaringClass());
       String descriptor = Type.getMethodDescriptor(correction);
       code.visitMethodInsn(INVOKESTATIC, owner, call.name(), descriptor, false);
     }

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.commons.GeneratorAdapter;
@@ -24,17 +23,15 @@ import org.objectweb.asm.tree.ClassNode;
 /**
  * The host on a JVM, on which tests find the interpreter's bugs without a build of TeaVM. It calls
  * the library through method handles, and defines a shell of its own for each student's class.
+ * Unlike in a browser, such a shell cannot override a package-private method.
  */
 final class JvmHost extends ClassLoader implements Host {
   /** Creates hosts that share the calls of one API. */
   static final class Factory implements Supplier<Host> {
-    private static final AtomicInteger SHELL_COUNT = new AtomicInteger();
-
     private final List<Call> calls;
     private final Library library;
     private final ShellWriter shells;
     private final Map<Call, MethodHandle> handles = new ConcurrentHashMap<>();
-    private final Map<Class<?>, Class<?>> baseShells = new ConcurrentHashMap<>();
 
     Factory(CallTable table) {
       calls = table.calls();
@@ -45,16 +42,6 @@ final class JvmHost extends ClassLoader implements Host {
     @Override
     public Host get() {
       return new JvmHost(this);
-    }
-
-    /** Defines a shell in the package of a class, where it can override package-private methods. */
-    private Class<?> defineBeside(Class<?> base) {
-      String name = Type.getInternalName(base) + "$Shell" + SHELL_COUNT.incrementAndGet();
-      try {
-        return lookupIn(base).defineClass(Bytecode.toBytes(shells.write(name, base, List.of())));
-      } catch (IllegalAccessException e) {
-        throw new IllegalStateException(e);
-      }
     }
   }
 
@@ -146,13 +133,9 @@ final class JvmHost extends ClassLoader implements Host {
   }
 
   private static MethodHandles.Lookup lookupIn(Class<?> type) throws IllegalAccessException {
-    return isOfJdk(type)
+    return type.getName().startsWith("java.")
         ? MethodHandles.publicLookup()
         : MethodHandles.privateLookupIn(type, MethodHandles.lookup());
-  }
-
-  private static boolean isOfJdk(Class<?> type) {
-    return type.getName().startsWith("java.");
   }
 
   private static MethodType methodType(String descriptor) {
@@ -166,7 +149,10 @@ final class JvmHost extends ClassLoader implements Host {
   @Override
   public Class<?> define(StudentClass type) {
     String name = type.binaryName().replace('.', '/');
-    ClassNode node = type.isInterface() ? emptyInterface(name, type) : shell(name, type);
+    ClassNode node =
+        type.isInterface()
+            ? emptyInterface(name, type)
+            : shared.shells.write(name, type.superclass(), type.interfaces());
     if (name.contains("$")) {
       // As a local class, it has a simple name without needing its enclosing class.
       node.visitOuterClass("java/lang/Object", null, null);
@@ -208,13 +194,5 @@ final class JvmHost extends ClassLoader implements Host {
         V17, ACC_PUBLIC | ACC_INTERFACE | ACC_ABSTRACT, name, null, "java/lang/Object", null);
     type.interfaces().forEach(each -> node.interfaces.add(Type.getInternalName(each)));
     return node;
-  }
-
-  private ClassNode shell(String name, StudentClass type) {
-    Class<?> parent = type.superclass();
-    if (!isOfJdk(parent) && parent.getClassLoader() != this) {
-      parent = shared.baseShells.computeIfAbsent(parent, shared::defineBeside);
-    }
-    return shared.shells.write(name, parent, type.interfaces());
   }
 }

@@ -32,6 +32,8 @@ final class Failures {
       return new ArithmeticException("/ by zero");
     } else if (text.contains("TypeError")) {
       return text.contains("null") ? new NullPointerException() : new ClassCastException();
+    } else if (text.contains("array length: -")) {
+      return new NegativeArraySizeException();
     } else if (text.contains("array length") || text.contains("allocation")) {
       return new OutOfMemoryError("Java heap space");
     }

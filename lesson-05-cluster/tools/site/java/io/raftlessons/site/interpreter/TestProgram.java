@@ -21,7 +21,15 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
   private static final StudentCompiler COMPILER = new StudentCompiler(API.signatures());
 
   private static final List<String> WRITTEN_BY_HAND =
-      List.of("classes", "records", "lambdas", "exceptions", "values", "library", "collections");
+      List.of(
+          "classes",
+          "records",
+          "lambdas",
+          "exceptions",
+          "values",
+          "library",
+          "collections",
+          "streams");
 
   /** The number of random programs. {@code -Dinterpreter.seeds=1000} tries more of them. */
   private static final int SEEDS = Integer.getInteger("interpreter.seeds", 25);
