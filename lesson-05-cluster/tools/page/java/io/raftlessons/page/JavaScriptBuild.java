@@ -50,7 +50,8 @@ import org.teavm.vm.TeaVMBuilder;
  *
  * <p>Substitutes replace classes that TeaVM lacks or cannot compile. The substitute for {@code
  * java.util.X} is {@code java.util.X} below a package of substitutes. A class {@code XMethods} only
- * adds or replaces methods of {@code X}, and these methods must not contain lambdas.
+ * adds or replaces methods of {@code X}, and these methods must neither contain lambdas nor join
+ * strings with {@code +}: TeaVM silently miscompiles the copies.
  */
 public final class JavaScriptBuild {
   private final Class<?> entry;

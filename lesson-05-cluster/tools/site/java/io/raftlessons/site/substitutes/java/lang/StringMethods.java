@@ -27,7 +27,9 @@ class StringMethods {
       int present = line.length() - line.stripLeading().length();
       indented
           .append(
-              blanks >= 0 ? " ".repeat(blanks) + line : line.substring(-Math.max(blanks, -present)))
+              blanks >= 0
+                  ? " ".repeat(blanks).concat(line)
+                  : line.substring(-Math.max(blanks, -present)))
           .append('\n');
     }
     return indented.toString();

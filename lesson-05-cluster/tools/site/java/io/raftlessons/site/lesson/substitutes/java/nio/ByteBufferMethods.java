@@ -7,7 +7,7 @@ class ByteBufferMethods {
   public ByteBuffer slice(int index, int length) {
     ByteBuffer buffer = (ByteBuffer) (Object) this;
     if (index < 0 || length < 0 || length > buffer.limit() - index) {
-      throw new IndexOutOfBoundsException(length + " bytes at " + index);
+      throw new IndexOutOfBoundsException(String.format("%d bytes at %d", length, index));
     }
     return buffer.duplicate().position(index).limit(index + length).slice();
   }
