@@ -272,7 +272,7 @@ public abstract class SimulationSuite {
   }
 
   /** Returns the hashes of the first seeds. Equal hashes mean equal runs. */
-  final List<String> hashes() {
+  public final List<String> hashes() {
     if (hashes == null) {
       hashes = new ArrayList<>();
       for (long seed = 1; seed <= COMPARED_SEEDS; seed++) {
