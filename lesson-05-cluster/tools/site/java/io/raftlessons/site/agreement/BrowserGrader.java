@@ -69,7 +69,8 @@ final class BrowserGrader implements AutoCloseable {
     return Json.text(Map.of("passed", false, "report", report));
   }
 
-  private String call(String worker, String function, Object... arguments) {
+  /** Calls a function of a program, and returns its result. */
+  String call(String worker, String function, Object... arguments) {
     return (String)
         page.evaluate(
             "([worker, name, args]) => callWorker(worker, name, args)",

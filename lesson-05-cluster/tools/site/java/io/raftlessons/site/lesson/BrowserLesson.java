@@ -123,6 +123,17 @@ public final class BrowserLesson {
   }
 
   /**
+   * Returns the hashes of the simulation's first seeds, for a test. They equal the lesson's golden
+   * file only if the browser makes the same runs as a JVM, event for event.
+   */
+  @JSExport
+  public static String hashes() {
+    play = null;
+    StudentServers.restart();
+    return Json.text(LessonCode.simulation().hashes());
+  }
+
+  /**
    * Returns the answer to a request of the play page. Without loaded files, the reference plays.
    */
   @JSExport
