@@ -18,6 +18,9 @@ class Editor {
       lineNumbers: true,
       lineWrapping: true,
       indentUnit: 2,
+      tabSize: 2,
+      // The list of errors takes up to this many pixels from the editor, and must not hide the cursor.
+      cursorScrollMargin: 64,
       matchBrackets: true,
       autoCloseBrackets: true,
       continueComments: {continueLineComment: false},
@@ -29,7 +32,6 @@ class Editor {
         'Ctrl-Space': view => completion.show(view),
         'Esc': () => $('splitter').focus(),
       },
-      tabSize: 2,
     });
     this.view.on('inputRead', (view, change) => completion.afterTyping(view, change.text.join('\n')));
     this.view.on('renderLine', (view, line, element) => {
@@ -76,7 +78,7 @@ class Editor {
     const body = file.doc.posFromIndex(file.text.indexOf('{', at)).line + 1;
     this.goTo(file, body + 1);
     const {clientHeight} = this.view.getScrollInfo();
-    this.view.scrollTo(null, this.view.heightAtLine(body + 4, 'local') - clientHeight);
+    this.view.scrollTo(null, this.view.heightAtLine(body + 6, 'local') - clientHeight);
   }
 
   /** Returns a button that leads to a line, if the line is in one of the student's files. */
