@@ -23,7 +23,7 @@ public final class Site {
           "docs/setup.md",
           "docs/play.html",
           MANUAL_PAGE,
-          "lesson-01-election/figures/election.svg");
+          "docs/play.svg");
 
   private static final String FRONT_PAGE = "index.html";
 

@@ -72,15 +72,18 @@ class Results {
   show(result, next) {
     this.lastStory = result.story?.play ?? result.red?.find(test => test.play)?.play;
     const tone = result.passed ? 'good' : result.red?.length || result.story ? 'bad' : '';
-    const notes = (result.notes ?? []).filter(note => !(next && note.startsWith('Next:')));
-    this.say(tone, result.headline,
+    // The buttons of the next task and of a failed test say what to do next.
+    const notes = (result.notes ?? []).filter(note => !((next || result.red?.length) && note.startsWith('Next: exercise')));
+    const [firstFailure, ...otherFailures] = this.#failures(result);
+    this.say(tone, result.headline.replace(/\s+[\d.]+ s$/, ''),
       next && el('p', {},
         el('a', {className: 'button primary to-text', href: `#${next.anchor}`}, `Next: ${next.label} ${next.title}`), ' ',
         this.bench.selected.methods.length > 0 && button('Compare with our solution', () => panel.show('solution'))),
-      el('div', {id: 'story'}, result.story && this.#story(result.story)),
-      this.#failures(result),
       notes.map(note => el('p', {className: 'lines'}, withCommands(note, this.bench))),
+      firstFailure,
       this.#printed(result),
+      el('div', {id: 'story'}, result.story && this.#story(result.story)),
+      otherFailures,
       this.#rows(result),
       el('details', {}, el('summary', {}, 'The report as ./lab prints it'), el('pre', {}, result.report.join('\n'))));
   }
@@ -88,8 +91,6 @@ class Results {
   /** Adds the story that was found after the verdict. @param {Story} story */
   addStory(story) {
     this.lastStory = story.play ?? this.lastStory;
-    // The story stands below the first failed test, so that the text that the student reads stays.
-    $('panel-result').querySelector('.red')?.after($('story'));
     fill($('story'), this.#story(story));
     announce('A story shows how your servers break a rule.');
   }
@@ -127,7 +128,7 @@ class Results {
   }
 
   #printed({printed = []}) {
-    return printed.length > 0 && el('section', {}, el('h3', {}, 'Your code printed'), el('pre', {className: 'printed'}, printed.join('\n')));
+    return printed.length > 0 && el('section', {}, el('h3', {}, 'Your code printed'), el('pre', {className: 'printed', tabIndex: 0}, printed.join('\n')));
   }
 
   #rows({rows = [], points}) {

@@ -36,7 +36,8 @@ class Runner {
 
   /** @param {string} args the arguments of ./lab, such as "1.2", or "" for all tasks */
   async run(args) {
-    this.grader.stop();
+    // Stopping ends the worker. A check that is still loading must not cost the warm one.
+    if (this.busy) this.grader.stop();
     const run = ++this.#latest;
     const current = () => run === this.#latest;
     this.results.fade();

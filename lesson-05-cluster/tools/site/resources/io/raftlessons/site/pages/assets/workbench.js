@@ -139,7 +139,8 @@ class Workbench {
       const [{errors}] = await Promise.all([this.runner.load(() => !this.runner.busy), this.completion.load()]);
       if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(errors);
     } catch (failure) {
-      if (!(failure instanceof Stopped)) fill($('errors'), el('li', {}, `Your code could not be checked. ${failure.message}`));
+      if (failure instanceof Stopped) this.#checkLater();
+      else fill($('errors'), el('li', {}, `Your code could not be checked. ${failure.message}`));
     } finally {
       this.#checking = false;
       $('workbench').dataset.checked = '';
