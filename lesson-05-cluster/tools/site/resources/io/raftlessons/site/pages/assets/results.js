@@ -63,15 +63,15 @@ class Results {
 
   /** Shows the verdict on the tests that have ended, while others still run. @param {Result} result */
   showFirst(result) {
-    const failed = result.red?.length > 0;
-    const headline = this.bench.program === 'raft' ? 'The next stage is running.' : 'Rules and scenarios pass. The long runs follow.';
-    this.say(failed ? 'bad' : '', failed ? result.headline : headline, this.#failures(result), this.#rows(result), this.#printed(result));
+    this.say(result.red?.length ? 'bad' : '', result.headline, this.#failures(result), this.#rows(result), this.#printed(result));
   }
 
   /** @param {Result} result @param {Task} [next] the task to which the student can go on */
   show(result, next) {
     this.lastStory = result.story?.play ?? result.red?.find(test => test.play)?.play;
-    const tone = result.passed ? 'good' : result.red?.length || result.story ? 'bad' : '';
+    // A lesson passes although some of its exercises are not started.
+    const complete = result.passed && result.points === result.max;
+    const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The buttons of the next task and of a failed test say what to do next.
     const notes = (result.notes ?? []).filter(note => !((next || result.red?.length) && note.startsWith('Next: exercise')));
     const [firstFailure, ...otherFailures] = this.#failures(result);

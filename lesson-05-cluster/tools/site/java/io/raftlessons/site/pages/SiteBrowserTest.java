@@ -1,0 +1,306 @@
+package io.raftlessons.site.pages;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.FrameLocator;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.FilePayload;
+import io.raftlessons.browser.Chromium;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.Starter;
+import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.site.SiteFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Uses the built site from disk, as a student does. The site must contain the programs {@code
+ * compiler}, {@code lesson-1} and {@code raft}.
+ */
+@Tag("slow")
+class SiteBrowserTest {
+  private static final String LESSON = "lesson-01-election/index.html";
+  private static final String EMPTY_PAGE = Addresses.of(Addresses.EMPTY_PAGE);
+  private static final double TIMEOUT_MILLIS = 90_000;
+
+  private static Chromium chromium;
+
+  /** Errors of scripts, violations of the security policy, and requests to other hosts. */
+  private final List<String> problems = new ArrayList<>();
+
+  private BrowserContext context;
+  private Page page;
+
+  @BeforeAll
+  static void startBrowser() {
+    assertThat(SiteFiles.SITE.resolve("programs/raft.js"))
+        .as("Build the site first: ./mvnw -q -Psite test")
+        .exists();
+    PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
+    chromium = Chromium.start();
+  }
+
+  @AfterAll
+  static void closeBrowser() {
+    chromium.close();
+  }
+
+  @BeforeEach
+  void openWindow() {
+    context = chromium.newContext(ColorScheme.LIGHT, 1440, 900);
+    context.setDefaultTimeout(TIMEOUT_MILLIS);
+    context.onWebError(error -> problems.add(error.error()));
+    context.onConsoleMessage(
+        message -> {
+          if (message.type().equals("error")) {
+            problems.add(message.text());
+          }
+        });
+    context.onRequest(
+        request -> {
+          if (!request.url().matches("(?s)(file|blob|data):.*")) {
+            problems.add("request to " + request.url());
+          }
+        });
+    page = context.newPage();
+  }
+
+  @AfterEach
+  void pageHadNoProblem() {
+    context.close();
+    assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void studentWritesAnExerciseWithCompletionErrorsHintsAndPrints() throws IOException {
+    open(page, "index.html");
+    click("the first exercise");
+    click("Add the methods to your file");
+    assertThat(page.locator("#editor")).containsText("super.deadline(step)");
+    click("Run 1.1");
+    assertThat(verdict()).hasText("Exercise 1.1 is not written yet.");
+
+    click("Go to the method");
+    page.keyboard().type("step.role().na");
+    assertThat(page.locator(".CodeMirror-hint").first()).containsText("name()");
+    page.keyboard().press("Enter");
+    page.keyboard().type("; config.electionT");
+    assertThat(page.locator("#documentation")).containsText("electionTimeout");
+    page.keyboard().press("Escape");
+    assertThat(page.locator("#errors")).containsText("MyElection.java:");
+    assertThat(page.locator(".error-line").first()).containsText("step.role().name();");
+
+    click("Hints");
+    click("Show the first hint");
+    assertThat(page.locator("#panel-hints h2")).hasText(new String[] {"Hint 1 of 3"});
+    click("Solution");
+    assertThat(page.locator("#panel-solution")).not().containsText("nextLong");
+
+    String print = "System.out.println(\"<b>reset</b>\");";
+    write(solved("timeout = minimum + random.nextLong(minimum);", "timeout = minimum; " + print));
+    page.keyboard().press("Control+Enter");
+    assertThat(verdict()).hasText("1.1 is not right yet.");
+    assertThat(page.locator(".printed")).containsText("<b>reset</b>");
+
+    write(solved());
+    page.keyboard().press("Control+Enter");
+    assertThat(verdict()).hasText("1.1 is right.");
+    click("Compare with our solution");
+    assertThat(page.locator("#panel-solution")).containsText("nextLong");
+    open(page, "index.html");
+    assertThat(page.locator("[data-task='1.1']")).hasAttribute("data-state", "passed");
+  }
+
+  @Test
+  void endlessLoopAndStopLeaveThePageUsableAndAStoryOpensInTheDiagram() throws IOException {
+    open(page, LESSON + "#task-1.3");
+    write(solved("step.voteFor(candidate);", "while (step.currentTerm() > 0) {}"));
+    click("Run 1.3");
+    assertThat(page.locator(".red").first()).containsText("not finished after");
+    page.locator(".red .place").first().click();
+    assertThat(page.locator("#editor textarea")).isFocused();
+
+    write(solved());
+    click("Run the lesson");
+    assertThat(verdict()).containsText("Running the long tests");
+    click("Stop");
+    assertThat(page.locator("#panel-result")).containsText("You stopped the run");
+
+    write(solved("!again && !step.votedFor().isEmpty()", "step.currentTerm() < 0"));
+    click("Run 1.3");
+    click("Open it in the diagram");
+    assertThat(diagram().locator("#cards")).containsText("because it stopped");
+    click("Back to the code");
+    click("scenario: split vote");
+    click("Open the trace");
+    assertThat(diagram().locator("h1")).containsText("stopped");
+    click("Back to the code");
+    assertThat(page.locator("#viewer")).isHidden();
+  }
+
+  @Test
+  void emptyPageTellsAStoryAndPassesAStage() throws IOException {
+    Path plain =
+        Lesson.all()
+            .get(1)
+            .directory()
+            .resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
+    String right = Files.readString(plain).replace("PlainRaft", "MyRaft");
+    open(page, EMPTY_PAGE);
+    write(replaced(right, "votedFor == NOBODY || votedFor == from", "true"));
+    click("Run stage 1");
+    click("Open it in the diagram");
+    assertThat(diagram().locator("#alarm")).not().isEmpty();
+    click("Back to the code");
+
+    write(right);
+    page.keyboard().press("Control+Enter");
+    assertThat(page.locator("a[data-task='1']")).hasAttribute("data-state", "passed");
+  }
+
+  @Test
+  void workSurvivesUploadsResetReloadAndASecondTab() throws IOException {
+    String text = solved() + "// Größe\n";
+    String windows = text.replace("\n", "\r\n");
+    open(page, LESSON);
+    page.click("#open-files");
+    for (byte[] file :
+        List.of(
+            ("\uFEFF" + windows).getBytes(UTF_8),
+            windows.getBytes(UTF_16),
+            text.getBytes(UTF_16LE),
+            text.getBytes(ISO_8859_1))) {
+      click("Reset");
+      upload("MyElection (1).java", file, "is in the editor");
+      assertThat(download()).isEqualTo(text);
+    }
+    upload("notes.txt", "no Java".getBytes(UTF_8), "does not contain a class of this page");
+    click("Reset");
+    assertThat(download()).isEqualTo(Starter.of(part()));
+    page.reload();
+    page.click("#open-files");
+    click("Restore");
+    page.reload();
+
+    Page other = context.newPage();
+    open(other, LESSON);
+    other.click("#editor");
+    other.keyboard().press("Control+End");
+    other.keyboard().insertText("// other tab");
+    assertThat(page.locator("#notice")).containsText("Another tab has changed MyElection.java");
+    page.click("#open-files");
+    assertThat(download()).isEqualTo(text + "// other tab");
+  }
+
+  @Test
+  void pageSaysSoIfTheBrowserRefusesToSave() {
+    context.addInitScript("Storage.prototype.setItem = () => { throw new Error('full'); }");
+    open(page, LESSON);
+    write("class MyElection {}");
+    assertThat(page.locator("#notice")).containsText("does not save your work");
+    page.keyboard().press("Escape");
+    assertThat(page.locator("#editor textarea")).not().isFocused();
+  }
+
+  @Test
+  void watchdogEndsASilentWorkerAndTheNextCallGetsANewOne() {
+    open(page, LESSON);
+    Object results =
+        page.evaluate(
+            """
+            async () => {
+              const script = 'onmessage = ({data}) => { while (data.name === "spin"); postMessage({result: "alive"}); }';
+              packedFiles.set('spinner', {content: Promise.resolve(new Blob([script]))});
+              const program = new Program('spinner', 2);
+              const stuck = await program.call('spin', []).catch(failure => failure.message);
+              program.patience = 60;
+              return [stuck, await program.call('answer', [])];
+            }""");
+    assertThat(results).isEqualTo(List.of("There was no progress for 2 s.", "alive"));
+  }
+
+  @Test
+  void phoneShowsOneChapterOrTheCodeWithoutScrollingSideways() {
+    page.setViewportSize(375, 700);
+    open(page, "lesson-02-replication/index.html");
+    click("2.3 Commit");
+    assertThat(page.locator("h1:visible")).hasText("2.3 Commit: when is a command safe?");
+    open(page, LESSON);
+    assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(375);
+    assertThat(page.locator("#editor")).isHidden();
+    click("Show a hint");
+    assertThat(page.locator("#panel-hints h2")).isVisible();
+    click("Text");
+    assertThat(page.locator("#editor")).isHidden();
+  }
+
+  private static StudentPart part() throws IOException {
+    return StudentPart.of(Lesson.all().get(0)).get(0);
+  }
+
+  private static String solved() throws IOException {
+    return Starter.solved(part(), exercise -> true);
+  }
+
+  /** Returns the solution of lesson 1 with a mistake. */
+  private static String solved(String right, String wrong) throws IOException {
+    return replaced(solved(), right, wrong);
+  }
+
+  private static String replaced(String text, String right, String wrong) {
+    assertThat(text).containsOnlyOnce(right);
+    return text.replace(right, wrong);
+  }
+
+  private static void open(Page tab, String address) {
+    tab.navigate(SiteFiles.SITE.toAbsolutePath().toUri() + address);
+  }
+
+  /** Clicks the first visible control with this text. */
+  private void click(String label) {
+    page.locator(":is(a, button, summary):visible:text-is('" + label + "')").first().click();
+  }
+
+  /** Replaces the text of the editor, as pasting does. */
+  private void write(String text) {
+    page.click("#editor");
+    page.keyboard().press("Control+a");
+    page.keyboard().insertText(text);
+  }
+
+  private Locator verdict() {
+    return page.locator("#panel-result:not(.outdated) .verdict");
+  }
+
+  private FrameLocator diagram() {
+    return page.frameLocator("#viewer iframe");
+  }
+
+  private void upload(String name, byte[] content, String expectedMessage) {
+    page.waitForFileChooser(() -> page.click("#upload"))
+        .setFiles(new FilePayload(name, "text/plain", content));
+    assertThat(page.locator("#files-message")).containsText(expectedMessage);
+  }
+
+  private String download() throws IOException {
+    return Files.readString(page.waitForDownload(() -> click("Download")).path());
+  }
+}
