@@ -248,6 +248,11 @@ class SiteBrowserTest {
     assertThat(page.locator("#editor")).isHidden();
     click("Show a hint");
     assertThat(page.locator("#panel-hints h2")).isVisible();
+    click("1.3");
+    click("Text");
+    page.click("[data-write='1.2']");
+    click("1.3"); // the address does not change
+    assertThat(page.locator("#run")).hasText("Run 1.3");
     click("Text");
     assertThat(page.locator("#editor")).isHidden();
   }

@@ -28,7 +28,7 @@ class SiteTest {
   private static final Pattern LOADED_FROM_ELSEWHERE =
       Pattern.compile("<(?:img|source|link|script|iframe)\\s[^>]*?=\"((?:https?:)?//[^\"]*)");
 
-  @TempDir private static Path directory;
+  @TempDir static Path directory;
 
   /** The HTML of each page without the code of its scripts, by the page's address. */
   private static final Map<String, String> PAGES = new TreeMap<>();

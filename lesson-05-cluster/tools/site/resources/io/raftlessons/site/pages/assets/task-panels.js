@@ -98,7 +98,7 @@ class TaskPanels {
       task.hints.slice(0, seen).map((hint, index) => el('section', {tabIndex: -1},
         el('h2', {}, `Hint ${index + 1} of ${task.hints.length}`),
         // A hint is wrapped for a terminal. A line that begins an item or a method keeps its break.
-        el('p', {className: 'lines'}, hint.replace(/\n(?! *\* |\w+: |See ) */g, ' ')))),
+        el('p', {className: 'lines'}, hint.replace(/\n(?! *\* |\w+: |See ) */g, ' ').replace(/^( *)\* /gm, '$1• ')))),
       seen < task.hints.length && el('p', {}, button(seen ? 'Show the next hint' : 'Show the first hint', () => this.nextHint())),
     ];
   }

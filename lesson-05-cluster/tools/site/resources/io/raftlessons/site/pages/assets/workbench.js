@@ -1,6 +1,9 @@
 // Connects the parts of the workbench, and offers the actions that its buttons and the text use.
 'use strict';
 
+/** Returns whether the page was opened anew, and not by Reload or Back. */
+const cameByLink = () => performance.getEntriesByType('navigation')[0]?.type === 'navigate';
+
 class Workbench {
   /** The pause in typing after which the files are checked. */
   static CHECK_DELAY_MILLIS = 500;
@@ -204,7 +207,8 @@ class Workbench {
 
   /** Selects the task that the address names, or else one of the chapter that the reader sees. */
   #followAddress() {
-    const named = this.tasks.find(task => `#${task.anchor}` === location.hash);
+    // After a reload, the address may name a task that the student has left by a button.
+    const named = this.selected || cameByLink() ? this.tasks.find(task => `#${task.anchor}` === location.hash) : undefined;
     const article = $(location.hash.slice(1))?.closest('article') ?? shownArticle();
     const ofChapter = this.tasks.filter(task => task.article === article.id);
     const candidates = ofChapter.length ? ofChapter : this.tasks;
@@ -238,7 +242,11 @@ class Workbench {
       this.#showView('code');
       this.editor.view.focus();
     };
-    addEventListener('click', ({target}) => target.closest?.('.to-text, .top a') && this.#showView('text'));
+    addEventListener('click', ({target}) => {
+      if (target.closest('.to-text, .top a')) this.#showView('text');
+      // A link to the present address causes no hashchange.
+      if (target.closest('a')?.href === location.href) this.#followAddress();
+    });
     addEventListener('hashchange', () => this.#followAddress());
     addEventListener('beforeunload', event => this.files.some(file => file.unsaved) && event.preventDefault());
     addEventListener('keydown', event => {
@@ -256,6 +264,6 @@ const workbench = new Workbench(JSON.parse($('workbench-data').textContent));
 // The programs load behind the text and its pictures.
 addEventListener('load', () => {
   // The buttons of the commands have moved the text, so the browser's own jump may have missed.
-  if (performance.getEntriesByType('navigation')[0]?.type === 'navigate') $(location.hash.slice(1))?.scrollIntoView();
+  if (cameByLink()) $(location.hash.slice(1))?.scrollIntoView();
   workbench.check();
 });
