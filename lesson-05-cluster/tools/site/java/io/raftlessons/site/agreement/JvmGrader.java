@@ -57,6 +57,7 @@ final class JvmGrader implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-Dfile.encoding=UTF-8",
                 "-Dline.separator=\n",
+                "-Dtest.seconds=60",
                 "-Dsim.log=WARN",
                 "-cp",
                 System.getProperty("java.class.path"),

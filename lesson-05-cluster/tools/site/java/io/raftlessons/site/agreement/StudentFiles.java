@@ -50,6 +50,31 @@ public final class StudentFiles {
     return files;
   }
 
+  /**
+   * Returns the solution, in which the methods of an exercise do nothing. Such a file makes many
+   * assertions fail that no known bug reaches.
+   */
+  public Map<String, String> withEmpty(Assignment exercise) throws IOException {
+    Map<String, String> files = solution();
+    for (ExerciseMethod method : exercise.methods()) {
+      String solution = String.join("\n", method.solution());
+      String head = solution.substring(0, solution.indexOf(" {\n", solution.indexOf("@Override")));
+      String empty = head + " {\n    return" + nothing(head, method.name()) + ";\n  }";
+      files.computeIfPresent(method.part().file(), (path, text) -> text.replace(solution, empty));
+    }
+    return files;
+  }
+
+  /** Returns what follows {@code return} in an empty method. */
+  private static String nothing(String declaration, String name) {
+    return switch (declaration.replaceFirst("(?s).* (\\S+) " + name + "\\(.*", "$1")) {
+      case "void" -> "";
+      case "boolean" -> " false";
+      case "long", "int" -> " 0";
+      default -> " null";
+    };
+  }
+
   /** Returns the known bugs that change a method of an exercise. */
   public List<Bug> bugs() throws IOException {
     List<Bug> bugs = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.raftlessons.site.agreement;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.Bug;
+import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ public final class Submissions {
     this.all = all;
   }
 
-  /** Returns the starter, the solution, the written submissions and the known bugs. */
+  /** Returns the starter, the solution, the written submissions, empty methods and known bugs. */
   public List<Submission> ofLesson(Lesson lesson) throws IOException {
     StudentFiles files = new StudentFiles(lesson);
     List<Submission> chosen = new ArrayList<>();
@@ -53,6 +54,11 @@ public final class Submissions {
       Map<String, String> texts = files.solution();
       texts.putAll(read(directory));
       chosen.add(written(directory, texts, FEW_SEEDS));
+    }
+    for (Assignment exercise : Assignment.of(lesson)) {
+      String id = exercise.id();
+      chosen.add(
+          new Submission("empty " + id, files.withEmpty(exercise), id + NO_LONG_RUNS, false));
     }
     List<Bug> bugs = files.bugs();
     for (int i = 0; i < bugs.size(); i++) {
