@@ -66,7 +66,11 @@ class AgreementTest {
         Verdict expected = Verdict.parse(jvm.result(i), !emptyPage);
         Verdict actual = Verdict.parse(results.get(i).json(), !emptyPage);
         print(submission, expected, actual, results.get(i).nanos());
-        compare(softly, submission, expected, actual);
+        if (actual.hasOwnWords()) {
+          compare(softly, submission, expected.withoutMessages(), actual.withoutMessages());
+        } else {
+          compare(softly, submission, expected, actual);
+        }
       }
     }
     softly.assertAll();
@@ -100,7 +104,7 @@ class AgreementTest {
         jvm.summary(),
         browser.summary(),
         "%.1f s".formatted(nanos / 1e9),
-        jvm.equals(browser) ? "equal" : "DIFFERENT");
+        jvm.equals(browser) ? "equal" : browser.hasOwnWords() ? "own words for null" : "DIFFERENT");
   }
 
   private static void compare(

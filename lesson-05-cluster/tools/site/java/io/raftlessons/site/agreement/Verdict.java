@@ -1,5 +1,6 @@
 package io.raftlessons.site.agreement;
 
+import io.raftlessons.site.lesson.NullFailures;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -33,6 +34,17 @@ record Verdict(boolean passed, List<String> report, List<String> red) {
       }
     }
     return new Verdict(result.path("passed").asBoolean(), report, red);
+  }
+
+  /** Returns whether the browser has its own words for a null in the course's code. */
+  boolean hasOwnWords() {
+    return red.stream().anyMatch(test -> test.contains(NullFailures.MESSAGE));
+  }
+
+  /** Returns the verdict with only the first line of the report and the ids of the red tests. */
+  Verdict withoutMessages() {
+    List<String> ids = red.stream().map(test -> test.substring(0, test.indexOf(": "))).toList();
+    return new Verdict(passed, report.subList(0, 1), ids);
   }
 
   /** Returns a few words for a table. */

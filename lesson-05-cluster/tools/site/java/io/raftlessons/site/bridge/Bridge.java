@@ -23,6 +23,7 @@ public final class Bridge {
     CallTable table = new CallTable(api);
     List<ClassNode> classes = new ArrayList<>(List.of(HostWriter.hosts(), HostWriter.host(table)));
     classes.add(TreeMapPatch.patched());
+    classes.add(ImmutableListPatch.patched());
     ShellWriter shells = new ShellWriter(table);
     for (Class<?> base : table.bases()) {
       String name = HostWriter.shellOf(Type.getInternalName(base));

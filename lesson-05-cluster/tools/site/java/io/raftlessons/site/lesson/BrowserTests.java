@@ -83,7 +83,7 @@ public final class BrowserTests {
       }
     }
     GradeProgress.testEnds();
-    return tally.grade();
+    return NullFailures.reworded(tally.grade());
   }
 
   private static @Nullable Throwable failureOf(GradedTest test, int number, TestTally tally) {

@@ -7,7 +7,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** A future for one thread. It has only the methods that the servers and the graded tests call. */
-public final class CompletableFuture<T> {
+public final class CompletableFuture<T> implements Future<T> {
   private final List<Runnable> callbacks = new ArrayList<>();
   private boolean done;
   private T value;
@@ -21,6 +21,7 @@ public final class CompletableFuture<T> {
     return end(null, reason);
   }
 
+  @Override
   public boolean isDone() {
     return done;
   }
