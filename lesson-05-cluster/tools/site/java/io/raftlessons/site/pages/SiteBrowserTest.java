@@ -28,14 +28,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Uses the built site from disk, as a student does. The site must contain the programs {@code
  * compiler}, {@code lesson-1} and {@code raft}.
  */
-@Tag("slow")
 class SiteBrowserTest {
   private static final String LESSON = "lesson-01-election/index.html";
   private static final String EMPTY_PAGE = Addresses.of(Addresses.EMPTY_PAGE);
