@@ -136,6 +136,9 @@ final class PlayedServer implements Server {
     private void step(Object input, Runnable call) {
       sent.clear();
       done.clear();
+      if (input.equals("start")) {
+        done.add("starts: term " + term); // the page recognizes a start by this label
+      }
       String before = role;
       try {
         call.run();

@@ -2,12 +2,24 @@ package io.raftlessons.emptypage.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.script.CommandRun;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StoryPlayTest {
+  /** The page would describe a first step without this label as a timeout. */
+  @Test
+  void firstStepOfAServerIsLabelledAsItsStart() {
+    StoryPlay play = new StoryPlay(PlainRaft::new, Goal.REPLICATION);
+    PlayAnswers answers = new PlayAnswers((lesson, bug) -> Optional.of(play));
+
+    assertThat(answers.answer(play.lesson() + " free\ncluster s0 s1 s2"))
+        .contains("starts: term 0");
+  }
+
   @Test
   void runningTimeTicksTheServersUntilACrashedLeaderIsReplaced() {
     StoryPlay play = new StoryPlay(PlainRaft::new, Goal.REPLICATION);
