@@ -32,9 +32,9 @@ final class Failures {
       return new ArithmeticException("/ by zero");
     } else if (text.contains("TypeError")) {
       return text.contains("null") ? new NullPointerException() : new ClassCastException();
-    } else if (text.contains("array length: -")) {
+    } else if (text.contains("array length")) {
       return new NegativeArraySizeException();
-    } else if (text.contains("array length") || text.contains("allocation")) {
+    } else if (text.contains("allocation")) {
       return new OutOfMemoryError("Java heap space");
     }
     return failure;
