@@ -74,16 +74,20 @@ class Results {
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The buttons of the next task and of a failed test say what to do next.
     const notes = (result.notes ?? []).filter(note => !((next || result.red?.length) && note.startsWith('Next: exercise')));
+    // There may be a warning for each other exercise, and they must not hide the first failure.
+    const isWarning = note => note.startsWith('warning:');
+    const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));
     const [firstFailure, ...otherFailures] = this.#failures(result);
     this.say(tone, result.headline.replace(/\s+[\d.]+ s$/, ''),
       next && el('p', {},
         el('a', {className: 'button primary to-text', href: `#${next.anchor}`}, `Next: ${next.label} ${next.title}`), ' ',
         this.bench.selected.methods.length > 0 && button('Compare with our solution', () => panel.show('solution'))),
-      notes.map(note => el('p', {className: 'lines'}, withCommands(note, this.bench))),
+      notes.filter(note => !isWarning(note)).map(paragraph),
       firstFailure,
       this.#printed(result),
       el('div', {id: 'story'}, result.story && this.#story(result.story)),
       otherFailures,
+      notes.filter(isWarning).map(paragraph),
       this.#rows(result),
       el('details', {}, el('summary', {}, 'The report as ./lab prints it'), el('pre', {}, result.report.join('\n'))));
   }
