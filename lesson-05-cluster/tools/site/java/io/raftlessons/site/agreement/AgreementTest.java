@@ -104,7 +104,7 @@ class AgreementTest {
         jvm.summary(),
         browser.summary(),
         "%.1f s".formatted(nanos / 1e9),
-        jvm.equals(browser) ? "equal" : browser.hasOwnWords() ? "own words for null" : "DIFFERENT");
+        jvm.equals(browser) ? "equal" : browser.hasOwnWords() ? "other words" : "DIFFERENT");
   }
 
   private static void compare(

@@ -3,6 +3,7 @@ package io.raftlessons.site.agreement;
 import io.raftlessons.site.lesson.NullFailures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -13,6 +14,10 @@ import tools.jackson.databind.json.JsonMapper;
  * @param red each failed test with its message. The report has room for only a few of them
  */
 record Verdict(boolean passed, List<String> report, List<String> red) {
+  /** Matches a failure that ends with the name of an exception, without a line of the student. */
+  private static final Pattern BARE_EXCEPTION =
+      Pattern.compile("\\s(IndexOutOfBounds|NoSuchElement)Exception$");
+
   /**
    * Reads the result of a program's function {@code grade}, or of {@link JvmGrader}.
    *
@@ -36,9 +41,14 @@ record Verdict(boolean passed, List<String> report, List<String> red) {
     return new Verdict(result.path("passed").asBoolean(), report, red);
   }
 
-  /** Returns whether the browser has its own words for a null in the course's code. */
+  /**
+   * Returns whether an exception in the course's code, and not in the student's, has failed a test.
+   * The browser has its own words for a null there, and TeaVM's library gives no message.
+   */
   boolean hasOwnWords() {
-    return red.stream().anyMatch(test -> test.contains(NullFailures.MESSAGE));
+    return red.stream()
+        .anyMatch(
+            test -> test.contains(NullFailures.MESSAGE) || BARE_EXCEPTION.matcher(test).find());
   }
 
   /** Returns the verdict with only the first line of the report and the ids of the red tests. */
