@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the state machine on its own loop. So a slow state machine cannot keep the server from
- * processing the leader's messages.
+ * Runs the state machine on the apply loop. Unless the host is in direct mode, that loop has its
+ * own thread, so a slow state machine cannot keep the server from processing the leader's messages.
  */
 final class Applier {
   /**
@@ -89,14 +89,20 @@ final class Applier {
   }
 
   private void inOrder(Runnable task) {
-    loop.execute(
-        () -> {
-          if (part == null) {
-            task.run();
-          } else {
-            behindPart.add(task);
-          }
-        });
+    loop.execute(() -> runBehindPart(task));
+  }
+
+  /** Works like {@link #inOrder} for a task that reads a snapshot. */
+  private void inOrderBlocking(Runnable task) {
+    loop.executeBlocking(() -> runBehindPart(task));
+  }
+
+  private void runBehindPart(Runnable task) {
+    if (part == null) {
+      task.run();
+    } else {
+      behindPart.add(task);
+    }
   }
 
   private void applyNow(List<Entry> entries) {
@@ -163,7 +169,7 @@ final class Applier {
   }
 
   private void endPart(MachineRestore state, boolean more) {
-    loop.execute(
+    loop.executeBlocking(
         () -> {
           Entry kept = part;
           if (ended || kept == null) {
@@ -247,7 +253,7 @@ final class Applier {
    * @param then is called on the apply loop if there was no error
    */
   void restore(LogStart at, @Nullable Entry configuration, MachineRestore state, Runnable then) {
-    inOrder(
+    inOrderBlocking(
         () -> {
           if (ended) {
             return;

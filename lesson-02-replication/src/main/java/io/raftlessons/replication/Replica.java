@@ -98,7 +98,7 @@ public final class Replica extends AbstractReplicationNode {
   final ProposalCalls proposals;
   final ClientCalls calls;
   final ReadCalls reads;
-  private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> stopped;
 
   /** Whether the server stopped because its host was closed. */
   private volatile boolean hostClosed;
@@ -121,6 +121,7 @@ public final class Replica extends AbstractReplicationNode {
     raft = driver.raftLoop();
     io = driver.failStop(host.loop("io"));
     apply = driver.failStop(host.loop("apply"));
+    stopped = new ServerFuture<>(host.callbacks(), () -> raft.inLoop() || io.inLoop());
     applier =
         new Applier(apply, machine, batch -> raft.execute(() -> applied(batch)), driver::failSoon);
     proposals =

@@ -66,7 +66,7 @@ public class ServerFuture<T extends @Nullable Object> extends CompletableFuture<
   private void checkCaller() {
     if (!isDone() && onOwnLoop.getAsBoolean()) {
       throw new IllegalStateException(
-          "the state machine, a query or an observer of steps waits for a future of its own server,"
+          "the state machine, a query, an observer of steps or a callback in direct mode waits for a future of its own server,"
               + " which cannot complete before this code returns. Wait on another thread");
     }
   }

@@ -51,14 +51,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Futures complete on the host's callbacks executor, and observers are called there too. On a
  * {@link RealHost}, callbacks run one at a time, in the order in which their futures completed. A
- * callback may call any method of this class, and it may wait for a future of this server. While it
- * waits, the callbacks after it run on another thread. Every observer still gets its events one at
- * a time and in order. At most 256 callbacks can wait at the same time, so a program that waits
- * often should use its own threads for that.
+ * callback may call any method of this class. By default it may also wait for a future of this
+ * server. While it waits, the callbacks after it run on another thread. Every observer still gets
+ * its events one at a time and in order. At most 256 callbacks can wait at the same time, so a
+ * program that waits often should use its own threads for that.
  *
  * <p>Some code of the program runs on the server's own loops: the state machine, the queries of
  * {@link #read(Supplier)}, the stores and the {@link StepObserver}. This code must never wait for a
- * future of this server. If it does, it gets an {@link IllegalStateException}.
+ * future of this server. If it does, it gets an {@link IllegalStateException}. In the {@linkplain
+ * RealHost#direct direct mode}, the same holds for callbacks and observers.
  *
  * <p>Every future completes. After {@link #shutdown}, a call fails with {@link
  * RaftException.Shutdown}. If the server stops by itself, or if its host is closed, all open calls

@@ -21,6 +21,14 @@ public interface EventLoop {
   void execute(Runnable task);
 
   /**
+   * Runs a task that may block for long, in the same order as {@link #execute}. A loop that shares
+   * its thread with the raft loop may run the task on another thread.
+   */
+  default void executeBlocking(Runnable task) {
+    execute(task);
+  }
+
+  /**
    * Runs the task on this loop once, after at least {@code delayNanos}.
    *
    * @param delayNanos nanoseconds; zero or less means as soon as possible

@@ -29,9 +29,10 @@ public interface Host {
   long wallClockMillis();
 
   /**
-   * Returns the executor for callbacks of futures that users received. The executor never runs
-   * callbacks on the raft loop. A callback may wait for another future of the same server only if
-   * the executor can run other callbacks meanwhile, as the one of {@link RealHost} can.
+   * Returns the executor for callbacks of futures that users received. While the server runs, a
+   * callback never runs inside the task that posts it. A callback may wait for another future of
+   * the same server only if the executor can run other callbacks meanwhile, as the one of {@link
+   * RealHost} can unless it is {@link RealHost#direct}.
    */
   Executor callbacks();
 

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * machine {@link #hasFewProcessors}, the loop {@code raft} uses the thread of a {@link
  * GrpcTransport}, so its tasks must not block. Callbacks run one at a time, in the order in which
  * they were posted. If one of them blocks, the following ones run on another thread. All threads
- * are daemons.
+ * are daemons. A host in the {@linkplain #direct direct mode} uses fewer threads.
  *
  * <p>{@link #close} ends the loops and the callbacks, which this host created. The caller owns the
  * transport and the disk, and closes the transport before or after the host.
@@ -36,7 +36,11 @@ public final class RealHost implements Host, AutoCloseable {
   private final @Nullable Disk disk;
 
   private final RandomGenerator random;
-  private final CallbackThreads callbacks;
+  private final CallbackThreads callbackThreads;
+
+  /** The callback threads, or in the direct mode the raft loop. */
+  private final Executor callbacks;
+
   private final Map<String, EventLoop> loops = new TreeMap<>();
 
   /** Closes each loop. */
@@ -51,7 +55,7 @@ public final class RealHost implements Host, AutoCloseable {
 
   /** Creates a host without a disk, for a server whose stores are already open. */
   public RealHost(String name, Transport transport) {
-    this(new SecureRandom().nextLong(), name, transport, null);
+    this(new SecureRandom().nextLong(), name, transport, null, false);
   }
 
   /**
@@ -60,15 +64,44 @@ public final class RealHost implements Host, AutoCloseable {
    * @param name the beginning of the names of its threads
    */
   public RealHost(String name, Transport transport, Disk disk, long seed) {
-    this(seed, name, transport, disk);
+    this(seed, name, transport, disk, false);
   }
 
-  private RealHost(long seed, String name, Transport transport, @Nullable Disk disk) {
+  private RealHost(
+      long seed, String name, Transport transport, @Nullable Disk disk, boolean direct) {
     this.name = name;
     this.transport = transport;
     this.disk = disk;
     random = new SplittableRandom(seed);
-    callbacks = new CallbackThreads(name + "-callbacks");
+    callbackThreads = new CallbackThreads(name + "-callbacks");
+    if (direct) {
+      EventLoop raft = new WatchedLoop(startOnTransport("raft"), startThread("watch"));
+      loops.put("raft", raft);
+      loops.put("apply", new DirectApplyLoop(raft, startThread("apply")));
+      callbacks = new DirectCallbacks(raft, callbackThreads);
+    } else {
+      callbacks = callbackThreads;
+    }
+  }
+
+  /**
+   * Creates a host in the direct mode, for a server whose stores are already open. The state
+   * machine, queries, callbacks and observers run on the raft loop, and that loop uses the thread
+   * of the transport if the transport has one. A command then wakes no other thread than the one
+   * that writes the log.
+   *
+   * <p><b>This code must never block</b>, because the server handles no message meanwhile, and a
+   * leader loses its leadership. Waiting for a future of the server throws an {@link
+   * IllegalStateException}. The host cannot refuse other waits, such as one for {@link
+   * CompletableFuture#allOf}. It logs the stack of a task that holds the loop for more than 200 ms.
+   *
+   * <p>Callbacks run in order, between the steps of the server. They may call the server, and they
+   * may close this host. Snapshots are written and restored on other threads, so they may be large.
+   *
+   * @param name the beginning of the names of its threads
+   */
+  public static RealHost direct(String name, Transport transport) {
+    return new RealHost(new SecureRandom().nextLong(), name, transport, null, true);
   }
 
   /** {@inheritDoc} After {@link #close} a new loop drops all tasks. */
@@ -80,7 +113,12 @@ public final class RealHost implements Host, AutoCloseable {
   }
 
   private EventLoop start(String loop) {
-    if (loop.equals("raft") && hasFewProcessors() && transport instanceof GrpcTransport network) {
+    return loop.equals("raft") && hasFewProcessors() ? startOnTransport(loop) : startThread(loop);
+  }
+
+  /** Starts a loop on the thread of the transport, or on a new one if the transport has none. */
+  private EventLoop startOnTransport(String loop) {
+    if (transport instanceof GrpcTransport network) {
       return startOn(network, loop).orElseGet(() -> startThread(loop));
     }
     return startThread(loop);
@@ -204,7 +242,7 @@ public final class RealHost implements Host, AutoCloseable {
     }
     all.forEach(Runnable::run);
     try {
-      if (!callbacks.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!callbackThreads.close(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("host {}: a callback is still running", name);
       }
     } catch (InterruptedException e) {
