@@ -287,7 +287,7 @@
       <plugin>
         <!-- Checks the format of all sources except the student's. "mvn spotless:apply" formats them. -->
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
-        <configuration><java><includes><include>src/*/java/**/*.java</include><include>support/**/*.java</include><include>tools/**/*.java</include></includes><excludes><exclude>src/exercise/**</exclude></excludes><googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat></java></configuration>
+        <configuration><java><includes><include>src/*/java/**/*.java</include><include>support/**/*.java</include><include>tools/**/*.java</include><include>benchmark/src/**/*.java</include></includes><excludes><exclude>src/exercise/**</exclude></excludes><googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat></java></configuration>
         <executions><execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
       <plugin>
@@ -554,6 +554,12 @@
         <surefire.timeout>0</surefire.timeout>
         <test.jit/>
       </properties>
+    </profile>
+    <profile>
+      <!-- mvn -q -Pcompare -pl lesson-04-snapshots/benchmark -am package
+           Adds the program that compares this Raft with other libraries. The script lesson-04-snapshots/benchmark/run builds and starts it. -->
+      <id>compare</id>
+      <modules><module>lesson-04-snapshots/benchmark</module></modules>
     </profile>
     <profile>
       <!-- mvn -q -Pkill9 -pl lesson-02-replication -am test

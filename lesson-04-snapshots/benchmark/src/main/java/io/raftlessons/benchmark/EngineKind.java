@@ -1,0 +1,56 @@
+package io.raftlessons.benchmark;
+
+import io.raftlessons.benchmark.engines.JraftEngine;
+import io.raftlessons.benchmark.engines.LessonsEngine;
+import io.raftlessons.benchmark.engines.LimitEngine;
+import io.raftlessons.benchmark.engines.microraft.MicroRaftEngine;
+import io.raftlessons.benchmark.replica.Engine;
+import io.raftlessons.benchmark.replica.Register;
+import io.raftlessons.benchmark.replica.ReplicaConfig;
+import java.io.IOException;
+import java.util.Locale;
+
+/** The engines that the benchmark can measure, in the order of the table's rows. */
+enum EngineKind {
+  GRPC("gRPC"),
+  JRAFT("SOFAJRaft"),
+  MICRORAFT("MicroRaft"),
+  LIMIT("limit");
+
+  private final String title;
+
+  EngineKind(String title) {
+    this.title = title;
+  }
+
+  /** Returns the name of the engine in the table. */
+  String title() {
+    return title;
+  }
+
+  /** Returns whether the engine is another Raft library. */
+  boolean isPeer() {
+    return this == JRAFT || this == MICRORAFT;
+  }
+
+  /** Returns whether the engine is the Raft of the lessons. */
+  boolean isOurs() {
+    return !isPeer() && this != LIMIT;
+  }
+
+  /** Starts a replica in this process. */
+  Engine start(ReplicaConfig config, Register register) throws IOException {
+    return switch (this) {
+      case GRPC -> LessonsEngine.overGrpc(config, register);
+      case JRAFT -> JraftEngine.start(config, register);
+      case MICRORAFT -> MicroRaftEngine.start(config, register);
+      case LIMIT -> LimitEngine.start(config, register);
+    };
+  }
+
+  /** Returns the name of the engine on the command line. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,112 @@
+package io.raftlessons.benchmark;
+
+import io.raftlessons.benchmark.replica.Load;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Option;
+
+/** The options of the command line. */
+final class Options {
+  /** The directory into which Maven builds the benchmark. The script {@code run} sets it. */
+  static final Path TARGET = Path.of(System.getProperty("benchmark.target", "target"));
+
+  private static final int MAX_PAYLOAD = 64 << 10;
+  private static final int MAX_IN_FLIGHT = 4096;
+  private static final int MAX_SECONDS = 3600;
+
+  @Option(
+      names = "--engines",
+      split = ",",
+      paramLabel = "NAME",
+      showDefaultValue = Visibility.NEVER,
+      description = "Some of: ${COMPLETION-CANDIDATES}. Default: all.")
+  List<EngineKind> engines = List.of(EngineKind.values());
+
+  @Option(
+      names = "--payloads",
+      split = ",",
+      paramLabel = "BYTES",
+      description = "Sizes of the commands.")
+  List<Integer> payloads = List.of(256, 4096);
+
+  // The highest load comes last, because a store may still be busy after it.
+  @Option(
+      names = "--loads",
+      split = ",",
+      paramLabel = "N",
+      description = "Numbers of commands in flight, in the order in which they run.")
+  List<Integer> loads = List.of(128, 16, 1, 1024);
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "How often each engine starts. The table shows the median.")
+  int rounds = 3;
+
+  @Option(
+      names = "--first-seconds",
+      paramLabel = "S",
+      description =
+          "Duration of the measurement right after the start, with one command in flight. 0 omits it.")
+  int firstSeconds = 10;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "S",
+      description = "Duration of the load that follows, which is not measured.")
+  double warmUpSeconds = 6;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      description = "Duration of each other measurement.")
+  double seconds = 2;
+
+  @Option(
+      names = "--directory",
+      paramLabel = "DIR",
+      showDefaultValue = Visibility.NEVER,
+      description =
+          "A directory on the disk to measure. The data is in a new subdirectory, which is deleted at the end. Default: the benchmark's target directory.")
+  Path directory = TARGET;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "OPTION",
+      showDefaultValue = Visibility.NEVER,
+      description =
+          "A further option for the JVM of each replica; may be repeated. {name} stands for the engine, the round and the replica.")
+  List<String> jvmOptions = new ArrayList<>();
+
+  @Option(names = "--verbose", description = "Show the warnings and other output of the replicas.")
+  boolean verbose;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  boolean help;
+
+  /**
+   * Checks the ranges of the values.
+   *
+   * @throws IllegalArgumentException if a value is out of its range
+   */
+  void validate() {
+    payloads.forEach(bytes -> check("--payloads", bytes, Load.MIN_PAYLOAD, MAX_PAYLOAD));
+    loads.forEach(inFlight -> check("--loads", inFlight, 1, MAX_IN_FLIGHT));
+    check("--rounds", rounds, 1, 100);
+    check("--first-seconds", firstSeconds, 0, MAX_SECONDS);
+    check("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
+    check("--seconds", seconds, 0.1, MAX_SECONDS);
+  }
+
+  private static void check(String option, Number value, Number min, Number max) {
+    if (!(value.doubleValue() >= min.doubleValue() && value.doubleValue() <= max.doubleValue())) {
+      throw new IllegalArgumentException(
+          option + " is " + value + ". Choose a value from " + min + " to " + max + ".");
+    }
+  }
+}

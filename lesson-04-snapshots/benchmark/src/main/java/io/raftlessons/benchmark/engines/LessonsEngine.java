@@ -1,0 +1,104 @@
+package io.raftlessons.benchmark.engines;
+
+import io.raftlessons.benchmark.replica.Engine;
+import io.raftlessons.benchmark.replica.Register;
+import io.raftlessons.benchmark.replica.ReplicaConfig;
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.core.Role;
+import io.raftlessons.membership.Configurations;
+import io.raftlessons.replication.SegmentedLogStore;
+import io.raftlessons.replication.StateMachine;
+import io.raftlessons.runtime.FileStableStore;
+import io.raftlessons.runtime.GrpcOptions;
+import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.runtime.RealHost;
+import io.raftlessons.snapshots.FileSnapshotStore;
+import io.raftlessons.snapshots.Raft;
+import io.raftlessons.snapshots.SnapshotConfig;
+import io.raftlessons.snapshots.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The Raft of the lessons, with its file stores and its default settings. */
+public final class LessonsEngine implements Engine {
+  private static final long CLUSTER = 1;
+
+  private final Raft raft;
+
+  private LessonsEngine(Raft raft) {
+    this.raft = raft;
+  }
+
+  /** Starts a replica that uses {@link GrpcTransport}. */
+  public static Engine overGrpc(ReplicaConfig config, Register register) throws IOException {
+    String id = name(config.id());
+    GrpcTransport transport =
+        new GrpcTransport(
+            GrpcOptions.builder(id, CLUSTER).bind(ReplicaConfig.HOST, config.port()).build());
+    List<String> voters = new ArrayList<>();
+    for (int replica = 0; replica < config.ports().size(); replica++) {
+      voters.add(name(replica));
+      if (replica != config.id()) {
+        transport.addPeer(name(replica), config.address(replica));
+      }
+    }
+    RealDisk disk = new RealDisk(config.directory());
+    RealHost host = new RealHost(id, transport, disk);
+    SegmentedLogStore log =
+        SegmentedLogStore.open(
+            disk, host.loop("prepare"), SegmentedLogStore.Options.defaults("log"));
+    FileStableStore stable = new FileStableStore(disk, "state");
+    SnapshotStore snapshots =
+        FileSnapshotStore.open(
+            disk, host::wallClockMillis, FileSnapshotStore.Options.defaults("state"));
+    Raft.bootstrapCluster(stable, log, snapshots, Configurations.ofVoters(voters));
+    Raft.Setup setup =
+        Raft.Setup.reference(
+            RaftConfig.builder(id).cluster(CLUSTER).build(), SnapshotConfig.defaults());
+    Raft raft = Raft.create(setup, new Machine(register), log, stable, snapshots, host);
+    transport.start();
+    return new LessonsEngine(raft);
+  }
+
+  private static String name(int replica) {
+    return "n" + replica;
+  }
+
+  @Override
+  public boolean isLeader() {
+    return raft.state() == Role.LEADER;
+  }
+
+  @Override
+  public CompletableFuture<?> submit(byte[] command) {
+    return raft.apply(command);
+  }
+
+  private record Machine(Register register) implements StateMachine {
+    @Override
+    public List<byte[]> apply(List<Command> batch) {
+      List<byte[]> results = new ArrayList<>(batch.size());
+      for (Command command : batch) {
+        long count = register.apply(command.data());
+        results.add(ByteBuffer.allocate(Long.BYTES).putLong(count).array());
+      }
+      return results;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      byte[] state = register.snapshot();
+      return out -> out.write(state);
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+      register.restore(in.readAllBytes());
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.raftlessons.benchmark.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+
+/**
+ * Answers the requests that a replica receives on its standard input. A request is one line: either
+ * {@link #STATUS} or a {@link Load}. The answer is one line on the standard output: a {@link
+ * ReplicaStatus} or a {@link LoadResult}.
+ */
+public final class ReplicaServer {
+  /** The request for a {@link ReplicaStatus}. */
+  public static final String STATUS = "status";
+
+  /** The start of each answer. It separates answers from the output of the engine and the JVM. */
+  public static final String ANSWER = "@answer ";
+
+  private ReplicaServer() {}
+
+  /** Starts a replica, and answers requests until the standard input ends. */
+  public static void serve(Engine.Factory factory, ReplicaConfig config)
+      throws IOException, InterruptedException {
+    Register register = new Register();
+    Engine engine = factory.start(config, register);
+    BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    for (String request = requests.readLine(); request != null; request = requests.readLine()) {
+      String answer =
+          request.equals(STATUS)
+              ? register.status(engine.isLeader()).toLine()
+              : LoadGenerator.run(engine, Load.parse(request)).toLine();
+      System.out.println(ANSWER + answer);
+    }
+  }
+}
