@@ -44,10 +44,8 @@ final class GrpcListener {
                 () ->
                     new HandshakeMonitor.ServerSocket(options.localId(), options.tls().isPresent()))
             .directExecutor()
-            .flowControlWindow(PeerLink.WINDOW_BYTES)
-            .maxInboundMessageSize(
-                Math.max(options.maxMessageBytes(), PeerLink.FRAME_BYTES)
-                    + PeerLink.ENVELOPE_OVERHEAD)
+            .flowControlWindow(GrpcStreamLayer.WINDOW_BYTES)
+            .maxInboundMessageSize(options.tcp().maxFrameBytes())
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTime(options.aliveInterval().toNanos(), TimeUnit.NANOSECONDS)

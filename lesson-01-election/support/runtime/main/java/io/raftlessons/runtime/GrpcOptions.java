@@ -7,25 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The settings of a {@link GrpcTransport}. Immutable.
+ * The settings of a {@link GrpcTransport}: those that {@link TcpOptions} describes, and two more.
+ * Immutable.
  *
- * @param localId this server's id: 1 to 128 characters
- * @param clusterFingerprint a number that is the same on all servers of the cluster
- * @param bindHost the address on which to listen; by default the loopback address
- * @param bindPort the port on which to listen; 0 means any free port
- * @param advertisedAddress the "host:port" at which others reach this server; "" means bindHost and
- *     the port that was bound
- * @param maxMessageBytes the largest envelope that is sent or accepted, from 1 KiB to 64 MiB; the
- *     same on all servers
- * @param queueMessages how many messages may wait for one peer; further ones are dropped
- * @param queueBytes how many bytes may wait for one peer; more than {@code maxMessageBytes}
- * @param minBackoff the wait after the first failed connection; it doubles with each further
- *     failure
- * @param maxBackoff the longest wait between two connection attempts
- * @param aliveInterval how often the receiver of a stream reports that it is alive
- * @param aliveTimeout how long the sender waits for such a report before it closes the connection;
- *     more than {@code aliveInterval}
- * @param learnedPeers how many peers are remembered only by the address that they advertised
  * @param services further services on the same port; they run on their own threads
  * @param tls encrypts all connections and checks the identity of both ends; empty for plain
  *     connections, which need a private network
@@ -48,27 +32,22 @@ public record GrpcOptions(
     Optional<PeerTls> tls) {
 
   public GrpcOptions {
-    StreamHeader.checkId(localId);
-    if (advertisedAddress.isEmpty()) {
-      check(
-          !bindHost.equals("0.0.0.0") && !bindHost.equals("::"),
-          "advertisedAddress must be set if bindHost means all addresses (0.0.0.0 or ::)");
-    } else {
-      Address.parse(advertisedAddress);
-    }
-    check(bindPort >= 0 && bindPort <= 65535, "bindPort must be between 0 and 65535");
-    check(
-        maxMessageBytes >= 1 << 10 && maxMessageBytes <= 64 << 20,
-        "maxMessageBytes must be between 1 KiB and 64 MiB");
-    check(queueMessages >= 1, "queueMessages must be positive");
-    check(
-        queueBytes >= maxMessageBytes + PeerLink.ENVELOPE_OVERHEAD,
-        "queueBytes must be more than maxMessageBytes");
-    check(minBackoff.toMillis() >= 1, "minBackoff must be at least 1 ms");
-    check(maxBackoff.compareTo(minBackoff) >= 0, "maxBackoff must be at least minBackoff");
-    check(aliveInterval.toMillis() >= 1, "aliveInterval must be at least 1 ms");
-    check(aliveTimeout.compareTo(aliveInterval) > 0, "aliveTimeout must exceed aliveInterval");
-    check(learnedPeers >= 0, "learnedPeers must not be negative");
+    // The constructor checks the values.
+    var unused =
+        new TcpOptions(
+            localId,
+            clusterFingerprint,
+            bindHost,
+            bindPort,
+            advertisedAddress,
+            maxMessageBytes,
+            queueMessages,
+            queueBytes,
+            minBackoff,
+            maxBackoff,
+            aliveInterval,
+            aliveTimeout,
+            learnedPeers);
     services = List.copyOf(services);
   }
 
@@ -110,71 +89,66 @@ public record GrpcOptions(
     return new Builder(localId, clusterFingerprint);
   }
 
-  private static void check(boolean holds, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException(what);
-    }
+  /** Returns the settings that both transports have. */
+  TcpOptions tcp() {
+    return new TcpOptions(
+        localId,
+        clusterFingerprint,
+        bindHost,
+        bindPort,
+        advertisedAddress,
+        maxMessageBytes,
+        queueMessages,
+        queueBytes,
+        minBackoff,
+        maxBackoff,
+        aliveInterval,
+        aliveTimeout,
+        learnedPeers);
   }
 
   /** Collects settings, beginning with the defaults. Not thread-safe. */
   public static final class Builder {
-    private final String localId;
-    private final long clusterFingerprint;
-    private String bindHost = "127.0.0.1";
-    private int bindPort;
-    private String advertisedAddress = "";
-    private int maxMessageBytes = 4 << 20;
-    private int queueMessages = 4096;
-    private long queueBytes = 16 << 20;
-    private Duration minBackoff = Duration.ofMillis(50);
-    private Duration maxBackoff = Duration.ofSeconds(1);
-    private Duration aliveInterval = Duration.ofSeconds(1);
-    private Duration aliveTimeout = Duration.ofSeconds(3);
-    private int learnedPeers = 64;
+    private final TcpOptions.Builder tcp;
     private final List<BindableService> services = new ArrayList<>();
     private Optional<PeerTls> tls = Optional.empty();
 
     private Builder(String localId, long clusterFingerprint) {
-      this.localId = localId;
-      this.clusterFingerprint = clusterFingerprint;
+      tcp = TcpOptions.builder(localId, clusterFingerprint);
     }
 
     public Builder bind(String host, int port) {
-      bindHost = host;
-      bindPort = port;
+      tcp.bind(host, port);
       return this;
     }
 
     public Builder advertisedAddress(String address) {
-      advertisedAddress = address;
+      tcp.advertisedAddress(address);
       return this;
     }
 
     public Builder maxMessageBytes(int bytes) {
-      maxMessageBytes = bytes;
+      tcp.maxMessageBytes(bytes);
       return this;
     }
 
     public Builder queue(int messages, long bytes) {
-      queueMessages = messages;
-      queueBytes = bytes;
+      tcp.queue(messages, bytes);
       return this;
     }
 
     public Builder backoff(Duration min, Duration max) {
-      minBackoff = min;
-      maxBackoff = max;
+      tcp.backoff(min, max);
       return this;
     }
 
     public Builder alive(Duration interval, Duration timeout) {
-      aliveInterval = interval;
-      aliveTimeout = timeout;
+      tcp.alive(interval, timeout);
       return this;
     }
 
     public Builder learnedPeers(int bound) {
-      learnedPeers = bound;
+      tcp.learnedPeers(bound);
       return this;
     }
 
@@ -189,20 +163,21 @@ public record GrpcOptions(
     }
 
     public GrpcOptions build() {
+      TcpOptions both = tcp.build();
       return new GrpcOptions(
-          localId,
-          clusterFingerprint,
-          bindHost,
-          bindPort,
-          advertisedAddress,
-          maxMessageBytes,
-          queueMessages,
-          queueBytes,
-          minBackoff,
-          maxBackoff,
-          aliveInterval,
-          aliveTimeout,
-          learnedPeers,
+          both.localId(),
+          both.clusterFingerprint(),
+          both.bindHost(),
+          both.bindPort(),
+          both.advertisedAddress(),
+          both.maxMessageBytes(),
+          both.queueMessages(),
+          both.queueBytes(),
+          both.minBackoff(),
+          both.maxBackoff(),
+          both.aliveInterval(),
+          both.aliveTimeout(),
+          both.learnedPeers(),
           services,
           tls);
     }

@@ -3,15 +3,13 @@ package io.raftlessons.runtime;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop on the thread of a {@link GrpcTransport}. A message then gets from the socket to
+ * An event loop on the thread of a {@link NetworkTransport}. A message then gets from the socket to
  * the protocol, and the answer back, without waking another thread. The tasks must not block.
  */
 final class NetworkLoop implements EventLoop {
@@ -19,7 +17,7 @@ final class NetworkLoop implements EventLoop {
   private static final long CLOSE_WAIT_SECONDS = 5;
 
   private final String name;
-  private final NettyThread thread;
+  private final NetworkThread thread;
 
   /** The tasks of {@link #whenClosed} that have not run. */
   private final Queue<Runnable> whenClosed = new ConcurrentLinkedQueue<>();
@@ -32,7 +30,7 @@ final class NetworkLoop implements EventLoop {
   /**
    * @param thread was retained for this loop, so that the loop outlives the transport
    */
-  NetworkLoop(String name, NettyThread thread) {
+  NetworkLoop(String name, NetworkThread thread) {
     this.name = name;
     this.thread = thread;
     thread.whenEnded(this::end);
@@ -52,13 +50,7 @@ final class NetworkLoop implements EventLoop {
 
   @Override
   public Timer schedule(long delayNanos, Runnable task) {
-    try {
-      Future<?> timer =
-          thread.executor().schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
-      return () -> timer.cancel(false);
-    } catch (RejectedExecutionException threadHasEnded) {
-      return () -> {}; // A closed loop drops its tasks.
-    }
+    return thread.schedule(delayNanos, () -> run(task));
   }
 
   private void run(Runnable task) {

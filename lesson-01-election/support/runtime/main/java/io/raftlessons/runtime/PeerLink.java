@@ -1,27 +1,13 @@
 package io.raftlessons.runtime;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
-import io.raftlessons.wire.FrameAck;
-import io.raftlessons.wire.PeerGrpc;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sending half of one {@link StreamHeader.Lane} of a {@link GrpcTransport} to one peer: a
+ * The sending half of one {@link StreamHeader.Lane} of a {@link NetworkTransport} to one peer: a
  * bounded queue, and the stream that empties it. While the peer cannot be reached, messages are
  * dropped, so that it does not receive old ones when it is back.
  *
@@ -45,23 +31,6 @@ final class PeerLink {
    */
   private static final int MAX_REASONS = 16;
 
-  /**
-   * The target size of a frame. A frame holds as many envelopes as fit into it, and at least one.
-   */
-  static final int FRAME_BYTES = 512 << 10;
-
-  /**
-   * The window of HTTP/2 flow control, per stream and connection. A fixed size keeps gRPC from
-   * measuring the bandwidth.
-   */
-  static final int WINDOW_BYTES = 1 << 20;
-
-  private static final int MAX_ACK_BYTES = 1 << 10;
-  private static final int MAX_CONNECT_MILLIS = 10_000;
-
-  /** The largest size of an envelope's tag and length within a frame. */
-  static final int ENVELOPE_OVERHEAD = 6;
-
   private enum State {
     /** Not connected, because there is nothing to send. */
     IDLE,
@@ -73,8 +42,9 @@ final class PeerLink {
     CLOSED
   }
 
-  private final GrpcOptions options;
-  private final NettyThread thread;
+  private final TcpOptions options;
+  private final StreamLayer layer;
+  private final NetworkThread thread;
   private final Supplier<StreamHeader> hello;
   private final Supplier<VersionLimit> versionLimit;
   private final String id;
@@ -123,8 +93,8 @@ final class PeerLink {
    *     connects only when there is something to send
    */
   PeerLink(
-      GrpcOptions options,
-      NettyThread thread,
+      TcpOptions options,
+      StreamLayer layer,
       Supplier<StreamHeader> hello,
       Supplier<VersionLimit> versionLimit,
       String id,
@@ -132,7 +102,8 @@ final class PeerLink {
       Supplier<Address> otherAddress,
       boolean eager) {
     this.options = options;
-    this.thread = thread;
+    this.layer = layer;
+    thread = layer.thread();
     this.hello = hello;
     this.versionLimit = versionLimit;
     this.id = id;
@@ -204,10 +175,10 @@ final class PeerLink {
   }
 
   /** Waits until the connection is closed. Call {@link #close} first. */
-  void awaitClosed(long timeout, TimeUnit unit) throws InterruptedException {
+  void awaitClosed(long seconds) throws InterruptedException {
     Connection last = connection;
-    if (last != null && !last.awaitTermination(timeout, unit)) {
-      LOG.debug("the connection to {} takes long to close", id);
+    if (last != null) {
+      last.stream.awaitClosed(seconds);
     }
   }
 
@@ -296,7 +267,7 @@ final class PeerLink {
     if (logged.size() < MAX_REASONS && logged.add(why)) {
       LOG.warn("{} sends nothing to {} at {}: {}", options.localId(), id, target, why);
     }
-    ended(by, Status.CANCELLED.withDescription(why));
+    ended(by, StreamEnd.cancelled(why));
     return true;
   }
 
@@ -312,7 +283,7 @@ final class PeerLink {
   }
 
   /** Called when the stream has ended, or when the peer has not reported for too long. */
-  private void ended(Connection which, Status status) {
+  private void ended(Connection which, StreamEnd end) {
     boolean open = state == State.OPEN || state == State.CONNECTING;
     if (which != connection || !open) {
       return; // closing an unresponsive connection ends its stream a second time
@@ -325,14 +296,14 @@ final class PeerLink {
       failures = 0;
       logged.clear();
     }
-    report(status, wasOpen);
+    report(end, wasOpen);
     if (!wasOpen) {
       target = target.equals(address) ? otherAddress.get() : address;
     }
     wanted = false;
     state = State.BACKOFF;
     dropAll();
-    thread.executor().schedule(this::retry, backoffNanos(), TimeUnit.NANOSECONDS);
+    thread.schedule(backoffNanos(), this::retry);
     failures++;
   }
 
@@ -344,7 +315,7 @@ final class PeerLink {
       try {
         next.open();
       } catch (RuntimeException e) {
-        ended(next, Status.fromThrowable(e));
+        ended(next, StreamEnd.unavailable(e.toString()));
       }
     }
   }
@@ -360,13 +331,13 @@ final class PeerLink {
 
   private void sendFrames() {
     Connection open = connection;
-    while (open != null && open.isReady() && !queue.isEmpty()) {
+    while (open != null && open.stream.isReady() && !queue.isEmpty()) {
       Frame frame = queue.nextFrame();
       if (refuseVersion(open)) {
         return; // The frame may have an entry that was appended because such peers are refused.
       }
       sent.addAndGet(frame.getEnvelopesCount());
-      open.send(frame);
+      open.stream.send(frame);
     }
   }
 
@@ -374,43 +345,24 @@ final class PeerLink {
     dropped.addAndGet(queue.clear());
   }
 
-  private void report(Status status, boolean wasOpen) {
-    String reason = status.getCode() + ": " + readable(status.getDescription());
-    switch (status.getCode()) {
-      case FAILED_PRECONDITION, INVALID_ARGUMENT, UNIMPLEMENTED, RESOURCE_EXHAUSTED, ABORTED -> {
-        refusal = reason;
-        if (logged.size() < MAX_REASONS && logged.add(reason)) {
-          LOG.warn("server {} at {} refuses {}: {}", id, target, options.localId(), reason);
-        }
-      }
-      case PERMISSION_DENIED, UNAUTHENTICATED -> {
-        refusal = reason;
-        if (logged.size() < MAX_REASONS && logged.add(reason)) {
-          LOG.warn(
-              "{} has no secure connection to {} at {}: {}", options.localId(), id, target, reason);
-        }
-      }
-      default -> {
-        if (wasOpen) {
-          LOG.info("{} lost {} at {}: {}", options.localId(), id, target, reason);
-        } else {
-          LOG.debug("{} cannot reach {} at {}: {}", options.localId(), id, target, reason);
-        }
+  private void report(StreamEnd end, boolean wasOpen) {
+    String reason = end.toString();
+    if (end.isRefusal() || end.isInsecure()) {
+      refusal = reason;
+      if (logged.size() >= MAX_REASONS || !logged.add(reason)) {
+        return;
       }
     }
-  }
-
-  /**
-   * Limits the length of a peer's description and replaces its control characters, which could
-   * forge log lines.
-   */
-  private static String readable(@Nullable String description) {
-    if (description == null) {
-      return "no reason given";
+    if (end.isRefusal()) {
+      LOG.warn("server {} at {} refuses {}: {}", id, target, options.localId(), reason);
+    } else if (end.isInsecure()) {
+      LOG.warn(
+          "{} has no secure connection to {} at {}: {}", options.localId(), id, target, reason);
+    } else if (wasOpen) {
+      LOG.info("{} lost {} at {}: {}", options.localId(), id, target, reason);
+    } else {
+      LOG.debug("{} cannot reach {} at {}: {}", options.localId(), id, target, reason);
     }
-    return description
-        .substring(0, Math.min(description.length(), 300))
-        .replaceAll("\\p{Cntrl}", " ");
   }
 
   private long backoffNanos() {
@@ -421,20 +373,15 @@ final class PeerLink {
   }
 
   /**
-   * One attempt to reach a peer: a channel with one stream, and a check that the peer is alive. A
-   * channel's own reconnect would wait from one second to two minutes, so each new attempt uses a
-   * new channel.
-   *
-   * <p>gRPC's keepalive is too slow as well, because a client may not ping more often than every 10
-   * seconds. So the peer regularly reports on the stream that it is alive. If no report arrives for
-   * {@code aliveTimeout}, the connection is closed, whether it hangs while connecting or later.
-   * Everything runs on the sending thread unless a method says otherwise.
+   * One attempt to reach a peer: a stream, and a check that the peer is alive. The peer regularly
+   * reports that on the stream. If no report arrives for {@code aliveTimeout}, the connection is
+   * closed, whether it hangs while connecting or later. Everything runs on the sending thread
+   * unless a method says otherwise.
    */
-  private final class Connection extends ClientCall.Listener<FrameAck> {
+  private final class Connection implements StreamLayer.Listener {
     private final long aliveTimeout = options.aliveTimeout().toNanos();
-    private @Nullable ScheduledFuture<?> watch;
-    private @Nullable ManagedChannel channel;
-    private @Nullable ClientCall<Frame, FrameAck> call;
+    private final StreamLayer.Outgoing stream = layer.newStream();
+    private EventLoop.Timer watch = () -> {};
 
     /** When the peer last reported that it is alive, in nanoseconds of {@link System#nanoTime}. */
     private volatile long heardAt = System.nanoTime();
@@ -442,67 +389,18 @@ final class PeerLink {
     /** The number of the process that answered; see {@link StreamHeader}. */
     private volatile long process;
 
-    /** See {@link StreamHeader#contentVersion}. */
-    private volatile long contentVersion;
+    /** See {@link StreamHeader#CONTENT}. */
+    private long contentVersion;
 
     void open() {
-      NettyChannelBuilder builder = NettyChannelBuilder.forAddress(target.host(), target.port());
-      if (options.tls().isPresent()) {
-        builder.sslContext(options.tls().get().client());
-      } else {
-        builder.usePlaintext();
-      }
-      ManagedChannel channel =
-          builder
-              .eventLoopGroup(thread.group())
-              .channelType(NioSocketChannel.class)
-              .withOption(
-                  ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                  (int) Math.min(options.aliveTimeout().toMillis(), MAX_CONNECT_MILLIS))
-              .executor(thread.executor())
-              .flowControlWindow(WINDOW_BYTES)
-              .maxInboundMessageSize(MAX_ACK_BYTES)
-              .disableRetry()
-              .disableServiceConfigLookUp()
-              .proxyDetector(any -> null)
-              .build();
-      this.channel = channel;
-      ClientCall<Frame, FrameAck> call =
-          channel.newCall(PeerGrpc.getStreamMethod(), CallOptions.DEFAULT);
-      this.call = call;
-      long period = Math.max(aliveTimeout / 4, 1);
-      watch =
-          thread.executor().scheduleAtFixedRate(this::watch, period, period, TimeUnit.NANOSECONDS);
-      call.start(this, hello.get().toMetadata(options.maxMessageBytes()));
-      call.request(2);
+      watch();
+      stream.open(target, hello.get(), this);
     }
 
-    boolean isReady() {
-      return call != null && call.isReady();
-    }
-
-    void send(Frame frame) {
-      if (call != null) {
-        call.sendMessage(frame);
-      }
-    }
-
-    /** Closes the stream and the channel. Idempotent. */
+    /** Closes the stream. Idempotent. */
     void close(String why) {
-      if (watch != null) {
-        watch.cancel(false);
-      }
-      if (call != null) {
-        call.cancel(why, null);
-      }
-      if (channel != null) {
-        channel.shutdownNow();
-      }
-    }
-
-    boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-      ManagedChannel channel = this.channel;
-      return channel == null || channel.awaitTermination(timeout, unit);
+      watch.cancel();
+      stream.close(why);
     }
 
     /**
@@ -514,129 +412,36 @@ final class PeerLink {
     }
 
     @Override
-    public void onHeaders(Metadata headers) {
-      String objection =
-          call == null ? null : PeerTls.objection(options.tls(), call.getAttributes(), id);
-      if (objection == null) {
-        noteProcess(headers);
-      } else {
-        ended(this, Status.UNAUTHENTICATED.withDescription(objection));
-      }
-    }
-
-    private void noteProcess(Metadata answer) {
-      try {
-        process = StreamHeader.process(answer);
-        contentVersion = StreamHeader.contentVersion(answer);
-        if (process != 0) {
-          latestProcess = process;
-        }
-      } catch (IllegalArgumentException e) {
-        ended(this, Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+    public void identified(long number, long content) {
+      process = number;
+      contentVersion = content;
+      if (number != 0) {
+        latestProcess = number;
       }
     }
 
     @Override
-    public void onMessage(FrameAck ack) {
+    public void alive() {
       heardAt = System.nanoTime();
       opened(this);
-      if (call != null) {
-        call.request(1);
-      }
     }
 
     @Override
-    public void onReady() {
+    public void ready() {
       flush();
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
-      noteProcess(trailers);
-      String insecure = PeerTls.failure(status.getCause());
-      ended(this, insecure == null ? status : Status.UNAUTHENTICATED.withDescription(insecure));
+    public void ended(StreamEnd end) {
+      PeerLink.this.ended(this, end);
     }
 
     private void watch() {
+      watch = thread.schedule(aliveTimeout / 4, this::watch);
       long silent = System.nanoTime() - heardAt;
       if (silent > aliveTimeout) {
-        ended(
-            this,
-            Status.DEADLINE_EXCEEDED.withDescription(
-                "no answer for " + TimeUnit.NANOSECONDS.toMillis(silent) + " ms"));
+        ended(StreamEnd.timedOut("no answer for " + TimeUnit.NANOSECONDS.toMillis(silent) + " ms"));
       }
-    }
-  }
-
-  /**
-   * The messages that wait to be sent to a peer. Their number and their size are limited. Any
-   * thread may add messages, and only the sending thread removes them.
-   */
-  private static final class EnvelopeQueue {
-    private final GrpcOptions options;
-    private final Queue<Envelope> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger messages = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
-
-    EnvelopeQueue(GrpcOptions options) {
-      this.options = options;
-    }
-
-    /** Adds a message. Returns false if there is no room for it. */
-    boolean add(Envelope envelope) {
-      int cost = cost(envelope);
-      // Increment both counters before checking either, because undo() decrements both.
-      int count = messages.incrementAndGet();
-      if (bytes.addAndGet(cost) > options.queueBytes() || count > options.queueMessages()) {
-        undo(cost);
-        return false;
-      }
-      queue.add(envelope);
-      return true;
-    }
-
-    int size() {
-      return messages.get();
-    }
-
-    boolean isEmpty() {
-      return queue.isEmpty();
-    }
-
-    /** Removes the messages of the next frame. */
-    Frame nextFrame() {
-      Frame.Builder frame = Frame.newBuilder();
-      int size = 0;
-      for (Envelope next = queue.peek(); next != null; next = queue.peek()) {
-        int cost = cost(next);
-        if (size > 0 && size + cost > FRAME_BYTES) {
-          break;
-        }
-        queue.remove();
-        undo(cost);
-        size += cost;
-        frame.addEnvelopes(next);
-      }
-      return frame.build();
-    }
-
-    /** Removes all messages, and returns how many there were. */
-    int clear() {
-      int removed = 0;
-      for (Envelope next = queue.poll(); next != null; next = queue.poll()) {
-        undo(cost(next));
-        removed++;
-      }
-      return removed;
-    }
-
-    private static int cost(Envelope envelope) {
-      return envelope.getSerializedSize() + ENVELOPE_OVERHEAD;
-    }
-
-    private void undo(int cost) {
-      messages.decrementAndGet();
-      bytes.addAndGet(-cost);
     }
   }
 }

@@ -1,14 +1,8 @@
 package io.raftlessons.runtime;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
+import io.raftlessons.runtime.StreamLayer.Incoming;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
-import io.raftlessons.wire.FrameAck;
-import io.raftlessons.wire.PeerGrpc;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The receiving half of a {@link GrpcTransport}: the streams that other servers opened. Everything
- * runs on the receiving thread.
+ * The receiving half of a {@link NetworkTransport}: the streams that other servers opened.
+ * Everything runs on the receiving thread.
  *
  * <p>Accepts a stream only if the sender belongs to this cluster and intended to reach this server.
  * The sender need not be in this server's configuration, because a server that was just added may
@@ -37,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * runs on a copy of the peer's disk. Such a process would not receive any answer, because answers
  * go to the peer's address.
  */
-final class PeerService implements ServerCallHandler<Frame, FrameAck> {
+final class PeerService {
   private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
   /**
@@ -49,7 +43,8 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
   /** A copy that has not tried to connect for this time is no longer reported. */
   private static final long COPY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final GrpcOptions options;
+  private final TcpOptions options;
+  private final String optionsName;
   private final Consumer<Envelope> receiver;
   private final BiConsumer<String, String> learned;
   private final long process;
@@ -94,6 +89,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
   record PeerProcess(Address address, long number, long latest) {}
 
   /**
+   * @param optionsName the class that users change to change the options
    * @param process the number of this process
    * @param receiver receives each message, on the receiving thread
    * @param learned receives the id and the advertised address of each server that opens a stream
@@ -101,30 +97,28 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
    *     unknown
    */
   PeerService(
-      GrpcOptions options,
+      TcpOptions options,
+      String optionsName,
       long process,
       Consumer<Envelope> receiver,
       BiConsumer<String, String> learned,
       Function<String, Optional<PeerProcess>> peers) {
     this.options = options;
+    this.optionsName = optionsName;
     this.process = process;
     this.receiver = receiver;
     this.learned = learned;
     this.peers = peers;
   }
 
-  ServerServiceDefinition definition() {
-    return ServerServiceDefinition.builder(PeerGrpc.SERVICE_NAME)
-        .addMethod(PeerGrpc.getStreamMethod(), this)
-        .build();
-  }
-
-  void start(NettyThread thread) {
-    long interval = options.aliveInterval().toNanos();
-    var unused =
-        thread
-            .executor()
-            .scheduleAtFixedRate(this::sayAlive, interval, interval, TimeUnit.NANOSECONDS);
+  /** Tells the senders of all streams at intervals that this server is alive. */
+  void start(NetworkThread thread) {
+    thread.schedule(
+        options.aliveInterval().toNanos(),
+        () -> {
+          start(thread);
+          new ArrayList<>(streams.values()).forEach(stream -> stream.call.sayAlive());
+        });
   }
 
   /** Refuses streams of earlier versions, and closes those that are open. */
@@ -134,7 +128,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
       String why = limit.objection(stream.version);
       if (why != null) {
         streams.remove(stream.key, stream);
-        stream.call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
+        stream.call.close(StreamEnd.refused(why), 0);
       }
     }
   }
@@ -164,63 +158,49 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
     return misdirected.get();
   }
 
-  @Override
-  public ServerCall.Listener<Frame> startCall(ServerCall<Frame, FrameAck> call, Metadata headers) {
-    StreamHeader hello;
-    long limitOfSender;
-    long version;
-    try {
-      hello = StreamHeader.from(headers);
-      limitOfSender = StreamHeader.maxMessageBytes(headers);
-      version = StreamHeader.contentVersion(headers);
-    } catch (IllegalArgumentException e) {
-      return refuse(call, Status.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
-    }
-    String impostor = PeerTls.objection(options.tls(), call.getAttributes(), hello.from());
-    if (impostor != null) {
-      return refuseImpostor(call, hello, impostor);
-    }
+  /** Accepts a stream and returns it, or refuses the stream and returns null. */
+  @Nullable Stream open(Incoming call, StreamHeader hello) {
     String objection = objection(hello);
     if (objection == null) {
-      objection = versionLimit.objection(version);
+      objection = versionLimit.objection(hello.content());
     }
     if (objection != null) {
-      return refuse(call, Status.FAILED_PRECONDITION, objection);
+      refuse(call, StreamEnd.refused(objection));
+      return null;
     }
     String from = hello.from();
     Optional<PeerProcess> peer = peers.apply(from).filter(known -> !mayBe(known, hello));
     if (peer.isPresent()) {
-      return refuseCopy(call, hello, peer.get());
+      refuseCopy(call, hello, peer.get());
+      return null;
     }
     String key = hello.lane().text() + ' ' + from;
     if (streams.size() >= MAX_STREAMS && !streams.containsKey(key)) {
-      return refuse(call, Status.RESOURCE_EXHAUSTED, "too many streams");
+      refuse(call, StreamEnd.overLimit("too many streams"));
+      return null;
     }
-    Stream stream = new Stream(key, from, version, call);
+    Stream stream = new Stream(key, from, hello.content(), call);
     Stream old = streams.put(key, stream);
     if (old != null) {
-      old.call.close(
-          Status.ABORTED.withDescription("a newer stream of " + from + " took its place"),
-          new Metadata());
+      old.call.close(StreamEnd.replaced("a newer stream of " + from + " took its place"), 0);
     }
-    if (limitOfSender > options.maxMessageBytes() && otherLimit.isDue()) {
+    if (hello.maxMessageBytes() > options.maxMessageBytes() && otherLimit.isDue()) {
       LOG.warn(
           "{} sends messages of up to {} bytes, and {} accepts {}: larger ones are lost. Set"
-              + " GrpcOptions.maxMessageBytes to the same value on all servers",
+              + " {}.maxMessageBytes to the same value on all servers",
           from,
-          limitOfSender,
+          hello.maxMessageBytes(),
           options.localId(),
-          options.maxMessageBytes());
+          options.maxMessageBytes(),
+          optionsName);
     }
     learned.accept(from, hello.address());
-    call.sendHeaders(StreamHeader.answer(process));
-    call.sendMessage(FrameAck.getDefaultInstance());
-    call.request(2);
+    call.accept(process);
     return stream;
   }
 
-  private ServerCall.Listener<Frame> refuseImpostor(
-      ServerCall<Frame, FrameAck> call, StreamHeader hello, String why) {
+  /** Refuses a sender whose certificate does not prove its id. */
+  void refuseImpostor(Incoming call, StreamHeader hello, String why) {
     if (impostors.isDue()) {
       LOG.warn(
           "{} refuses a server at {} that says it is {}: {}",
@@ -229,7 +209,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
           hello.from(),
           why);
     }
-    return refuse(call, Status.FAILED_PRECONDITION, why);
+    refuse(call, StreamEnd.refused(why));
   }
 
   private @Nullable String objection(StreamHeader hello) {
@@ -260,22 +240,22 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
             : peer.number() == hello.process());
   }
 
-  private ServerCall.Listener<Frame> refuseCopy(
-      ServerCall<Frame, FrameAck> call, StreamHeader hello, PeerProcess original) {
+  private void refuseCopy(Incoming call, StreamHeader hello, PeerProcess original) {
     String from = hello.from();
     if (original.number() == 0) {
       // The sender may be the peer itself if it advertises another name of the same address. If
       // both servers do so, each refuses the other until it knows which process is at the address.
       // So the refusal must contain the number of this process.
-      return refuse(
+      refuse(
           call,
-          StreamHeader.answer(process),
-          Status.UNAVAILABLE,
-          "server "
-              + from
-              + " is expected at "
-              + original.address()
-              + ", and was not reached there");
+          StreamEnd.unavailable(
+              "server "
+                  + from
+                  + " is expected at "
+                  + original.address()
+                  + ", and was not reached there"),
+          process);
+      return;
     }
     Copy before = copies.put(from, new Copy(hello.address(), System.nanoTime()));
     if (before == null || !before.isRecent() || !before.address().equals(hello.address())) {
@@ -288,54 +268,43 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
           from,
           original.address());
     }
-    return refuse(
+    refuse(
         call,
-        Status.FAILED_PRECONDITION,
-        "server "
-            + from
-            + " answers at "
-            + original.address()
-            + ", and this is another process with its id. If it runs on a copy of the disk of "
-            + from
-            + ", stop it");
+        StreamEnd.refused(
+            "server "
+                + from
+                + " answers at "
+                + original.address()
+                + ", and this is another process with its id. If it runs on a copy of the disk of "
+                + from
+                + ", stop it"));
   }
 
-  private ServerCall.Listener<Frame> refuse(
-      ServerCall<Frame, FrameAck> call, Status status, String why) {
-    return refuse(call, new Metadata(), status, why);
+  void refuse(Incoming call, StreamEnd end) {
+    refuse(call, end, 0);
   }
 
-  private ServerCall.Listener<Frame> refuse(
-      ServerCall<Frame, FrameAck> call, Metadata trailers, Status status, String why) {
+  private void refuse(Incoming call, StreamEnd end, long namedProcess) {
     refused.incrementAndGet();
-    LOG.debug("{} refused a stream: {}", options.localId(), why);
-    call.close(status.withDescription(why), trailers);
-    return new ServerCall.Listener<>() {};
+    LOG.debug("{} refused a stream: {}", options.localId(), end);
+    call.close(end, namedProcess);
   }
 
-  private void sayAlive() {
-    for (Stream stream : new ArrayList<>(streams.values())) {
-      if (stream.call.isReady()) {
-        stream.call.sendMessage(FrameAck.getDefaultInstance());
-      }
-    }
-  }
-
-  private final class Stream extends ServerCall.Listener<Frame> {
+  /** An accepted stream. */
+  final class Stream {
     private final String key;
     private final String from;
     private final long version;
-    private final ServerCall<Frame, FrameAck> call;
+    private final Incoming call;
 
-    Stream(String key, String from, long version, ServerCall<Frame, FrameAck> call) {
+    private Stream(String key, String from, long version, Incoming call) {
       this.key = key;
       this.from = from;
       this.version = version;
       this.call = call;
     }
 
-    @Override
-    public void onMessage(Frame frame) {
+    void receive(Frame frame) {
       if (streams.get(key) != this) {
         return;
       }
@@ -349,7 +318,6 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
           warn(envelope);
         }
       }
-      call.request(1);
     }
 
     private void warn(Envelope envelope) {
@@ -357,7 +325,7 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
         LOG.warn(
             "{} drops messages from {}: they say cluster {}, from {}, to {}; its connection says"
                 + " cluster {}, from {}, to {}. Give the RaftConfig of {} the same cluster and"
-                + " localId as its GrpcOptions",
+                + " localId as its {}",
             options.localId(),
             from,
             envelope.getCluster(),
@@ -366,25 +334,14 @@ final class PeerService implements ServerCallHandler<Frame, FrameAck> {
             options.clusterFingerprint(),
             from,
             options.localId(),
-            from);
+            from,
+            optionsName);
       }
     }
 
-    @Override
-    public void onHalfClose() {
-      if (streams.remove(key, this)) {
-        call.close(Status.OK, new Metadata());
-      }
-    }
-
-    @Override
-    public void onCancel() {
-      streams.remove(key, this);
-    }
-
-    @Override
-    public void onComplete() {
-      streams.remove(key, this);
+    /** Forgets this stream. Returns false if it was already closed or replaced. */
+    boolean ended() {
+      return streams.remove(key, this);
     }
   }
 }

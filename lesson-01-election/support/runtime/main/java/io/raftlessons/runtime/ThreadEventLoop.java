@@ -20,13 +20,37 @@ import org.slf4j.LoggerFactory;
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadEventLoop.class);
 
-  /** How many tasks may run before the timers are checked again. */
-  private static final int TASKS_PER_ROUND = 16;
+  /** How many tasks may run before the timers and the sockets are checked again. */
+  private static final int TASKS_PER_ROUND = 64;
 
   /** How many cancelled timers are kept before they are removed from the queue. */
   private static final int CANCELLED_KEPT = 64;
 
   private static final long CLOSE_WAIT_MILLIS = TimeUnit.SECONDS.toMillis(5);
+
+  /** How the thread waits for its next task. While it waits, events of sockets may arrive. */
+  interface Waiter {
+    /** Waits for a {@link #wake} or an event, at most this long. With 0, only looks for events. */
+    void await(long nanos);
+
+    /** Ends the current {@link #await}, or else the next one. May be called from any thread. */
+    void wake(Thread waiting);
+
+    /** Passes a task for each event of the last {@link #await} to the runner. */
+    default void runEvents(Consumer<Runnable> runner) {}
+  }
+
+  private static final class Parking implements Waiter {
+    @Override
+    public void await(long nanos) {
+      LockSupport.parkNanos(this, nanos);
+    }
+
+    @Override
+    public void wake(Thread waiting) {
+      LockSupport.unpark(waiting);
+    }
+  }
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final PriorityQueue<Waiting> timers = new PriorityQueue<>(Waiting::compare);
@@ -34,6 +58,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final AtomicInteger cancelled = new AtomicInteger();
   private final AtomicBoolean asleep = new AtomicBoolean();
   private final Consumer<Throwable> failed;
+  private final Waiter waiter;
+  private final Consumer<Runnable> runner = this::runSafely;
   private final Thread thread;
   private long sequence;
   private volatile boolean closed;
@@ -43,7 +69,11 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   /** Creates a loop that logs exceptions of its tasks. */
   public ThreadEventLoop(String name) {
-    this(name, e -> LOG.error("a task of loop {} failed", name, e));
+    this(name, new Parking());
+  }
+
+  ThreadEventLoop(String name, Waiter waiter) {
+    this(name, e -> LOG.error("a task of loop {} failed", name, e), waiter);
   }
 
   /**
@@ -51,7 +81,12 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
    * @param failed called on the loop with anything that a task throws; the loop then continues
    */
   public ThreadEventLoop(String name, Consumer<Throwable> failed) {
+    this(name, failed, new Parking());
+  }
+
+  private ThreadEventLoop(String name, Consumer<Throwable> failed, Waiter waiter) {
     this.failed = failed;
+    this.waiter = waiter;
     thread = new Thread(this::run, name);
     thread.setDaemon(true);
     thread.start();
@@ -64,11 +99,17 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   @Override
   public void execute(Runnable task) {
+    offer(task);
+  }
+
+  /** Posts a task. Returns false if the loop is closed. */
+  boolean offer(Runnable task) {
     if (closed) {
-      return;
+      return false;
     }
     tasks.add(task);
     wake();
+    return true;
   }
 
   @Override
@@ -118,12 +159,17 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    LockSupport.unpark(thread);
+    wake();
+    awaitEnd(CLOSE_WAIT_MILLIS);
+  }
+
+  /** Waits for the end of the thread, unless that thread is the caller. */
+  void awaitEnd(long millis) {
     if (inLoop()) {
       return;
     }
     try {
-      thread.join(CLOSE_WAIT_MILLIS);
+      thread.join(millis);
       if (thread.isAlive()) {
         LOG.warn("loop {} is still busy with its last task", thread.getName());
       }
@@ -136,9 +182,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     try {
       while (!closed) {
         runDueTimers();
-        if (!runTasks()) {
-          sleep();
-        }
+        runTasks();
+        sleep();
+        waiter.runEvents(runner);
       }
     } finally {
       closed = true;
@@ -168,29 +214,25 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     }
   }
 
-  private boolean runTasks() {
+  private void runTasks() {
     for (int i = 0; i < TASKS_PER_ROUND && !closed; i++) {
       Runnable task = tasks.poll();
       if (task == null) {
-        return i > 0;
+        return;
       }
       runSafely(task);
     }
-    return true;
   }
 
   private void sleep() {
+    if (!tasks.isEmpty()) {
+      waiter.await(0);
+      return;
+    }
     asleep.set(true);
     Waiting next = timers.peek();
     if (tasks.isEmpty() && !closed) {
-      if (next == null) {
-        LockSupport.park(this);
-      } else {
-        long delay = next.at - now();
-        if (delay > 0) {
-          LockSupport.parkNanos(this, delay);
-        }
-      }
+      waiter.await(next == null ? Long.MAX_VALUE / 2 : Math.max(0, next.at - now()));
     }
     asleep.set(false);
     // An interrupt that a task left pending would turn every later park into a busy wait.
@@ -199,7 +241,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   private void wake() {
     if (asleep.get() && asleep.compareAndSet(true, false)) {
-      LockSupport.unpark(thread);
+      waiter.wake(thread);
     }
   }
 

@@ -8,9 +8,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.sun.management.ThreadMXBean;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftlessons.core.Electorate;
@@ -30,10 +27,10 @@ import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
-import io.raftlessons.wire.FrameAck;
 import io.raftlessons.wire.PeerGrpc;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -62,7 +59,7 @@ class FrameFuzzTest {
     private final FuzzedCore core;
     private final RaftCore raft;
     private final PeerService service;
-    private final ServerCall.Listener<Frame> stream;
+    private final PeerService.Stream stream;
     private long now = 1_000 * MS;
     private long received;
 
@@ -83,15 +80,24 @@ class FrameFuzzTest {
       core = new FuzzedCore(raft, counts, message -> raft.onMessage(now, message));
       service =
           new PeerService(
-              GrpcOptions.builder("s1", CLUSTER).build(),
+              TcpOptions.builder("s1", CLUSTER).build(),
+              "TcpOptions",
               1,
               this::receive,
               (id, address) -> {},
               id -> Optional.empty());
       StreamHeader hello =
           new StreamHeader(
-              StreamHeader.VERSION, CLUSTER, "s2", "s1", "127.0.0.1:1", Lane.MESSAGES, 0);
-      stream = service.startCall(new Call(), hello.toMetadata());
+              StreamHeader.VERSION,
+              CLUSTER,
+              "s2",
+              "s1",
+              "127.0.0.1:1",
+              Lane.MESSAGES,
+              0,
+              StreamHeader.CONTENT,
+              0);
+      stream = Objects.requireNonNull(service.open(new Call(), hello));
     }
 
     private void receive(Envelope envelope) {
@@ -132,7 +138,7 @@ class FrameFuzzTest {
       String state = raft.describe();
       long receivedBefore = received;
       long misdirectedBefore = service.misdirected();
-      stream.onMessage(frame);
+      stream.receive(frame);
       assertThat(received - receivedBefore).isEqualTo(meant);
       assertThat(service.misdirected() - misdirectedBefore)
           .isEqualTo(frame.getEnvelopesCount() - meant);
@@ -200,29 +206,16 @@ class FrameFuzzTest {
   }
 
   /** A call that ignores everything it is asked to send. */
-  private static final class Call extends ServerCall<Frame, FrameAck> {
+  private static final class Call implements StreamLayer.Incoming {
     @Override
-    public void request(int messages) {}
+    public void accept(long process) {}
 
     @Override
-    public void sendHeaders(Metadata headers) {}
+    public void sayAlive() {}
 
     @Override
-    public void sendMessage(FrameAck message) {}
-
-    @Override
-    public void close(Status status, Metadata trailers) {
-      throw new AssertionError("the stream was refused: " + status);
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return false;
-    }
-
-    @Override
-    public MethodDescriptor<Frame, FrameAck> getMethodDescriptor() {
-      return PeerGrpc.getStreamMethod();
+    public void close(StreamEnd end, long process) {
+      throw new AssertionError("the stream was refused: " + end);
     }
   }
 }

@@ -12,7 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.raftlessons.core.EnvelopeFuzzer;
-import io.raftlessons.runtime.StreamHeader.Lane;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * the next one.
  */
 @Timeout(300)
-class GrpcFuzzTest extends GrpcFixture {
+class GrpcFuzzTest extends NetworkFixture {
   private static final int FRAMES = 2_000;
   private static final int GREETINGS = 200;
 
@@ -66,8 +65,13 @@ class GrpcFuzzTest extends GrpcFixture {
 
   private final SimRandom random = new SimRandom(1);
   private final AtomicLong received = new AtomicLong();
-  private GrpcTransport b;
+  private NetworkTransport b;
   private ManagedChannel channel;
+
+  @Override
+  NetworkTransport create(GrpcOptions options) {
+    return new GrpcTransport(options);
+  }
 
   @BeforeEach
   void listen() {
@@ -107,8 +111,7 @@ class GrpcFuzzTest extends GrpcFixture {
   }
 
   private RawStream open() {
-    return new RawStream(
-        new StreamHeader("1", CLUSTER, "a", "b", "127.0.0.1:1", Lane.MESSAGES, 0).toMetadata());
+    return new RawStream(GrpcHeaders.of(hello("1", "a", "b", "127.0.0.1:1")));
   }
 
   @Test
@@ -170,10 +173,7 @@ class GrpcFuzzTest extends GrpcFixture {
   }
 
   private Metadata damagedHello() {
-    Metadata hello =
-        new StreamHeader(
-                "1", CLUSTER, "a" + random.nextInt(9), "b", "127.0.0.1:1", Lane.MESSAGES, 0)
-            .toMetadata();
+    Metadata hello = GrpcHeaders.of(hello("1", "a" + random.nextInt(9), "b", "127.0.0.1:1"));
     List<String> keys = List.copyOf(hello.keys());
     String name = keys.get(random.nextInt(keys.size()));
     if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
@@ -202,7 +202,7 @@ class GrpcFuzzTest extends GrpcFixture {
   }
 
   private void serves() {
-    GrpcTransport a = start("a");
+    NetworkTransport a = start("a");
     connect(a, "b", b);
     long before = received.get();
     Envelope message = message("a", "b", 1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-class GrpcServicesTest extends GrpcFixture {
+class GrpcServicesTest extends NetworkFixture {
   private static final MethodDescriptor<Envelope, Envelope> METHOD =
       MethodDescriptor.<Envelope, Envelope>newBuilder()
           .setType(MethodDescriptor.MethodType.UNARY)
@@ -28,6 +28,11 @@ class GrpcServicesTest extends GrpcFixture {
           .setRequestMarshaller(ProtoUtils.marshaller(Envelope.getDefaultInstance()))
           .setResponseMarshaller(ProtoUtils.marshaller(Envelope.getDefaultInstance()))
           .build();
+
+  @Override
+  NetworkTransport create(GrpcOptions options) {
+    return new GrpcTransport(options);
+  }
 
   @Test
   void blockedServiceDoesNotDelayMessagesOfPeers() throws Exception {
@@ -49,8 +54,8 @@ class GrpcServicesTest extends GrpcFixture {
                       answer.onCompleted();
                     }))
             .build();
-    GrpcTransport a = start("a");
-    GrpcTransport b = start(options("b").service(() -> other));
+    NetworkTransport a = start("a");
+    NetworkTransport b = start(options("b").service(() -> other));
     List<Envelope> received = collect(b);
     ManagedChannel channel =
         ManagedChannelBuilder.forAddress("127.0.0.1", b.port()).usePlaintext().build();

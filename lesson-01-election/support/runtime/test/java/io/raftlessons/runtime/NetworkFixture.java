@@ -16,27 +16,30 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 
 /** Starts transports, closes them after the test, and creates messages for them. */
-abstract class GrpcFixture {
+abstract class NetworkFixture {
   static final Duration SOON = Duration.ofSeconds(20);
   static final long CLUSTER = 0xCAFEL;
 
-  private final List<GrpcTransport> open = new ArrayList<>();
+  private final List<NetworkTransport> open = new ArrayList<>();
 
   @AfterEach
   void closeAll() {
-    open.forEach(GrpcTransport::close);
+    open.forEach(NetworkTransport::close);
   }
+
+  /** Creates the tested transport. The options of gRPC contain those of plain sockets. */
+  abstract NetworkTransport create(GrpcOptions options);
 
   static GrpcOptions.Builder options(String id) {
     return GrpcOptions.builder(id, CLUSTER).backoff(Duration.ofMillis(10), Duration.ofMillis(100));
   }
 
-  GrpcTransport start(String id) {
+  NetworkTransport start(String id) {
     return start(options(id));
   }
 
-  GrpcTransport start(GrpcOptions.Builder options) {
-    GrpcTransport transport = new GrpcTransport(options.build());
+  NetworkTransport start(GrpcOptions.Builder options) {
+    NetworkTransport transport = create(options.build());
     open.add(transport);
     try {
       transport.start();
@@ -52,12 +55,25 @@ abstract class GrpcFixture {
     return received;
   }
 
-  static void connect(GrpcTransport from, String to, GrpcTransport peer) {
+  static void connect(NetworkTransport from, String to, NetworkTransport peer) {
     from.addPeer(to, peer.advertisedAddress());
     await().atMost(SOON).until(() -> stat(from, "peer." + to + ".connected") == 1);
   }
 
-  static long stat(GrpcTransport transport, String name) {
+  static StreamHeader hello(String version, String from, String to, String address) {
+    return new StreamHeader(
+        version,
+        CLUSTER,
+        from,
+        to,
+        address,
+        StreamHeader.Lane.MESSAGES,
+        0,
+        StreamHeader.CONTENT,
+        0);
+  }
+
+  static long stat(NetworkTransport transport, String name) {
     return transport.stats().getOrDefault(name, 0L);
   }
 

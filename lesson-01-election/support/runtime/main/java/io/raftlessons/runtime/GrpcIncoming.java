@@ -1,0 +1,102 @@
+package io.raftlessons.runtime;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.FrameAck;
+import io.raftlessons.wire.PeerGrpc;
+import org.jspecify.annotations.Nullable;
+
+/** The receiving end of a stream over gRPC. */
+final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLayer.Incoming {
+  private final ServerCall<Frame, FrameAck> call;
+
+  /** The stream; null if it was refused. */
+  private PeerService.@Nullable Stream stream;
+
+  private GrpcIncoming(ServerCall<Frame, FrameAck> call) {
+    this.call = call;
+  }
+
+  /** Returns the gRPC service that passes each call to a {@link PeerService}. */
+  static ServerServiceDefinition service(GrpcOptions options, PeerService peers) {
+    return ServerServiceDefinition.builder(PeerGrpc.SERVICE_NAME)
+        .addMethod(
+            PeerGrpc.getStreamMethod(),
+            (call, headers) -> {
+              GrpcIncoming incoming = new GrpcIncoming(call);
+              incoming.open(options, peers, headers);
+              return incoming;
+            })
+        .build();
+  }
+
+  private void open(GrpcOptions options, PeerService peers, Metadata headers) {
+    StreamHeader hello;
+    try {
+      hello = GrpcHeaders.read(headers);
+    } catch (IllegalArgumentException e) {
+      peers.refuse(this, StreamEnd.malformed(String.valueOf(e.getMessage())));
+      return;
+    }
+    String impostor = PeerTls.objection(options.tls(), call.getAttributes(), hello.from());
+    if (impostor == null) {
+      stream = peers.open(this, hello);
+    } else {
+      peers.refuseImpostor(this, hello, impostor);
+    }
+  }
+
+  @Override
+  public void accept(long process) {
+    call.sendHeaders(GrpcHeaders.answer(process));
+    call.sendMessage(FrameAck.getDefaultInstance());
+    call.request(2);
+  }
+
+  @Override
+  public void sayAlive() {
+    if (call.isReady()) {
+      call.sendMessage(FrameAck.getDefaultInstance());
+    }
+  }
+
+  @Override
+  public void close(StreamEnd end, long process) {
+    call.close(
+        Status.fromCode(Status.Code.valueOf(end.code())).withDescription(end.reason()),
+        process == 0 ? new Metadata() : GrpcHeaders.answer(process));
+  }
+
+  @Override
+  public void onMessage(Frame frame) {
+    if (stream != null) {
+      stream.receive(frame);
+      call.request(1);
+    }
+  }
+
+  @Override
+  public void onHalfClose() {
+    if (forget()) {
+      call.close(Status.OK, new Metadata());
+    }
+  }
+
+  @Override
+  public void onCancel() {
+    forget();
+  }
+
+  @Override
+  public void onComplete() {
+    forget();
+  }
+
+  /** Returns whether the stream was still open. */
+  private boolean forget() {
+    return stream != null && stream.ended();
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftlessons.runtime;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Carries each stream as one call of gRPC. */
+final class GrpcStreamLayer implements StreamLayer {
+  /**
+   * The window of HTTP/2 flow control, per stream and connection. A fixed size keeps gRPC from
+   * measuring the bandwidth.
+   */
+  static final int WINDOW_BYTES = 1 << 20;
+
+  private final GrpcOptions options;
+  private final NettyThread thread;
+
+  /** The server that peers connect to; null before the start. */
+  private volatile @Nullable GrpcListener listener;
+
+  GrpcStreamLayer(GrpcOptions options, NettyThread thread) {
+    this.options = options;
+    this.thread = thread;
+  }
+
+  @Override
+  public NetworkThread thread() {
+    return thread;
+  }
+
+  @Override
+  public String optionsName() {
+    return GrpcOptions.class.getSimpleName();
+  }
+
+  @Override
+  public int listen(PeerService service) throws IOException {
+    GrpcListener starting =
+        new GrpcListener(options, thread, GrpcIncoming.service(options, service));
+    int port = starting.start();
+    listener = starting;
+    thread.whenEnded(starting::stopServices);
+    return port;
+  }
+
+  @Override
+  public Outgoing newStream() {
+    return new GrpcOutgoing(options, thread);
+  }
+
+  @Override
+  public void stopListening(long seconds) throws InterruptedException {
+    GrpcListener listening = listener;
+    if (listening != null) {
+      listening.stop(seconds, TimeUnit.SECONDS);
+    }
+  }
+}

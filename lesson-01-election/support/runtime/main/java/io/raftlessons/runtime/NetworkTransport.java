@@ -1,0 +1,544 @@
+package io.raftlessons.runtime;
+
+import io.raftlessons.runtime.PeerService.PeerProcess;
+import io.raftlessons.runtime.StreamHeader.Lane;
+import io.raftlessons.wire.Configuration;
+import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.Server;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects servers over a network, as {@link TcpTransport} or as {@link GrpcTransport}. All servers
+ * of a group need the same one of the two. A server listens on one port and opens two ordered
+ * streams to each peer: one for the chunks of snapshots, one for all other messages. Messages that
+ * are queued while a frame is being sent go into the next frame.
+ *
+ * <p>One daemon thread sends to all peers and receives from all. A handler that blocks therefore
+ * stops all receiving. The queues of the peers fill up, the peers drop messages, and after {@code
+ * aliveTimeout} they close the connection.
+ *
+ * <p>The addresses of the peers come from the configuration of the group. If a peer opens a stream
+ * to this server and advertises another address, it is reached there. Addresses that were set with
+ * {@link #addPeer} take precedence over both, as long as the peer answers there.
+ *
+ * <p>{@link #close} must be called even if {@link #start} was not. Thread-safe.
+ */
+public abstract class NetworkTransport implements Transport {
+  private static final long CLOSE_WAIT_SECONDS = 2;
+
+  /** How many different reasons for lost messages are logged. */
+  private static final int MAX_REASONS = 100;
+
+  /** The connections to one peer, one for each {@link Lane}. */
+  private record Peer(PeerLink messages, PeerLink snapshots) {
+    List<PeerLink> links() {
+      return List.of(messages, snapshots);
+    }
+
+    boolean isAt(Address address) {
+      return messages.address().equals(address);
+    }
+
+    void close() {
+      links().forEach(PeerLink::close);
+    }
+  }
+
+  private final Logger log = LoggerFactory.getLogger(getClass());
+  private final TcpOptions options;
+
+  /** A random number, never 0, that distinguishes this process from others with the same id. */
+  private final long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+  private final StreamLayer layer;
+  private final NetworkThread thread;
+  private final PeerService service;
+
+  /** Connections to the peers that were added with {@link #addPeer}. */
+  private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+
+  /**
+   * Connections to peers that were not added: they advertised their address, or it is in the
+   * configuration.
+   */
+  private final LinkedHashMap<String, Peer> learned = new LinkedHashMap<>();
+
+  /** The addresses in the newest configuration, by server. */
+  private volatile Map<String, Address> members = Map.of();
+
+  /** Why messages could not be sent, as far as that was logged. */
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+  private final AtomicLong received = new AtomicLong();
+  private final AtomicLong unhandled = new AtomicLong();
+  private final AtomicLong undeliverable = new AtomicLong();
+  private final RareEvent tooLarge = new RareEvent();
+  private final Object lifecycle = new Object();
+  private volatile @Nullable Consumer<Envelope> handler;
+  private volatile Consumer<Throwable> whenBroken =
+      cause -> log.error("the transport broke, and no server has registered to be informed", cause);
+
+  private volatile boolean started;
+
+  private volatile VersionLimit versionLimit = VersionLimit.NONE;
+
+  private volatile int port = -1;
+  private volatile boolean closed;
+
+  /**
+   * @param layers creates the stream layer from the name of its thread and from a listener for the
+   *     death of this thread
+   */
+  NetworkTransport(
+      TcpOptions options, BiFunction<String, Consumer<Throwable>, StreamLayer> layers) {
+    this.options = options;
+    layer = layers.apply("network-" + options.localId(), this::threadDied);
+    thread = layer.thread();
+    service =
+        new PeerService(
+            options, layer.optionsName(), process, this::receive, this::learn, this::peerProcess);
+  }
+
+  /**
+   * Starts to listen, and connects to the peers that were added.
+   *
+   * @throws IOException if the port cannot be bound; then the transport can only be closed
+   * @throws IllegalStateException if the transport was already started or closed
+   */
+  public void start() throws IOException {
+    synchronized (lifecycle) {
+      if (started || closed) {
+        throw new IllegalStateException("a transport can be started only once");
+      }
+      port = layer.listen(service);
+      started = true;
+      service.start(thread);
+      peers.values().forEach(peer -> peer.messages().start());
+    }
+  }
+
+  /** Returns the port on which this server listens; -1 before the start and after the close. */
+  public int port() {
+    return port;
+  }
+
+  /** Returns the address at which other servers reach this one, as "host:port". */
+  public String advertisedAddress() {
+    if (!options.advertisedAddress().isEmpty()) {
+      return options.advertisedAddress();
+    }
+    String host = options.bindHost();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port();
+  }
+
+  /**
+   * Sets the address of a peer. The peer need not run there yet.
+   *
+   * @throws IllegalArgumentException if the address does not have the form "host:port"
+   */
+  public void addPeer(String id, String address) {
+    StreamHeader.checkId(id);
+    Address at = Address.parse(address);
+    synchronized (lifecycle) {
+      Peer old = peers.get(id);
+      if (closed || id.equals(options.localId()) || (old != null && old.isAt(at))) {
+        return;
+      }
+      Peer peer = newPeer(id, at, true);
+      peers.put(id, peer);
+      // In the other order, a message sent in between would open a second connection.
+      disconnectLearned(id);
+      if (old != null) {
+        old.close();
+      }
+      if (started) {
+        peer.messages().start();
+      }
+    }
+  }
+
+  /** Removes the address of a peer. Messages that wait for it are dropped. */
+  public void removePeer(String id) {
+    synchronized (lifecycle) {
+      Peer peer = peers.remove(id);
+      if (peer != null) {
+        peer.close();
+      }
+    }
+  }
+
+  /** {@inheritDoc} An address that does not have the form "host:port" is ignored. */
+  @Override
+  public void members(Configuration latest) {
+    Map<String, Address> addresses = new TreeMap<>();
+    for (Server server : latest.getServersList()) {
+      Address.of(server.getAddress()).ifPresent(at -> addresses.put(server.getId(), at));
+    }
+    members = addresses;
+  }
+
+  @Override
+  public void handle(Consumer<Envelope> handler) {
+    this.handler = handler;
+  }
+
+  @Override
+  public Demands demands() {
+    return new Demands(
+        options.maxMessageBytes(),
+        OptionalLong.of(options.clusterFingerprint()),
+        Optional.of(options.localId()));
+  }
+
+  @Override
+  public void whenBroken(Consumer<Throwable> listener) {
+    whenBroken = listener;
+  }
+
+  /** Returns a loop on the thread of this transport; empty if that thread has ended. */
+  Optional<NetworkLoop> loop(String name) {
+    return thread.retain() ? Optional.of(new NetworkLoop(name, thread)) : Optional.empty();
+  }
+
+  private void threadDied(Throwable cause) {
+    whenBroken.accept(cause);
+  }
+
+  /**
+   * {@inheritDoc} An envelope larger than {@code maxMessageBytes} is dropped, too, and that is
+   * logged.
+   */
+  @Override
+  public void send(Envelope envelope) {
+    String to = envelope.getTo();
+    if (closed) {
+      undeliverable.incrementAndGet();
+      return;
+    }
+    if (!started) {
+      undeliverable(to, "this transport was not started. Call " + name() + ".start()");
+      return;
+    }
+    if (to.equals(options.localId())) {
+      receive(envelope);
+      return;
+    }
+    Peer peer = peer(to);
+    if (peer == null) {
+      undeliverable(
+          to,
+          "its address is unknown. If it is a member, put its address into the configuration as"
+              + " host:port, or call "
+              + name()
+              + ".addPeer");
+    } else if (envelope.getSerializedSize() > options.maxMessageBytes()) {
+      undeliverable.incrementAndGet();
+      if (tooLarge.isDue()) {
+        log.error(
+            "dropped {} to {}: its {} bytes exceed the {} of {}.maxMessageBytes. Raise"
+                + " that on all servers",
+            envelope.getBodyCase(),
+            to,
+            envelope.getSerializedSize(),
+            options.maxMessageBytes(),
+            layer.optionsName());
+      }
+    } else {
+      (envelope.hasInstallSnapshot() ? peer.snapshots() : peer.messages()).send(envelope);
+    }
+  }
+
+  private String name() {
+    return getClass().getSimpleName();
+  }
+
+  private void undeliverable(String to, String why) {
+    undeliverable.incrementAndGet();
+    if (logged.size() < MAX_REASONS && logged.add(to + why)) {
+      log.warn("{} cannot send messages to {}: {}", options.localId(), to, why);
+    }
+  }
+
+  /**
+   * Returns counters: {@code sent}, {@code received}, {@code dropped} (for all peers, including
+   * messages without a known receiver), {@code unhandled} (there was no handler, or it threw),
+   * {@code misdirected} (the message named another sender, receiver or cluster than its stream),
+   * {@code refused} (streams) and {@code learned} (peers that were not added with {@link
+   * #addPeer}). For each peer there are {@code peer.ID.connected} (0 or 1), {@code connects},
+   * {@code sent}, {@code dropped} and {@code queued}, and the same under {@code peer.ID.snapshots.}
+   * for the stream of snapshots.
+   */
+  public SortedMap<String, Long> stats() {
+    SortedMap<String, Long> stats = new TreeMap<>();
+    long sent = 0;
+    long dropped = undeliverable.get();
+    for (Peer peer : allPeers()) {
+      String prefix = "peer." + peer.messages().id() + ".";
+      peer.messages().stats(prefix, stats);
+      peer.snapshots().stats(prefix + "snapshots.", stats);
+      sent += peer.messages().sent() + peer.snapshots().sent();
+      dropped += peer.messages().dropped() + peer.snapshots().dropped();
+    }
+    stats.put("sent", sent);
+    stats.put("dropped", dropped);
+    stats.put("received", received.get());
+    stats.put("unhandled", unhandled.get());
+    stats.put("misdirected", service.misdirected());
+    stats.put("refused", service.refused());
+    synchronized (learned) {
+      stats.put("learned", (long) learned.size());
+    }
+    return stats;
+  }
+
+  /** Returns the reason of each peer that refuses this server's streams, by peer. */
+  public SortedMap<String, String> refusals() {
+    SortedMap<String, String> refusals = new TreeMap<>();
+    for (Peer peer : allPeers()) {
+      String refusal = peer.messages().refusal();
+      if (refusal != null) {
+        refusals.put(peer.messages().id(), refusal);
+      }
+    }
+    return refusals;
+  }
+
+  /**
+   * Refuses servers of earlier versions from now on: accepts no streams from them, and sends
+   * nothing to them. Call this when such a server would interpret the log in another way.
+   *
+   * @param why the reason, which the other server logs
+   */
+  public void refuseEarlierVersions(String why) {
+    refuseVersionsBelow(StreamHeader.CONTENT, why);
+  }
+
+  /**
+   * Does the same as {@link #refuseEarlierVersions}, but accepts some earlier versions.
+   *
+   * @param content the lowest version of the log's content that is accepted: 3 for version 0.4 of
+   *     this library, and 4 for version 0.5
+   */
+  public void refuseVersionsBelow(int content, String why) {
+    VersionLimit limit = new VersionLimit(content, why);
+    versionLimit = limit;
+    thread.post(() -> service.limitVersions(limit));
+    links().forEach(PeerLink::checkVersion);
+  }
+
+  /** Returns the peers that answer and do not have an earlier version. */
+  public SortedSet<String> currentPeers() {
+    return peers(link -> link.process() != 0 && link.version() >= StreamHeader.CONTENT);
+  }
+
+  /** Returns the peers that had an earlier version when they last answered. */
+  public SortedSet<String> earlierPeers() {
+    return peers(link -> link.version() < StreamHeader.CONTENT);
+  }
+
+  /** Returns the peers to which this server sends nothing, because it refuses their version. */
+  public SortedSet<String> peersOfRefusedVersions() {
+    return peers(link -> versionLimit.objection(link.version()) != null);
+  }
+
+  private SortedSet<String> peers(Predicate<PeerLink> which) {
+    return allPeers().stream()
+        .map(Peer::messages)
+        .filter(which)
+        .map(PeerLink::id)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Returns the processes that use the id of a peer and were refused because the peer itself
+   * answers at its address. Such a process probably runs on a copy of the peer's disk.
+   *
+   * @return the address that each such process advertised, by peer; only those of the last seconds
+   */
+  public SortedMap<String, String> copies() {
+    return service.copies();
+  }
+
+  /**
+   * Closes all connections. Waits at most a few seconds for each connection and thread to end. If
+   * loops of a {@link RealHost} use the thread of this transport, the thread ends with that host.
+   */
+  @Override
+  public void close() {
+    List<PeerLink> links;
+    synchronized (lifecycle) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      links = links();
+      port = -1;
+    }
+    links.forEach(PeerLink::close);
+    try {
+      layer.stopListening(CLOSE_WAIT_SECONDS);
+      for (PeerLink link : links) {
+        link.awaitClosed(CLOSE_WAIT_SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    thread.release(CLOSE_WAIT_SECONDS);
+  }
+
+  private StreamHeader hello(String to, Lane lane) {
+    return new StreamHeader(
+        StreamHeader.VERSION,
+        options.clusterFingerprint(),
+        options.localId(),
+        to,
+        advertisedAddress(),
+        lane,
+        process,
+        StreamHeader.CONTENT,
+        options.maxMessageBytes());
+  }
+
+  /**
+   * @param added whether the address was set with {@link #addPeer}. If so, messages do not have to
+   *     wait for a connection
+   */
+  private Peer newPeer(String id, Address at, boolean added) {
+    return new Peer(
+        newLink(id, at, added, Lane.MESSAGES, added),
+        newLink(id, at, added, Lane.SNAPSHOTS, false));
+  }
+
+  private PeerLink newLink(String id, Address at, boolean added, Lane lane, boolean eager) {
+    return new PeerLink(
+        options,
+        layer,
+        () -> hello(id, lane),
+        () -> versionLimit,
+        id,
+        at,
+        () -> added ? advertised(id, at) : members.getOrDefault(id, at),
+        eager);
+  }
+
+  /** Returns the address that a peer has advertised, or the given one if it has not. */
+  private Address advertised(String id, Address otherwise) {
+    synchronized (learned) {
+      Peer known = learned.get(id);
+      return known == null ? otherwise : known.messages().address();
+    }
+  }
+
+  private Optional<PeerProcess> peerProcess(String id) {
+    Peer peer = peer(id);
+    if (peer == null) {
+      return Optional.empty();
+    }
+    PeerLink link = peer.messages();
+    long number = link.process();
+    boolean added = peers.containsKey(id);
+    return added || number != 0
+        ? Optional.of(new PeerProcess(link.address(), number, link.latestProcess()))
+        : Optional.empty();
+  }
+
+  private @Nullable Peer peer(String id) {
+    Peer told = peers.get(id);
+    if (told != null) {
+      return told;
+    }
+    synchronized (learned) {
+      // Read again: if the peer has just been added, a second connection to it would be refused.
+      Peer added = peers.get(id);
+      return added != null ? added : learned.computeIfAbsent(id, this::toMember);
+    }
+  }
+
+  /** Creates the connections to a member whose address is only in the configuration. */
+  private @Nullable Peer toMember(String id) {
+    Address at = members.get(id);
+    return at == null ? null : newPeer(id, at, false);
+  }
+
+  private List<Peer> allPeers() {
+    List<Peer> all = new ArrayList<>();
+    synchronized (learned) {
+      all.addAll(learned.values());
+    }
+    all.addAll(peers.values());
+    return all;
+  }
+
+  private List<PeerLink> links() {
+    return allPeers().stream().flatMap(peer -> peer.links().stream()).toList();
+  }
+
+  /**
+   * Closes the connection to a peer that was known by its advertised address only. Otherwise the
+   * peer would refuse one of two connections. Its address is still known if the peer is removed.
+   */
+  private void disconnectLearned(String id) {
+    synchronized (learned) {
+      Peer old = learned.get(id);
+      if (old != null) {
+        learned.put(id, newPeer(id, old.messages().address(), false));
+        old.close();
+      }
+    }
+  }
+
+  private void learn(String id, String address) {
+    Address at = Address.parse(address);
+    List<Peer> forgotten = new ArrayList<>();
+    synchronized (learned) {
+      Peer old = learned.remove(id);
+      if (old != null && !old.isAt(at)) {
+        forgotten.add(old);
+        old = null;
+      }
+      learned.put(id, old != null ? old : newPeer(id, at, false));
+      var eldest = learned.entrySet().iterator();
+      while (learned.size() > options.learnedPeers() + members.size()) {
+        forgotten.add(eldest.next().getValue());
+        eldest.remove();
+      }
+    }
+    forgotten.forEach(Peer::close);
+  }
+
+  private void receive(Envelope envelope) {
+    received.incrementAndGet();
+    Consumer<Envelope> to = handler;
+    if (to == null || closed) {
+      unhandled.incrementAndGet();
+      return;
+    }
+    try {
+      to.accept(envelope);
+    } catch (Throwable e) { // even an OutOfMemoryError only loses this message, which is allowed
+      unhandled.incrementAndGet();
+      log.error("the handler of {} failed", options.localId(), e);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.raftlessons.runtime;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.TcpAnswer;
+import io.raftlessons.wire.TcpHello;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The sending end of a stream over a plain socket. */
+final class TcpOutgoing implements StreamLayer.Outgoing {
+  private final SelectorThread thread;
+  private final HostResolver resolver;
+
+  /** The connection; null until the name of the host is resolved. */
+  private @Nullable FramedSocket socket;
+
+  private boolean closed;
+
+  TcpOutgoing(SelectorThread thread, HostResolver resolver) {
+    this.thread = thread;
+    this.resolver = resolver;
+  }
+
+  @Override
+  public void open(Address target, StreamHeader hello, StreamLayer.Listener listener) {
+    var unused =
+        resolver
+            .resolve(target.host())
+            .whenCompleteAsync(
+                (host, failure) -> {
+                  if (failure != null) {
+                    listener.ended(StreamEnd.unavailable("cannot resolve the host: " + failure));
+                  } else if (!closed) {
+                    connect(host, target.port(), hello, listener);
+                  }
+                },
+                thread::post);
+  }
+
+  private void connect(
+      InetAddress host, int port, StreamHeader hello, StreamLayer.Listener listener) {
+    SocketChannel channel = null;
+    try {
+      channel = SocketChannel.open();
+      channel.configureBlocking(false);
+      channel.connect(new InetSocketAddress(host, port));
+      socket = new FramedSocket(thread, channel, new Answers(listener));
+      socket.send(message(hello));
+    } catch (IOException | RuntimeException e) {
+      if (channel != null) {
+        SelectorThread.close(channel);
+      }
+      listener.ended(StreamEnd.unavailable(e.toString()));
+    }
+  }
+
+  static TcpHello message(StreamHeader hello) {
+    return TcpHello.newBuilder()
+        .setVersion(hello.version())
+        .setCluster(hello.cluster())
+        .setFrom(hello.from())
+        .setTo(hello.to())
+        .setAddress(hello.address())
+        .setLane(hello.lane().text())
+        .setProcess(hello.process())
+        .setContent(hello.content())
+        .setMaxMessageBytes(hello.maxMessageBytes())
+        .build();
+  }
+
+  @Override
+  public boolean isReady() {
+    return socket != null && socket.isReady();
+  }
+
+  @Override
+  public void send(Frame frame) {
+    Objects.requireNonNull(socket).send(frame);
+  }
+
+  @Override
+  public void close(String why) {
+    closed = true;
+    if (socket != null) {
+      socket.close();
+    }
+  }
+
+  /** Passes the events of the connection to the listener of the stream. */
+  private final class Answers implements FramedSocket.Handler {
+    private final StreamLayer.Listener listener;
+
+    Answers(StreamLayer.Listener listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void received(byte[] bytes, int offset, int length)
+        throws InvalidProtocolBufferException {
+      TcpAnswer answer = TcpAnswer.parser().parseFrom(bytes, offset, length);
+      if (answer.getProcess() != 0) {
+        listener.identified(answer.getProcess(), answer.getContent());
+      }
+      if (!answer.getCode().isEmpty()) {
+        listener.ended(new StreamEnd(answer.getCode(), answer.getReason()));
+        return;
+      }
+      listener.alive();
+      if (isReady()) {
+        send(Frame.getDefaultInstance()); // The receiver closes a connection that stays silent.
+      }
+    }
+
+    @Override
+    public void drained() {
+      listener.ready();
+    }
+
+    @Override
+    public void failed(StreamEnd end) {
+      listener.ended(end);
+    }
+  }
+}

@@ -1,0 +1,274 @@
+package io.raftlessons.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.raftlessons.wire.Envelope;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
+
+/** Which streams both transports refuse, and what they log about it. */
+@Timeout(120)
+abstract class HandshakeContract extends NetworkFixture {
+  private final List<Logger> loggers =
+      List.of(
+          (Logger) LoggerFactory.getLogger(PeerLink.class),
+          (Logger) LoggerFactory.getLogger(PeerService.class),
+          (Logger) LoggerFactory.getLogger(TcpListener.class));
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  /** Opens a stream with a header, and returns why the transport ends the stream. */
+  abstract StreamEnd answer(NetworkTransport transport, StreamHeader hello) throws Exception;
+
+  @BeforeEach
+  void record() {
+    log.start();
+    loggers.forEach(logger -> logger.addAppender(log));
+  }
+
+  @AfterEach
+  void stopRecording() {
+    loggers.forEach(logger -> logger.detachAppender(log));
+  }
+
+  @Test
+  void serverOfAnotherClusterIsRefusedAndLogsThatOnce() {
+    NetworkTransport a =
+        start(
+            GrpcOptions.builder("a", 0xBEEFL).backoff(Duration.ofMillis(1), Duration.ofMillis(5)));
+    NetworkTransport b = start("b");
+    List<Envelope> received = collect(b);
+    a.addPeer("b", b.advertisedAddress());
+    await()
+        .atMost(SOON)
+        .until(
+            () -> {
+              a.send(message("a", "b", 1));
+              return stat(b, "refused") >= 5;
+            });
+    assertThat(a.refusals())
+        .containsOnlyKeys("b")
+        .containsEntry(
+            "b", "FAILED_PRECONDITION: server b belongs to another cluster: cafe, not beef");
+    assertThat(List.copyOf(log.list)).filteredOn(e -> e.getLevel() == Level.WARN).hasSize(1);
+    assertThat(received).isEmpty();
+    assertThat(stat(a, "peer.b.connects")).isZero();
+  }
+
+  @Test
+  void messagesThatNameAnotherClusterAreReportedOnce() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    List<Envelope> received = collect(b);
+    connect(a, "b", b);
+    for (int i = 1; i <= 3; i++) {
+      a.send(message("a", "b", i).toBuilder().clearCluster().build());
+    }
+    await().atMost(SOON).until(() -> stat(b, "misdirected") == 3);
+    assertThat(received).isEmpty();
+    assertThat(warnings())
+        .singleElement()
+        .asString()
+        .startsWith("b drops messages from a: they say cluster 0")
+        .contains("its connection says cluster " + CLUSTER);
+  }
+
+  @Test
+  void largerMessageLimitOfASenderIsReported() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start(options("b").maxMessageBytes(100_000));
+    connect(a, "b", b);
+    assertThat(warnings())
+        .containsExactly(
+            "a sends messages of up to 4194304 bytes, and b accepts 100000: larger ones are lost."
+                + " Set "
+                + a.getClass().getSimpleName().replace("Transport", "Options")
+                + ".maxMessageBytes to the same value on all servers");
+  }
+
+  final List<String> warnings() {
+    return List.copyOf(log.list).stream()
+        .filter(event -> event.getLevel() == Level.WARN)
+        .map(ILoggingEvent::getFormattedMessage)
+        .toList();
+  }
+
+  @Test
+  void streamForAnotherServerIsRefused() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    a.addPeer("c", b.advertisedAddress());
+    await().atMost(SOON).until(() -> a.refusals().containsKey("c"));
+    assertThat(a.refusals().get("c")).contains("this is server b, not c");
+    // The transport logs the refusal after it has noted it.
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                List.copyOf(log.list).stream()
+                    .anyMatch(e -> e.getFormattedMessage().contains("this is server b, not c")));
+  }
+
+  @Test
+  void refusalIsClearedWhenThePeerAcceptsAStream() {
+    NetworkTransport a = start("a");
+    NetworkTransport wrong = start("c");
+    int port = wrong.port();
+    a.addPeer("b", wrong.advertisedAddress());
+    await().atMost(SOON).until(() -> a.refusals().containsKey("b"));
+    wrong.close();
+    start(options("b").bind("127.0.0.1", port));
+    await().atMost(SOON).until(() -> stat(a, "peer.b.connected") == 1);
+    assertThat(a.refusals()).isEmpty();
+  }
+
+  @Test
+  void senderWithTheReceiversIdIsRefused() throws Exception {
+    NetworkTransport b = start("b");
+    StreamEnd status = answer(b, hello(StreamHeader.VERSION, "b", "b", "127.0.0.1:1"));
+    assertThat(status.code()).isEqualTo("FAILED_PRECONDITION");
+    assertThat(status.reason()).contains("the id b already belongs to the server that was called");
+    assertThat(stat(b, "learned")).isZero();
+  }
+
+  @Test
+  void unknownProtocolVersionIsRefused() throws Exception {
+    StreamEnd status = answer(start("b"), hello("2", "a", "b", "127.0.0.1:1"));
+    assertThat(status.code()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(status.reason()).contains("unknown protocol version 2");
+  }
+
+  @Test
+  void malformedStreamHeaderIsRefused() throws Exception {
+    NetworkTransport b = start("b");
+    StreamEnd address = answer(b, hello(StreamHeader.VERSION, "a", "b", "unix:/tmp/socket"));
+    assertThat(address.code()).isEqualTo("INVALID_ARGUMENT");
+    assertThat(address.reason()).contains("host:port");
+    StreamEnd id = answer(b, hello(StreamHeader.VERSION, "", "b", "127.0.0.1:1"));
+    assertThat(id.reason()).contains("1 to 128 characters");
+    assertThat(stat(b, "refused")).isEqualTo(2);
+  }
+
+  @Test
+  void envelopeThatContradictsItsStreamIsDropped() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    List<Envelope> received = collect(b);
+    connect(a, "b", b);
+    a.send(message("x", "b", 1));
+    a.send(message("a", "b", 2).toBuilder().setCluster(1).build());
+    a.send(message("a", "b", 3));
+    await().atMost(SOON).until(() -> !received.isEmpty());
+    assertThat(received).containsExactly(message("a", "b", 3));
+    assertThat(stat(b, "misdirected")).isEqualTo(2);
+  }
+
+  @Test
+  void newerStreamOfAPeerReplacesTheOldOne() {
+    NetworkTransport b = start("b");
+    List<Envelope> received = collect(b);
+    // The old server must not reconnect at once, or its stream would replace the newer one in turn.
+    NetworkTransport old =
+        start(options("a").backoff(Duration.ofSeconds(5), Duration.ofSeconds(5)));
+    connect(old, "b", b);
+    NetworkTransport newer = start("a");
+    connect(newer, "b", b);
+    String refusal = await().atMost(SOON).until(() -> old.refusals().get("b"), Objects::nonNull);
+    assertThat(refusal).contains("a newer stream of a took its place");
+    assertThat(received).isEmpty();
+  }
+
+  /** If both processes were accepted, each would replace the other's stream again and again. */
+  @Test
+  void secondProcessWithTheIdOfAPeerIsRefusedWhileThePeerAnswers() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    List<Envelope> received = collect(b);
+    connect(a, "b", b);
+    connect(b, "a", a);
+    await()
+        .atMost(SOON)
+        .until(() -> stat(a, "peer.b.connected") + stat(b, "peer.a.connected") == 2);
+    NetworkTransport copy = start("a");
+    copy.addPeer("b", b.advertisedAddress());
+    String refusal = await().atMost(SOON).until(() -> copy.refusals().get("b"), Objects::nonNull);
+    assertThat(refusal)
+        .contains("server a answers at " + a.advertisedAddress())
+        .endsWith("If it runs on a copy of the disk of a, stop it");
+    assertThat(b.copies()).containsExactly(Map.entry("a", copy.advertisedAddress()));
+    copy.send(message("a", "b", 1));
+    a.send(message("a", "b", 2));
+    await().atMost(SOON).until(() -> !received.isEmpty());
+    assertThat(received).containsExactly(message("a", "b", 2));
+  }
+
+  /**
+   * Answers go to the address that was added, so the server could not answer messages from another
+   * address.
+   */
+  @Test
+  void peerAtANewAddressIsRefusedUntilThatAddressIsAdded() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    connect(b, "a", a);
+    a.close();
+    await().atMost(SOON).until(() -> stat(b, "peer.a.connected") == 0);
+    NetworkTransport moved = start("a");
+    moved.addPeer("b", b.advertisedAddress());
+    await().atMost(SOON).until(() -> stat(b, "refused") > 1);
+    assertThat(stat(moved, "peer.b.connected")).isZero();
+    b.addPeer("a", moved.advertisedAddress());
+    await().atMost(SOON).until(() -> stat(moved, "peer.b.connected") == 1);
+  }
+
+  /** Each peer was added as localhost, but advertises 127.0.0.1. */
+  @Test
+  void peersConnectAlthoughTheyAdvertiseOtherNamesThanWereAdded() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    a.addPeer("b", "localhost:" + b.port());
+    b.addPeer("a", "localhost:" + a.port());
+    await()
+        .atMost(SOON)
+        .until(() -> stat(a, "peer.b.connected") + stat(b, "peer.a.connected") == 2);
+  }
+
+  @Test
+  void peerBelowTheVersionLimitLosesItsStreamAndIsRefused() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    connect(a, "b", b);
+    connect(b, "a", a);
+
+    b.refuseVersionsBelow(StreamHeader.CONTENT + 1, "upgrade it");
+
+    await().atMost(SOON).until(() -> stat(b, "refused") > 0 && stat(b, "peer.a.connected") == 0);
+    await()
+        .atMost(SOON)
+        .until(() -> "FAILED_PRECONDITION: upgrade it".equals(a.refusals().get("b")));
+    assertThat(b.peersOfRefusedVersions()).containsExactly("a");
+  }
+
+  @Test
+  void peersThatAnswerAreKnownToHaveTheCurrentVersion() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start("b");
+    connect(a, "b", b);
+    assertThat(a.currentPeers()).containsExactly("b");
+    assertThat(a.earlierPeers()).isEmpty();
+    b.close();
+    await().atMost(SOON).until(() -> a.currentPeers().isEmpty());
+    assertThat(a.earlierPeers()).isEmpty();
+  }
+}
