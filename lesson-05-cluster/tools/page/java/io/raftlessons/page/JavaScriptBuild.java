@@ -24,10 +24,13 @@ import org.teavm.diagnostics.Problem;
 import org.teavm.extension.spi.reflection.ReflectionPolicy;
 import org.teavm.extension.spi.resources.ResourcesPolicy;
 import org.teavm.extension.spi.substitution.SubstitutionPolicy;
+import org.teavm.model.BasicBlock;
 import org.teavm.model.ClassHolder;
 import org.teavm.model.ClassHolderSource;
 import org.teavm.model.ClassHolderTransformerContext;
 import org.teavm.model.ClassReader;
+import org.teavm.model.Instruction;
+import org.teavm.model.InvokeDynamicInstruction;
 import org.teavm.model.MethodHolder;
 import org.teavm.model.MethodReader;
 import org.teavm.model.PreOptimizingClassHolderSource;
@@ -50,8 +53,8 @@ import org.teavm.vm.TeaVMBuilder;
  *
  * <p>Substitutes replace classes that TeaVM lacks or cannot compile. The substitute for {@code
  * java.util.X} is {@code java.util.X} below a package of substitutes. A class {@code XMethods} only
- * adds or replaces methods of {@code X}, and these methods must neither contain lambdas nor join
- * strings with {@code +}: TeaVM silently miscompiles the copies.
+ * adds or replaces methods of {@code X}. The build fails if such a method contains a lambda or
+ * joins strings with {@code +}, because TeaVM silently miscompiles its copy.
  */
 public final class JavaScriptBuild {
   private final Class<?> entry;
@@ -188,7 +191,7 @@ public final class JavaScriptBuild {
             .setStrict(strict)
             .build();
     compiler.installPlugins();
-    compiler.add(this::addMethods);
+    compiler.add((type, context) -> addMethods(type, context, classes));
     compiler.add(this::omitMethods);
     compiler.setEntryPoint(entry.getName());
     MemoryBuildTarget output = new MemoryBuildTarget();
@@ -226,14 +229,32 @@ public final class JavaScriptBuild {
     return text.getText();
   }
 
-  private void addMethods(ClassHolder type, ClassHolderTransformerContext context) {
+  private void addMethods(
+      ClassHolder type, ClassHolderTransformerContext context, ClassHolderSource unchanged) {
     for (int i = substitutes.size() - 1; i >= 0; i--) {
       String name = substitutes.get(i) + type.getName() + "Methods";
+      Optional.ofNullable(unchanged.get(name))
+          .ifPresent(found -> found.getMethods().forEach(JavaScriptBuild::requireNoInvokeDynamic));
       ClassReader more = context.getHierarchy().getClassSource().get(name);
       for (MethodReader method : more == null ? List.<MethodReader>of() : more.getMethods()) {
         if (!method.getName().startsWith("<")) {
           Optional.ofNullable(type.getMethod(method.getDescriptor())).ifPresent(type::removeMethod);
           type.addMethod(ModelUtils.copyMethod(method));
+        }
+      }
+    }
+  }
+
+  private static void requireNoInvokeDynamic(MethodHolder method) {
+    if (!method.hasProgram()) {
+      return;
+    }
+    for (BasicBlock block : method.getProgram().getBasicBlocks()) {
+      for (Instruction instruction : block) {
+        if (instruction instanceof InvokeDynamicInstruction) {
+          throw new IllegalStateException(
+              "%s#%s contains a lambda or joins strings with +, which TeaVM miscompiles in a Methods class. Use concat, or call a method of another class."
+                  .formatted(method.getOwnerName(), method.getName()));
         }
       }
     }
