@@ -122,7 +122,8 @@ public final class GradeLesson {
     List<GradedTest> some = wanted.subList(0, run.grades().size());
     GradeDetails details = details(run, some, run.grades());
     Score score = score(some, run.grades());
-    return GradeReport.ofPart(score, details, report.apply(new ScoreText(score, true, details)));
+    return GradeReport.ofPart(
+        score, details, report.apply(new ScoreText(score, true, details)), run.output(details));
   }
 
   /** Returns whether the verdict on an exercise still depends on the tests that take seconds. */
@@ -170,7 +171,8 @@ public final class GradeLesson {
           GradeReport.ofPart(
               score,
               GradeDetails.of(score),
-              List.of("Rules and scenarios: " + verdict + ". Running the long tests ...")));
+              List.of("Rules and scenarios: " + verdict + ". Running the long tests ..."),
+              Optional.empty()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -193,7 +195,8 @@ public final class GradeLesson {
                 StudentImplementation.with(settings, () -> new GradeRun(some).grades()));
     GradeDetails details = details(run, tests, grades);
     Score score = score(tests, grades);
-    return GradeReport.ofLesson(score, details, new ScoreText(score, true, details).lines());
+    return GradeReport.ofLesson(
+        score, details, new ScoreText(score, true, details).lines(), run.output(details));
   }
 
   private Score score(List<GradedTest> graded, List<Grade> grades) throws IOException {

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * @param score the score; empty unless the whole lesson was graded
  * @param warnings what the student should know about the files, one line each
  * @param red the failed tests, of which the first says best what is wrong
- * @param printed the lines that the first failed test printed
+ * @param output what the student's code printed in the first failed test, or else in the first test
+ *     in which it printed
  */
 public record GradeReport(
     boolean passed,
@@ -24,7 +25,7 @@ public record GradeReport(
     List<String> warnings,
     List<Row> rows,
     List<Red> red,
-    List<String> printed) {
+    Optional<Output> output) {
   /**
    * The result of the rule tests of an exercise, or of a section that covers all exercises.
    *
@@ -40,14 +41,18 @@ public record GradeReport(
    */
   public record Red(GradedTest test, Grade grade, String exercise, String repeat) {}
 
+  /** The lines that were printed during a test. */
+  public record Output(GradedTest test, List<String> lines) {}
+
   /** Returns a report for which no test has run. */
   public static GradeReport ofText(boolean passed, List<String> lines) {
     return new GradeReport(
-        passed, lines, Optional.empty(), List.of(), List.of(), List.of(), List.of());
+        passed, lines, Optional.empty(), List.of(), List.of(), List.of(), Optional.empty());
   }
 
   /** Returns the report on all tests of a lesson. Exercises that are not started do not fail it. */
-  static GradeReport ofLesson(Score score, GradeDetails details, List<String> lines) {
+  static GradeReport ofLesson(
+      Score score, GradeDetails details, List<String> lines, Optional<Output> output) {
     return new GradeReport(
         details.red().isEmpty(),
         lines,
@@ -55,11 +60,12 @@ public record GradeReport(
         score.warnings(),
         rows(score),
         red(score, details),
-        details.printed());
+        output);
   }
 
   /** Returns the report on some tests, which must all pass. */
-  static GradeReport ofPart(Score score, GradeDetails details, List<String> lines) {
+  static GradeReport ofPart(
+      Score score, GradeDetails details, List<String> lines, Optional<Output> output) {
     return new GradeReport(
         details.lines().stream().allMatch(line -> line.grade().state() == State.PASSED),
         lines,
@@ -67,7 +73,7 @@ public record GradeReport(
         score.warnings(),
         rows(score),
         red(score, details),
-        details.printed());
+        output);
   }
 
   private static List<Row> rows(Score score) {

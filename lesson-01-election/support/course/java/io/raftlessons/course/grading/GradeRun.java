@@ -11,14 +11,17 @@ import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runs graded tests one after the other in this JVM, with the student's files as they are on the
@@ -44,7 +47,12 @@ public final class GradeRun {
   private static final AtomicInteger FAILURES = new AtomicInteger();
 
   private final List<Grade> grades = new ArrayList<>();
-  private final Map<String, List<String>> printed = new TreeMap<>();
+
+  /**
+   * The lines that tests printed, in the order of the tests. A test that passed is recorded only if
+   * no earlier test has printed, so that the map stays small.
+   */
+  private final Map<GradedTest, List<String>> printed = new LinkedHashMap<>();
 
   /** Runs the tests in this order. Nothing that the tests print reaches the console. */
   GradeRun(List<GradedTest> tests) {
@@ -109,11 +117,15 @@ public final class GradeRun {
       }
       List<String> before = new ArrayList<>();
       Grade grade = run(test, loader, () -> before.addAll(prints.take()));
-      if (grade.state() == State.FAILED) {
-        printed.put(test.id(), before);
+      List<String> rest = prints.take();
+      boolean failed = grade.state() == State.FAILED;
+      List<String> lines = failed ? before : rest;
+      if (!lines.isEmpty() && (failed || printed.isEmpty())) {
+        printed.put(test, lines);
+      }
+      if (failed) {
         FAILURES.incrementAndGet();
       }
-      prints.take(); // discards what was printed after the failure, or by a test that passed
       grades.add(grade);
     }
     // A test that was stopped may still run an endless loop that prints. So the console is restored
@@ -151,8 +163,17 @@ public final class GradeRun {
     return List.copyOf(grades);
   }
 
-  /** Returns the lines that a failed test printed before it failed. */
-  List<String> printed(GradedTest failed) {
-    return printed.getOrDefault(failed.id(), List.of());
+  /** Returns the lines that a test printed. The lines after a failure are left out. */
+  List<String> printed(GradedTest test) {
+    return printed.getOrDefault(test, List.of());
+  }
+
+  /** Returns the output of the first failed test, or else of the first test that has any. */
+  Optional<GradeReport.Output> output(GradeDetails details) {
+    return Stream.concat(
+            details.red().stream().limit(1).map(Score.Line::test), printed.keySet().stream())
+        .filter(printed::containsKey)
+        .findFirst()
+        .map(test -> new GradeReport.Output(test, printed(test)));
   }
 }

@@ -81,7 +81,13 @@ final class GradeJson {
     }
     data.put("rows", report.rows().stream().map(GradeJson::row).toList());
     data.put("red", red);
-    data.put("printed", report.printed());
+    report
+        .output()
+        .ifPresent(
+            output -> {
+              data.put("printed", output.lines());
+              data.put("printedIn", output.test().inWords());
+            });
     return data;
   }
 

@@ -118,9 +118,11 @@ class SiteBrowserTest {
     assertThat(verdict()).hasText("1.1 is not right yet.");
     assertThat(page.locator(".printed")).containsText("<b>reset</b>");
 
-    write(solved());
+    write(solved("random.nextLong(minimum);", "random.nextLong(minimum); " + print));
     page.keyboard().press("Control+Enter");
     assertThat(verdict()).hasText("1.1 is right.");
+    assertThat(page.locator("h3:has(+ .printed)")).containsText("printed in the test");
+    assertThat(page.locator(".printed")).containsText("<b>reset</b>");
     click("Compare with our solution");
     assertThat(page.locator("#panel-solution")).containsText("nextLong");
     open(page, "index.html");

@@ -26,10 +26,14 @@
  * @property {{id: string, title: string, points: number, max: number, state: string}[]} [rows]
  * @property {RedTest[]} [red]
  * @property {string[]} [printed]
+ * @property {string} [printedIn] the title of the test that the printed lines belong to
  * @property {Story} [story]
  */
 
 class Results {
+  /** A long run may print tens of thousands of lines, and drawing them would block the page. */
+  static MAX_PRINTED_LINES = 500;
+
   /** The start of the play that shows the latest failure, if there is one. */
   lastStory;
 
@@ -131,8 +135,11 @@ class Results {
     ];
   }
 
-  #printed({printed = []}) {
-    return printed.length > 0 && el('section', {}, el('h3', {}, 'Your code printed'), el('pre', {className: 'printed', tabIndex: 0}, printed.join('\n')));
+  #printed({printed = [], printedIn}) {
+    const last = printed.slice(-Results.MAX_PRINTED_LINES);
+    return last.length > 0 && el('section', {},
+      el('h3', {}, 'Your code printed', printedIn && ` in the test "${printedIn}"`, last.length < printed.length && ` (the last ${last.length} lines)`),
+      el('pre', {className: 'printed', tabIndex: 0}, last.join('\n')));
   }
 
   #rows({rows = [], points}) {
