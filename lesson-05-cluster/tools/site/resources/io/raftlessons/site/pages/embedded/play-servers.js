@@ -4,8 +4,9 @@ const answer = (() => {
   const waiting = new Map();
   let lastId = 0;
 
-  addEventListener('message', ({source, data}) => {
-    if (source !== parent) return;
+  addEventListener('message', ({source, origin, data}) => {
+    // Any site can show this page in a frame. A page on a disk has no origin to compare.
+    if (source !== parent || (location.protocol !== 'file:' && origin !== self.origin)) return;
     if (data.open) {
       openPlay(data.start);
       return;
