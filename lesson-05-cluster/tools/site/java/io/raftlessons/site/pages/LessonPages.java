@@ -17,6 +17,12 @@ final class LessonPages {
       of the repository and a JDK (<a href="../docs/setup.html">setup</a>). You can read all
       chapters here.</p>
       """;
+  private static final String WITH_EDITOR =
+      """
+      <p class="note">You write your code in the editor of this page. The text also names the files
+      and commands of a clone of the repository. A command that works
+      here has a button. You can skip the other commands.</p>
+      """;
   private static final String NOT_BUILT =
       """
       <p class="note">This copy of the site was built without the programs that run these exercises.
@@ -66,17 +72,20 @@ final class LessonPages {
       Optional<Workbench> planned =
           workbenches.stream().filter(w -> w.address().equals(address)).findFirst();
       Optional<Workbench> workbench = planned.filter(programs::canRun);
-      String note = workbench.isPresent() ? "" : planned.isPresent() ? NOT_BUILT : NEEDS_A_CLONE;
+      String note =
+          workbench.isPresent() ? WITH_EDITOR : planned.isPresent() ? NOT_BUILT : NEEDS_A_CLONE;
       StringBuilder main = new StringBuilder(chapterLinks(address, lesson));
       for (Markdown text : shown) {
         planned.ifPresent(found -> found.markTasksIn(text));
         diagrams.addTracesNamedIn(text);
         String end = neighbours(address, course, course.indexOf(text)) + "</article>";
-        main.append(text.article(addresses, note).replace("</article>", end));
+        boolean needsNote = workbench.isEmpty() || text.equals(shown.get(0));
+        main.append(text.article(addresses, needsNote ? note : "").replace("</article>", end));
       }
       String title = shown.get(0).title();
       if (workbench.isPresent()) {
-        String beside = workbench.get().html(Diagrams.playsNamedIn(shown, workbench.get()));
+        String beside =
+            workbench.get().html(addresses, Diagrams.playsNamedIn(shown, workbench.get()));
         folder.add(
             address,
             layout.page(

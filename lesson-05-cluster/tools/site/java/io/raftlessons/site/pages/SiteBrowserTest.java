@@ -8,9 +8,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Frame;
 import com.microsoft.playwright.FrameLocator;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
@@ -106,11 +108,25 @@ class SiteBrowserTest {
     assertThat(page.locator("#errors")).containsText("MyElection.java:");
     assertThat(page.locator(".error-line").first()).containsText("step.role().name();");
 
+    Page given = context.waitForPage(() -> page.locator("#given a").first().click());
+    assertThat(given.locator("main")).containsText("voteReply(");
+    given.close();
+
     click("Hints");
     click("Show the first hint");
     assertThat(page.locator("#panel-hints h2")).hasText(new String[] {"Hint 1 of 3"});
     click("Solution");
     assertThat(page.locator("#panel-solution")).not().containsText("nextLong");
+
+    write(solved("timerStartedAt = step.now();", "super.resetTimer(step);"));
+    click("Run 1.1");
+    assertThat(page.locator("#panel-result")).containsText("through super.resetTimer");
+    click("Go to the method");
+    assertThat(
+            page.evaluate(
+                "workbench.editor.view.getLine(workbench.editor.view.getCursor().line - 1)"))
+        .asString()
+        .contains("void resetTimer");
 
     String print = "System.out.println(\"<b>reset</b>\");";
     write(solved("timeout = minimum + random.nextLong(minimum);", "timeout = minimum; " + print));
@@ -165,6 +181,8 @@ class SiteBrowserTest {
             .resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
     String right = Files.readString(plain).replace("PlainRaft", "MyRaft");
     open(page, EMPTY_PAGE);
+    click("MyRaft");
+    assertThat(page.locator("#editor textarea")).isFocused();
     write(replaced(right, "votedFor == NOBODY || votedFor == from", "true"));
     click("Run stage 1");
     click("Open it in the diagram");
@@ -218,6 +236,35 @@ class SiteBrowserTest {
     assertThat(page.locator("#notice")).containsText("does not save your work");
     page.keyboard().press("Escape");
     assertThat(page.locator("#editor textarea")).not().isFocused();
+  }
+
+  /** A trace contains scripts, and they run with the rights of the site's host. */
+  @Test
+  void traceFrameShowsOnlyWhatAPageOfItsOwnHostSends() throws IOException {
+    String frame = Files.readString(SiteFiles.SITE.resolve("frames/trace.html"));
+    String parent = "<iframe src='https://course.test/trace.html'></iframe>";
+    try (BrowserContext mocked = chromium.newContext(ColorScheme.LIGHT, 800, 600)) {
+      mocked.route(
+          url -> true,
+          route ->
+              route.fulfill(
+                  new Route.FulfillOptions()
+                      .setContentType("text/html")
+                      .setBody(route.request().url().endsWith("trace.html") ? frame : parent)));
+      Page tab = mocked.newPage();
+      assertThat(textAfterATraceFrom(tab, "https://course.test/")).isEqualTo("a trace");
+      assertThat(textAfterATraceFrom(tab, "https://other.test/")).isEmpty();
+    }
+  }
+
+  private static String textAfterATraceFrom(Page tab, String address) {
+    tab.navigate(address);
+    Frame frame = tab.mainFrame().childFrames().get(0);
+    frame.evaluate("addEventListener('message', () => window.received = true)");
+    tab.evaluate("frames[0].postMessage({trace: 'a trace'}, '*')");
+    // Showing a trace removes the listener.
+    frame.waitForFunction("window.received || document.body.innerText.trim()");
+    return frame.innerText("body").strip();
   }
 
   @Test

@@ -1,15 +1,21 @@
 package io.raftlessons.site.pages;
 
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.emptypage.check.Goal;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * An exercise of a lesson, or a stage of the empty page.
@@ -18,6 +24,7 @@ import java.util.TreeMap;
  * @param name the name in a sentence, such as "Exercise 1.2" or "Stage 2"
  * @param text the path of the Markdown file that describes the task
  * @param heading the beginning of the task's heading in that file, if the file has such a heading
+ * @param given the paths of the source files that the student needs to read
  * @param details the methods, hints and other data that only an exercise has
  */
 record Task(
@@ -26,10 +33,13 @@ record Task(
     String title,
     String text,
     String heading,
+    List<String> given,
     Map<String, Object> details) {
   private static final String STEP = "README, step ";
+  private static final String RAFT_SERVER =
+      "lesson-02-replication/src/main/java/io/raftlessons/emptypage/RaftServer.java";
 
-  static Task of(String lesson, Assignment exercise) throws IOException {
+  static Task of(Lesson lesson, Assignment exercise) throws IOException {
     List<Object> methods = new ArrayList<>();
     for (ExerciseMethod method : exercise.methods()) {
       methods.add(
@@ -46,9 +56,32 @@ record Task(
         exercise.id(),
         name,
         exercise.title(),
-        lesson + "/" + (isStep ? "README.md" : exercise.place()),
+        lesson.name() + "/" + (isStep ? "README.md" : exercise.place()),
         isStep ? "Step " + exercise.place().substring(STEP.length()) + ":" : name,
+        givenFiles(lesson, exercise),
         Map.of("methods", methods, "hints", Hints.of(exercise), "minutes", exercise.minutes()));
+  }
+
+  /** Returns the classes that declare the methods, and those that their contracts name. */
+  private static List<String> givenFiles(Lesson lesson, Assignment exercise) throws IOException {
+    Set<Path> files = new LinkedHashSet<>();
+    Set<String> named = new HashSet<>();
+    for (ExerciseMethod method : exercise.methods()) {
+      files.add(method.part().base());
+      Stream.of(String.join(" ", method.contract()).split("\\W+"))
+          .forEach(word -> named.add(word + ".java"));
+    }
+    for (Lesson earlier : Lesson.all().subList(0, Integer.parseInt(lesson.number()))) {
+      earlier.productFiles().stream()
+          .filter(file -> named.contains(String.valueOf(file.getFileName())))
+          .sorted()
+          .forEach(files::add);
+    }
+    Path root = lesson.directory().resolveSibling("");
+    return files.stream()
+        .map(file -> root.relativize(file).toString().replace('\\', '/'))
+        .distinct()
+        .toList();
   }
 
   static Task of(Goal goal) {
@@ -59,6 +92,7 @@ record Task(
         goal.title().substring(0, 1).toUpperCase(Locale.ROOT) + goal.title().substring(1),
         Addresses.EMPTY_PAGE,
         name + ":",
+        List.of(RAFT_SERVER),
         Map.of("methods", List.of(), "hints", List.of()));
   }
 
@@ -73,10 +107,12 @@ record Task(
   }
 
   /** Returns the task as the scripts of the page need it. */
-  Map<String, Object> data() {
+  Map<String, Object> data(Addresses addresses) {
     Map<String, Object> data = new TreeMap<>(details);
     data.putAll(Map.of("id", id, "name", name, "label", label(), "title", title));
     data.putAll(Map.of("anchor", anchor(), "article", Addresses.articleId(text)));
+    data.put(
+        "given", given.stream().map(path -> addresses.href(Addresses.of(text), path, "")).toList());
     return data;
   }
 }

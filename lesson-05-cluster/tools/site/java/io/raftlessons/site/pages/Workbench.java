@@ -69,7 +69,7 @@ record Workbench(
     }
     List<Task> tasks = new ArrayList<>();
     for (Assignment exercise : Assignment.of(lesson)) {
-      tasks.add(Task.of(lesson.name(), exercise));
+      tasks.add(Task.of(lesson, exercise));
     }
     return new Workbench(
         "lesson-" + lesson.number(), lesson, starters, tasks, PlayCommand.lesson(lesson.name()));
@@ -141,7 +141,7 @@ record Workbench(
    *
    * @param scenarios the plays that the texts name, by their names
    */
-  String html(Map<String, Object> scenarios) {
+  String html(Addresses addresses, Map<String, Object> scenarios) {
     List<Object> files = new ArrayList<>();
     starters.forEach(
         (name, text) -> files.add(new TreeMap<>(Map.of("name", name, "starter", text))));
@@ -154,7 +154,7 @@ record Workbench(
             "files",
             files,
             "tasks",
-            tasks.stream().map(Task::data).toList(),
+            tasks.stream().map(task -> task.data(addresses)).toList(),
             "scenarios",
             scenarios);
     return Html.filled(

@@ -11,6 +11,7 @@
  * @property {string} article the id of the task's chapter
  * @property {number} [minutes]
  * @property {string[]} hints
+ * @property {string[]} given the addresses of the source files that the student needs to read
  * @property {{name: string, file: string, contract: string, solution: string}[]} methods
  */
 
@@ -69,8 +70,15 @@ class TaskPanels {
       missing
         ? el('p', {}, button(`Add ${methods} to your file`, () => this.bench.write(task.id), 'primary'))
         : el('p', {}, 'Write ', links, '. Replace the call of ', el('code', {}, 'super'), ' with your own code, then click Run or press Ctrl+Enter.'),
+      this.#given(task),
       task.methods.map(method => this.#contract(method.contract)),
     ];
+  }
+
+  /** Returns the links to the given classes. They open a new tab, so that the editor stays. */
+  #given(task) {
+    return el('p', {id: 'given'}, 'Given code: ', task.given.map((href, index) => [
+      index > 0 && ', ', el('a', {href, target: '_blank'}, baseName(href).replace('.java.html', ''))]));
   }
 
   /** Returns the signature of a method, and then its Javadoc as paragraphs. */
@@ -88,6 +96,7 @@ class TaskPanels {
     return [
       this.#heading(task),
       el('p', {}, el('a', {href: `#${task.anchor}`, className: 'to-text'}, 'The chapter'), ' lists the steps of this stage. Write them in MyRaft, then click Run or press Ctrl+Enter.'),
+      this.#given(task),
     ];
   }
 

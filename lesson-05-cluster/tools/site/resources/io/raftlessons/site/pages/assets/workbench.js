@@ -46,6 +46,11 @@ class Workbench {
     return task.methods.filter(({file, name}) => Editor.declarationOf(this.editor.fileNamed(file), name) < 0);
   }
 
+  /** Returns the first method of a task that still calls the reference, if any. @param {Task} task */
+  #unwrittenMethod(task) {
+    return task.methods.find(({file, name}) => withoutCommentsAndStrings(this.editor.fileNamed(file).text).includes(`super.${name}(`));
+  }
+
   /** Does what `./lab ARGS` does. @param {string} args */
   run(args) {
     const task = this.task(args.split(' ')[0]);
@@ -54,12 +59,13 @@ class Workbench {
     return this.runner.run(args);
   }
 
-  /** Does what `./lab start ID` does, and puts the cursor into the task's first method. */
+  /** Does what `./lab start ID` does, and puts the cursor into the method that needs work. */
   async write(id) {
     const task = this.#open(id, 'task');
     if (this.missingMethods(task).length) await this.#addMethods(task);
     this.panels.update();
-    if (task.methods.length) this.editor.goToMethod(this.editor.fileNamed(task.methods[0].file), task.methods[0].name);
+    const method = this.#unwrittenMethod(task) ?? task.methods[0];
+    if (method) this.editor.goToMethod(this.editor.fileNamed(method.file), method.name);
     else this.editor.view.focus();
   }
 
@@ -115,8 +121,10 @@ class Workbench {
     const unwritten = this.task(result.notStarted);
     if (unwritten) {
       const missing = this.missingMethods(unwritten).length > 0;
+      const method = this.#unwrittenMethod(unwritten);
       this.results.say('', `${unwritten.name} is not written yet.`,
-        !missing && el('p', {}, 'Your method still calls the reference through ', el('code', {}, 'super'), '. Replace this call with your own code.'),
+        !missing && el('p', {}, 'Your code still calls the reference through ', el('code', {}, method ? `super.${method.name}` : 'super'),
+          '. The tests run when you have replaced this call with your own code.'),
         el('p', {}, button(missing ? 'Add its methods to your file' : 'Go to the method', () => this.write(unwritten.id), 'primary')));
     } else {
       this.results.show(result, task && result.passed ? this.tasks[this.tasks.indexOf(task) + 1] : undefined);
@@ -225,6 +233,13 @@ class Workbench {
     $('view-code').ariaPressed = String(view === 'code');
   }
 
+  /** Shows a file in the editor, and moves the focus there. @param {WorkFile} file */
+  #edit(file) {
+    this.#showView('code');
+    this.editor.show(file);
+    this.editor.view.focus();
+  }
+
   #listen() {
     for (const file of this.files) {
       file.doc.on('change', () => {
@@ -233,15 +248,17 @@ class Workbench {
       });
     }
     for (const write of all('[data-write]')) write.onclick = () => this.write(write.dataset.write);
+    // The text links to the student's file, whose page in the site cannot be edited.
+    for (const link of all('article a[href$=".java.html"]')) {
+      const file = this.editor.fileNamed(link.pathname.replace(/\.html$/, ''));
+      if (file) link.replaceWith(button(link.textContent, () => this.#edit(file), 'place'));
+    }
     $('run').onclick = () => this.run(this.selected.id);
     $('run-all').onclick = () => this.run('');
     $('play').onclick = () => this.play(undefined, true);
     $('view-text').onclick = () => this.#showView('text');
     $('view-code').onclick = () => this.#showView('code');
-    $('skip-to-editor').onclick = () => {
-      this.#showView('code');
-      this.editor.view.focus();
-    };
+    $('skip-to-editor').onclick = () => this.#edit(this.editor.file);
     addEventListener('click', ({target}) => {
       if (target.closest('.to-text, .top a')) this.#showView('text');
       // A link to the present address causes no hashchange.
