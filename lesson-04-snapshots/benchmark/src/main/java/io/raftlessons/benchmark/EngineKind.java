@@ -13,6 +13,8 @@ import java.util.Locale;
 /** The engines that the benchmark can measure, in the order of the table's rows. */
 enum EngineKind {
   GRPC("gRPC"),
+  TCP("TCP"),
+  DIRECT("TCP direct"),
   JRAFT("SOFAJRaft"),
   MICRORAFT("MicroRaft"),
   LIMIT("limit");
@@ -42,6 +44,8 @@ enum EngineKind {
   Engine start(ReplicaConfig config, Register register) throws IOException {
     return switch (this) {
       case GRPC -> LessonsEngine.overGrpc(config, register);
+      case TCP -> LessonsEngine.overTcp(config, register);
+      case DIRECT -> LessonsEngine.direct(config, register);
       case JRAFT -> JraftEngine.start(config, register);
       case MICRORAFT -> MicroRaftEngine.start(config, register);
       case LIMIT -> LimitEngine.start(config, register);

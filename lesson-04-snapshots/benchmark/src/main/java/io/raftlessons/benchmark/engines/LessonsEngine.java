@@ -11,8 +11,11 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.NetworkTransport;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
+import io.raftlessons.runtime.TcpOptions;
+import io.raftlessons.runtime.TcpTransport;
 import io.raftlessons.snapshots.FileSnapshotStore;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotConfig;
@@ -36,10 +39,34 @@ public final class LessonsEngine implements Engine {
 
   /** Starts a replica that uses {@link GrpcTransport}. */
   public static Engine overGrpc(ReplicaConfig config, Register register) throws IOException {
+    GrpcOptions options =
+        GrpcOptions.builder(name(config.id()), CLUSTER)
+            .bind(ReplicaConfig.HOST, config.port())
+            .build();
+    return start(config, register, new GrpcTransport(options), false);
+  }
+
+  /** Starts a replica that uses {@link TcpTransport}. */
+  public static Engine overTcp(ReplicaConfig config, Register register) throws IOException {
+    return start(config, register, tcp(config), false);
+  }
+
+  /** Starts a replica that uses {@link TcpTransport} and the direct mode. */
+  public static Engine direct(ReplicaConfig config, Register register) throws IOException {
+    return start(config, register, tcp(config), true);
+  }
+
+  private static TcpTransport tcp(ReplicaConfig config) {
+    return new TcpTransport(
+        TcpOptions.builder(name(config.id()), CLUSTER)
+            .bind(ReplicaConfig.HOST, config.port())
+            .build());
+  }
+
+  private static Engine start(
+      ReplicaConfig config, Register register, NetworkTransport transport, boolean direct)
+      throws IOException {
     String id = name(config.id());
-    GrpcTransport transport =
-        new GrpcTransport(
-            GrpcOptions.builder(id, CLUSTER).bind(ReplicaConfig.HOST, config.port()).build());
     List<String> voters = new ArrayList<>();
     for (int replica = 0; replica < config.ports().size(); replica++) {
       voters.add(name(replica));
@@ -48,10 +75,8 @@ public final class LessonsEngine implements Engine {
       }
     }
     RealDisk disk = new RealDisk(config.directory());
-    RealHost host = new RealHost(id, transport, disk);
-    SegmentedLogStore log =
-        SegmentedLogStore.open(
-            disk, host.loop("prepare"), SegmentedLogStore.Options.defaults("log"));
+    RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
+    SegmentedLogStore log = SegmentedLogStore.open(disk, SegmentedLogStore.Options.defaults("log"));
     FileStableStore stable = new FileStableStore(disk, "state");
     SnapshotStore snapshots =
         FileSnapshotStore.open(
@@ -60,8 +85,8 @@ public final class LessonsEngine implements Engine {
     Raft.Setup setup =
         Raft.Setup.reference(
             RaftConfig.builder(id).cluster(CLUSTER).build(), SnapshotConfig.defaults());
-    Raft raft = Raft.create(setup, new Machine(register), log, stable, snapshots, host);
     transport.start();
+    Raft raft = Raft.create(setup, new Machine(register), log, stable, snapshots, host);
     return new LessonsEngine(raft);
   }
 

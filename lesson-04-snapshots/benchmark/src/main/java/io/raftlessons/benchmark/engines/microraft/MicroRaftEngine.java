@@ -21,11 +21,11 @@ public final class MicroRaftEngine implements Engine {
   static final String GROUP = "benchmark";
 
   /**
-   * Largest number of entries in one message. With more, up to the default of 1,000, the store
-   * writes them as text into one SQL statement, which SQLite refuses as too long if they have 4 KiB
-   * each.
+   * Largest number of entries in one message; the default is 1,000. The store writes a batch of 500
+   * or more as text into one SQL statement, which SQLite refuses as too long if the entries have 4
+   * KiB.
    */
-  private static final int BATCH_ENTRIES = 499;
+  private static final int BATCH_ENTRIES = 490;
 
   private final RaftNode node;
 
