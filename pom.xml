@@ -299,8 +299,8 @@
             <include>io/raftlessons/core/**</include><include>io/raftlessons/election/**</include><include>io/raftlessons/replication/**</include><include>io/raftlessons/membership/**</include><include>io/raftlessons/snapshots/**</include><include>io/raftlessons/sim/**</include>
             <include>io/raftlessons/cluster/log/**</include><include>io/raftlessons/cluster/router/**</include><include>io/raftlessons/cluster/raft/**</include><include>io/raftlessons/cluster/services/machine/**</include>
           </includes>
-          <!-- Generated classes, the stores that keep their data in MapDB, which opens its own files, and ServerFuture, which refuses to wait on a loop. -->
-          <excludes><exclude>**/wire/**</exclude><exclude>**/MapDb*</exclude><exclude>**/ServerFuture.class</exclude></excludes>
+          <!-- Generated classes, the stores that keep their data in MapDB, which opens its own files, ServerFuture, which refuses to wait on a loop, and the two classes that open and close a real server. -->
+          <excludes><exclude>**/wire/**</exclude><exclude>**/MapDb*</exclude><exclude>**/ServerFuture.class</exclude><exclude>**/RaftBuilder.class</exclude><exclude>**/OwnedResources.class</exclude></excludes>
         </configuration>
         <executions><execution><id>protocol</id><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>

@@ -1,32 +1,22 @@
 import io.raftlessons.core.*;
-import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.*;
-import io.raftlessons.runtime.*;
 import io.raftlessons.snapshots.*;
 import java.io.*;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.CountDownLatch;
 
-/** A number on disk that survives restarts: a group of one server. Others join with addVoter. */
+/** A number on disk that survives restarts: a group of one server. Notes shows a group of several. */
 public final class Counter implements StateMachine {
   private long count;
 
   public static void main(String[] args) throws IOException, InterruptedException {
-    var disk = new RealDisk(Path.of(args.length > 0 ? args[0] : "target/data"));
-    try (var transport = new InmemTransport("s1"); // of several processes: GrpcTransport
-        var log = SegmentedLogStore.open(disk, SegmentedLogStore.Options.defaults("log"));
-        var stable = new FileStableStore(disk, "state")) {
-      var snapshots = FileSnapshotStore.open(disk, System::currentTimeMillis, FileSnapshotStore.Options.defaults("state"));
-      if (!Raft.hasExistingState(stable, log, snapshots)) {
-        Raft.bootstrapCluster(stable, log, snapshots, Configurations.ofVoters(List.of("s1")));
-      }
-      var raft = Raft.create(RaftConfig.defaults("s1"), new Counter(), log, stable, snapshots, transport);
+    var directory = Path.of(args.length > 0 ? args[0] : "target/data");
+    try (var raft = Raft.builder(RaftConfig.defaults("s1")).bootstrap().open(directory, new Counter())) {
       var leads = new CountDownLatch(1);
       raft.observe(now -> { if (now.role() == Role.LEADER) leads.countDown(); });
       if (raft.state() != Role.LEADER) leads.await();
       System.out.println("count: " + new String(raft.apply(new byte[0]).join().result()));
-      raft.shutdown().join();
     }
   }
 

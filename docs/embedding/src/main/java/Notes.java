@@ -25,19 +25,10 @@ public final class Notes implements StateMachine {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     String id = arguments[0];
     int port = Integer.parseInt(arguments[1]);
-    var disk = new RealDisk(Path.of("target", "notes", id));
-    var log = SegmentedLogStore.open(disk, SegmentedLogStore.Options.defaults("log"));
-    var stable = new FileStableStore(disk, "state");
-    var snapshots = FileSnapshotStore.open(disk, System::currentTimeMillis, FileSnapshotStore.Options.defaults("state"));
-    if (arguments.length > 2) {
-      var self = Configurations.voter(id, "127.0.0.1:" + port);
-      Raft.bootstrapCluster(stable, log, snapshots, Configuration.newBuilder().addServers(self).build());
-    }
-    // Servers with another number belong to another group and are refused.
-    var transport = new GrpcTransport(GrpcOptions.builder(id, 4711).bind("127.0.0.1", port).build());
-    transport.start();
+    var builder = Raft.builder(RaftConfig.hashicorpDefaults(id)).listen("127.0.0.1:" + port);
+    if (arguments.length > 2) builder.bootstrap();
     var notes = new Notes();
-    var raft = Raft.create(RaftConfig.hashicorpDefaults(id), notes, log, stable, snapshots, transport);
+    var raft = builder.open(Path.of("target", "notes", id), notes);
     var failed = new CountDownLatch(1);
     raft.observe(now -> now.failure().ifPresent(cause -> failed.countDown()));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> raft.shutdownGracefully().join()));

@@ -34,6 +34,7 @@ import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
 import io.raftlessons.wire.HardState;
 import io.raftlessons.wire.SnapshotMeta;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -47,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server with everything of lessons 1 to 4. It can do what {@link MembershipNode} can, and
- * snapshots keep its log from growing without limit. All methods are thread-safe.
+ * snapshots keep its log from growing without limit. {@link #builder(RaftConfig)} starts one. All
+ * methods are thread-safe.
  *
  * <p>Futures complete on the host's callbacks executor, and observers are called there too. On a
  * {@link RealHost}, callbacks run one at a time, in the order in which their futures completed. A
@@ -67,7 +69,7 @@ import org.jspecify.annotations.Nullable;
  * or a store fails. It then logs the cause, informs its observers, and shows the cause in {@link
  * #failure} and {@link #stats}.
  */
-public final class Raft extends AbstractMembershipNode {
+public final class Raft extends AbstractMembershipNode implements Closeable {
   /**
    * The settings and parts of a server. {@link #reference} returns the reference parts, and a
    * student replaces one of them.
@@ -117,8 +119,18 @@ public final class Raft extends AbstractMembershipNode {
   private final SnapshotTaker taker;
   private final RestoreCalls restores;
 
-  /** The host that is closed together with this server; null if the caller created the host. */
-  private volatile @Nullable RealHost ownHost;
+  /** The resources that are closed together with this server; null if the caller owns them all. */
+  private volatile @Nullable OwnedResources owned;
+
+  /** Returns a builder of a server with the stores in files, and default settings for the rest. */
+  public static RaftBuilder builder(RaftConfig config) {
+    return builder(Setup.reference(config, SnapshotConfig.defaults()));
+  }
+
+  /** Returns a builder of a server with the stores in files, and with other settings or parts. */
+  public static RaftBuilder builder(Setup setup) {
+    return new RaftBuilder(setup);
+  }
 
   /**
    * Starts a server with default settings, like HashiCorp's {@code NewRaft}. This method reads the
@@ -142,12 +154,14 @@ public final class Raft extends AbstractMembershipNode {
       throws IOException {
     Setup setup = Setup.reference(config, SnapshotConfig.defaults());
     RealHost host = new RealHost(config.localId(), transport);
+    OwnedResources owned = new OwnedResources(config.localId());
+    owned.add(host::close);
     try {
       Raft raft = create(setup, machine, logStore, stable, snapshots, host);
-      raft.ownHost = host;
+      raft.own(owned);
       return raft;
     } catch (Throwable e) {
-      host.close();
+      owned.closeAfter(e);
       throw e;
     }
   }
@@ -246,6 +260,11 @@ public final class Raft extends AbstractMembershipNode {
     this.snapshotIo = snapshotIo;
     this.taker = taker;
     this.restores = restores;
+  }
+
+  /** Makes {@link #shutdown} close these resources. */
+  void own(OwnedResources resources) {
+    owned = resources;
   }
 
   /**
@@ -436,14 +455,26 @@ public final class Raft extends AbstractMembershipNode {
    * Stops the server for good. This method may be called repeatedly.
    *
    * @return a future that completes when the last write of the log has ended. If the server created
-   *     its own threads, these have ended too
+   *     its own threads, these have ended too. A server of a {@link RaftBuilder} has also closed
+   *     its stores and its transport, and the future fails if that failed
    */
   @Override
   public CompletableFuture<@Nullable Void> shutdown() {
-    RealHost own = ownHost;
+    OwnedResources own = owned;
     return own == null
         ? super.shutdown()
         : super.shutdown().thenCompose(stopped -> own.closeSoon());
+  }
+
+  /**
+   * Calls {@link #shutdown} and waits for its end. A callback should call {@link #shutdown}
+   * instead, because the end of a server waits for its callbacks.
+   *
+   * @throws IOException if a store that this server owns could not be closed
+   */
+  @Override
+  public void close() throws IOException {
+    OwnedResources.await(shutdown());
   }
 
   /**

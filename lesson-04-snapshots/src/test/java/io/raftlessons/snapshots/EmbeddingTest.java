@@ -66,6 +66,15 @@ class EmbeddingTest {
   }
 
   @Test
+  void counterOpensTheDataOfTheReleasedProgram() throws IOException, InterruptedException {
+    compile("src/test/resources/released/Counter.java");
+    assertThat(start("counter", "Counter", "data").waitFor()).isZero();
+    compile("../docs/embedding/src/main/java/Counter.java");
+    assertThat(start("counter", "Counter", "data").waitFor()).isZero();
+    assertThat(directory.resolve("counter.log")).content().contains("count: 2");
+  }
+
+  @Test
   @Tag("slow")
   @Timeout(300)
   void notesSurviveCrashReplacementAndRestartOfServers() throws IOException, InterruptedException {

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The host of a server in production: one thread per loop, started at the loop's first use. If the
  * machine {@link #hasFewProcessors}, the loop {@code raft} uses the thread of a {@link
- * GrpcTransport}, so its tasks must not block. Callbacks run one at a time, in the order in which
- * they were posted. If one of them blocks, the following ones run on another thread. All threads
- * are daemons. A host in the {@linkplain #direct direct mode} uses fewer threads.
+ * NetworkTransport}, so its tasks must not block. Callbacks run one at a time, in the order in
+ * which they were posted. If one of them blocks, the following ones run on another thread. All
+ * threads are daemons. A host in the {@linkplain #direct direct mode} uses fewer threads.
  *
  * <p>{@link #close} ends the loops and the callbacks, which this host created. The caller owns the
  * transport and the disk, and closes the transport before or after the host.
@@ -118,7 +118,7 @@ public final class RealHost implements Host, AutoCloseable {
 
   /** Starts a loop on the thread of the transport, or on a new one if the transport has none. */
   private EventLoop startOnTransport(String loop) {
-    if (transport instanceof GrpcTransport network) {
+    if (transport instanceof NetworkTransport network) {
       return startOn(network, loop).orElseGet(() -> startThread(loop));
     }
     return startThread(loop);
@@ -137,7 +137,7 @@ public final class RealHost implements Host, AutoCloseable {
    * Starts a loop on the thread of a transport. Returns empty if that thread has ended or this host
    * is closed.
    */
-  private Optional<EventLoop> startOn(GrpcTransport network, String loop) {
+  private Optional<EventLoop> startOn(NetworkTransport network, String loop) {
     Optional<NetworkLoop> shared = closed ? Optional.empty() : network.loop(name + "-" + loop);
     shared.ifPresent(started -> closers.add(started::close));
     return shared.map(EventLoop.class::cast);
@@ -157,7 +157,7 @@ public final class RealHost implements Host, AutoCloseable {
    *
    * @throws IllegalStateException if the loop is already in use, or the transport is closed
    */
-  public void runOnThreadOf(GrpcTransport network, String loop) {
+  public void runOnThreadOf(NetworkTransport network, String loop) {
     synchronized (loops) {
       requireUnused(loop);
       loops.put(
@@ -165,6 +165,13 @@ public final class RealHost implements Host, AutoCloseable {
           startOn(network, loop)
               .orElseThrow(() -> new IllegalStateException("the transport is closed")));
     }
+  }
+
+  /**
+   * Does the same as {@link #runOnThreadOf(NetworkTransport, String)}. Compiled programs call it.
+   */
+  public void runOnThreadOf(GrpcTransport network, String loop) {
+    runOnThreadOf((NetworkTransport) network, loop);
   }
 
   /**

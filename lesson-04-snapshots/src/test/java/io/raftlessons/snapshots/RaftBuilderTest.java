@@ -1,0 +1,190 @@
+package io.raftlessons.snapshots;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.core.Role;
+import io.raftlessons.membership.ReadLevel;
+import io.raftlessons.replication.StateMachine;
+import io.raftlessons.runtime.GrpcOptions;
+import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.Transport;
+import io.raftlessons.wire.Configuration;
+import io.raftlessons.wire.Envelope;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class RaftBuilderTest {
+  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final byte[] COMMAND = new byte[0];
+
+  private static final class Count implements StateMachine {
+    int count;
+
+    @Override
+    public List<byte[]> apply(List<Command> batch) {
+      count += batch.size();
+      return Collections.nCopies(batch.size(), COMMAND);
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      int now = count;
+      return out -> out.write(now);
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      count = snapshot.read();
+    }
+  }
+
+  @TempDir Path directory;
+
+  @AfterEach
+  void noThreadIsLeft() {
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().contains("built-")));
+  }
+
+  private static RaftBuilder builder(String id) {
+    return Raft.builder(RaftConfig.defaults("built-" + id));
+  }
+
+  private static ServerSocket anyPort() throws IOException {
+    return new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+  }
+
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = anyPort()) {
+      return "127.0.0.1:" + socket.getLocalPort();
+    }
+  }
+
+  private static void applyAsLeader(Raft raft) {
+    await().atMost(SOON).until(() -> raft.state() == Role.LEADER);
+    assertThat(raft.apply(COMMAND)).succeedsWithin(SOON);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closeFreesPortAndDirectoryAndTheNextServerKeepsTheState(boolean direct) throws IOException {
+    RaftBuilder builder = builder("a").listen(freeAddress()).bootstrap();
+    for (int starts = 1; starts <= 2; starts++) {
+      Count machine = new Count();
+      try (Raft raft = (direct ? builder.direct() : builder).open(directory, machine)) {
+        applyAsLeader(raft);
+        assertThat(raft.read(() -> machine.count).join()).isEqualTo(starts);
+        String thread = raft.read(() -> Thread.currentThread().getName()).join();
+        assertThat(thread).isEqualTo(direct ? "network-built-a" : "built-a-apply");
+      }
+    }
+  }
+
+  @Test
+  void serverInDirectModeJoinsAGroupAndRestoresItsSnapshot() throws IOException {
+    SnapshotConfig noTrailing = new SnapshotConfig(1000, SOON, 0, 1024, 1 << 20);
+    RaftBuilder first =
+        Raft.builder(Raft.Setup.reference(RaftConfig.defaults("built-a"), noTrailing));
+    String address = freeAddress();
+    Count machine = new Count();
+    try (Raft joining =
+            builder("b").listen(address).direct().open(directory.resolve("b"), machine);
+        Raft leader =
+            first.listen(freeAddress()).bootstrap().open(directory.resolve("a"), new Count())) {
+      applyAsLeader(leader);
+      leader.snapshot().join();
+      assertThat(leader.addNonvoter("built-b", address, 0, SOON)).succeedsWithin(SOON);
+      applyAsLeader(leader);
+      await()
+          .atMost(SOON)
+          .ignoreExceptions()
+          .until(() -> joining.read(ReadLevel.LINEARIZABLE, () -> machine.count).join() == 2);
+      assertThat(joining.latestSnapshot()).isPresent();
+    }
+  }
+
+  @Test
+  void portInUseLeavesNoOpenStoreAndNoConfiguration() throws IOException {
+    try (ServerSocket taken = anyPort()) {
+      RaftBuilder builder = builder("a").listen("127.0.0.1:" + taken.getLocalPort()).bootstrap();
+      assertThatThrownBy(() -> builder.open(directory, new Count()))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("cannot listen");
+    }
+    try (Raft raft = builder("a").open(directory, new Count())) {
+      assertThat(raft.getConfiguration().latest().getServersList()).isEmpty();
+    }
+  }
+
+  @Test
+  void directoryOfAnotherServerIsRefused() throws IOException {
+    builder("a").bootstrap().open(directory, new Count()).close();
+    assertThatThrownBy(() -> builder("b").open(directory, new Count()))
+        .hasMessageContaining("belongs to another server");
+  }
+
+  @Test
+  void failedStartClosesTheTransportOfTheCaller() throws IOException {
+    GrpcTransport transport = new GrpcTransport(GrpcOptions.builder("built-a", 1).build());
+    transport.start();
+    RaftBuilder builder =
+        builder("a").transport(transport).bootstrap(Configuration.getDefaultInstance());
+    assertThatThrownBy(() -> builder.open(directory, new Count()))
+        .hasMessageContaining("at least one voter");
+    assertThat(transport.port()).isNegative();
+  }
+
+  @Test
+  void callbackInDirectModeCanShutItsServerDown() throws IOException {
+    RaftBuilder builder = builder("a").listen(freeAddress()).bootstrap().direct();
+    Raft raft = builder.open(directory, new Count());
+    applyAsLeader(raft);
+    CompletableFuture<CompletableFuture<?>> ended = new CompletableFuture<>();
+    var unused =
+        raft.read(() -> raft.apply(COMMAND).thenRun(() -> ended.complete(raft.shutdown())));
+    assertThat(ended.join()).succeedsWithin(SOON);
+    builder.open(directory, new Count()).close();
+  }
+
+  @Test
+  void closeReportsAResourceThatFailsAndStillClosesTheOthers() throws IOException {
+    Transport failing =
+        new Transport() {
+          @Override
+          public void send(Envelope envelope) {}
+
+          @Override
+          public void handle(Consumer<Envelope> handler) {}
+
+          @Override
+          public void close() {
+            throw new IllegalStateException("thrown by the test");
+          }
+        };
+    Raft raft = builder("a").transport(failing).open(directory, new Count());
+    assertThatThrownBy(raft::close).hasRootCauseMessage("thrown by the test");
+    builder("a").open(directory, new Count()).close();
+  }
+}
