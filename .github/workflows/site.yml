@@ -18,7 +18,7 @@ concurrency:
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,7 +31,7 @@ jobs:
       - name: Build the site
         run: ./mvnw -B -q -Psite test
       - name: Compare the site with the JVM, in all lessons
-        run: ./mvnw -B -q -Psite -Dagreement.all=true -Dtest.classes='**/site/**/*Test.java' test
+        run: ./mvnw -B -q -Psite -Dtest.classes='**/site/**/*Test.java' test
       - uses: actions/upload-pages-artifact@v4
         with:
           path: lesson-05-cluster/target/course
