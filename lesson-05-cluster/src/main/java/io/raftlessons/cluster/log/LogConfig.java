@@ -14,6 +14,8 @@ package io.raftlessons.cluster.log;
  *     more. This includes committed records that a slow node still needs
  * @param maxMessageBytes the size of the largest record, and of all records in one message
  * @param minCopies minimum number of nodes that must store a record, even if fewer are a majority
+ * @param homeWaitNanos how long the other nodes leave a new log to its home node, which may still
+ *     be starting. The time begins when Raft has first answered them
  */
 public record LogConfig(
     long electionTimeoutNanos,
@@ -22,7 +24,28 @@ public record LogConfig(
     int maxUncommittedRecords,
     int maxUncommittedBytes,
     int maxMessageBytes,
-    int minCopies) {
+    int minCopies,
+    long homeWaitNanos) {
+  /** Creates settings for nodes that start at the same moment, and need not wait for each other. */
+  public LogConfig(
+      long electionTimeoutNanos,
+      long heartbeatNanos,
+      long graceNanos,
+      int maxUncommittedRecords,
+      int maxUncommittedBytes,
+      int maxMessageBytes,
+      int minCopies) {
+    this(
+        electionTimeoutNanos,
+        heartbeatNanos,
+        graceNanos,
+        maxUncommittedRecords,
+        maxUncommittedBytes,
+        maxMessageBytes,
+        minCopies,
+        0);
+  }
+
   /** Returns the settings that fit to the default timeouts of Raft. */
   public static LogConfig defaults() {
     return new LogConfig(300_000_000, 60_000_000, 50_000_000, 1_024, 4 << 20, 2 << 20, 1);

@@ -117,6 +117,9 @@ public final class PartitionLog {
   /** Whether Raft has answered. Until then, this node opens no segment. */
   private boolean chainKnown;
 
+  /** When Raft has first answered; valid only if {@link #chainKnown}. */
+  private long chainKnownAt;
+
   /** Whether this leader has asked for the chain in order to open another segment. */
   private boolean replacing;
 
@@ -230,6 +233,7 @@ public final class PartitionLog {
     chainChanged(step, read);
     if (!chainKnown) {
       chainKnown = true;
+      chainKnownAt = step.now();
       // Not earlier: after a restart, this node first hears of old chains. With them, a copy that
       // was deleted could begin again.
       copies.chainChanged(step, partition, chain);
@@ -315,6 +319,13 @@ public final class PartitionLog {
       return false;
     }
     String first = chain.last().map(Segment::writer).orElseGet(this::home);
+    if (chain.last().isEmpty()
+        && !first.equals(self)
+        && now - chainKnownAt < config.homeWaitNanos()) {
+      // The timers of all nodes expire while Raft elects its first leader. That leader learns the
+      // chain first, and would take all partitions.
+      return false;
+    }
     boolean atOnce = first.equals(self) && triedAtOnce < chain.version(); // SW-2, SW-3
     return atOnce || watch.mustOpen(now, reader.next < committed()); // SW-1
   }

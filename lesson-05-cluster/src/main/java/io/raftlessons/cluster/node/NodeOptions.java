@@ -31,6 +31,9 @@ import java.util.Optional;
 record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> tls) {
   private static final Duration LOOK_FOR_SNAPSHOT = Duration.ofSeconds(1);
 
+  /** Longer than the time by which the starts of three nodes on a small machine differ. */
+  private static final Duration HOME_WAIT = Duration.ofSeconds(3);
+
   private String name() {
     return ClusterConfig.nodeName(config.thisNode());
   }
@@ -81,7 +84,8 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
             defaults.maxUncommittedRecords(),
             defaults.maxUncommittedBytes(),
             defaults.maxMessageBytes(),
-            config.get(Settings.DEFAULT_REPLICATION)),
+            config.get(Settings.DEFAULT_REPLICATION),
+            HOME_WAIT.toNanos()),
         parts,
         machineLimits(),
         config.get(Settings.IDEMPOTENCY_RETENTION),

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Node n2 of three nodes. Its timer expires after 300 to 600. */
 class PartitionLogTest {
   private static final Chain CHAIN = chain(1, segment("a", 1, "n1", "n1", "n2", "n3"));
+  private static final LogConfig WAITS_FOR_HOME = new LogConfig(300, 60, 50, 3, 1_000, 1, 1, 1_000);
 
   private final RecordingStep step = new RecordingStep();
   private final LogServer server = TestedLog.PARTS.server().create(CONFIG);
@@ -233,6 +234,32 @@ class PartitionLogTest {
     log = create(1);
     step.chainReads = 0;
     assertThat(start(Chain.EMPTY)).isEqualTo(1);
+  }
+
+  @Test
+  void otherNodeLeavesANewLogToItsHomeNodeForALimitedTime() {
+    log = create(WAITS_FOR_HOME, 0);
+    step.now = 5_000; // The timer has expired before Raft answers.
+    assertThat(start(Chain.EMPTY)).isZero();
+    step.now = 5_999;
+    log.endOfStep(step);
+    assertThat(log.openingSince()).isEmpty();
+    step.now = 6_000;
+    log.endOfStep(step);
+    assertThat(log.openingSince()).isPresent();
+  }
+
+  @Test
+  void waitForTheHomeNodeDelaysNeitherTheHomeNodeNorAFailover() {
+    log = create(WAITS_FOR_HOME, 1);
+    start(Chain.EMPTY);
+    assertThat(log.openingSince()).isPresent();
+
+    log = create(WAITS_FOR_HOME, 0);
+    step.chainReads = 0;
+    step.now = 5_000;
+    start(CHAIN);
+    assertThat(log.openingSince()).isPresent();
   }
 
   @Test
