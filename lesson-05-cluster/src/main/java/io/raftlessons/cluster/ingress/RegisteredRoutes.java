@@ -165,7 +165,7 @@ final class RegisteredRoutes {
           .thenAcceptAsync(reply -> accepted(exchange, reply, invoke.getNotBefore()), executor);
     }
     return calls
-        .call(
+        .callOnce(
             command,
             acceptNanos,
             reply -> {

@@ -25,7 +25,7 @@ final class Handover {
   private @Nullable Invoker invoker;
 
   /** Completes when the invoker is drained; null while the invoker may begin attempts. */
-  private @Nullable CompletableFuture<Void> drained;
+  private volatile @Nullable CompletableFuture<Void> drained;
 
   /** Completes when the handover that an operator has asked for is over; null if there is none. */
   private @Nullable CompletableFuture<Void> requested;
@@ -136,6 +136,11 @@ final class Handover {
       drained = invoker == null ? CompletableFuture.completedFuture(null) : invoker.drain();
     }
     return drained;
+  }
+
+  /** Returns whether the invoker begins no attempts. May be called on any thread. */
+  boolean isDraining() {
+    return drained != null;
   }
 
   /** Lets the invoker begin attempts again, unless this node stops or must still hand over. */

@@ -24,7 +24,9 @@ import io.raftlessons.snapshots.Raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,12 @@ public final class PartitionedServices {
   private final ServiceCalls calls;
   private final CallMonitor monitor;
 
+  /** The most attempts that one partition runs at the same time in a deployment. */
+  private final int maxAttempts;
+
+  /** The numbers of the partitions with a free slot and room for a call. Any thread may read it. */
+  private final Set<Integer> lightlyLoaded = new ConcurrentSkipListSet<>();
+
   /** Whether {@link #divide} is scheduled. */
   private boolean dividing;
 
@@ -76,6 +84,7 @@ public final class PartitionedServices {
     this.machines = machines;
     partitions = all.list();
     apply = host.loop("apply");
+    maxAttempts = Math.max(1, options.maxAttempts() / partitions.size());
     monitor =
         new CallMonitor(
             apply,
@@ -104,7 +113,7 @@ public final class PartitionedServices {
                       }),
               client,
               () -> all.logTime().orElseGet(host::wallClockMillis),
-              options.withMaxAttempts(Math.max(1, options.maxAttempts() / partitions.size())));
+              options.withMaxAttempts(maxAttempts));
       invoker.start();
       partition.handover().drains(invoker);
       processors.add(processor);
@@ -115,8 +124,17 @@ public final class PartitionedServices {
             host.loop("router"),
             groups,
             this::read,
-            () -> all.logTime().orElseGet(host::wallClockMillis));
+            () -> all.logTime().orElseGet(host::wallClockMillis),
+            this::isPreferred);
     apply.execute(() -> all.observe(this::changed));
+  }
+
+  /** Returns whether this node leads a partition and can start a call there at once. */
+  private boolean isPreferred(int number) {
+    Partition partition = partitions.get(number);
+    return partition.led() != null
+        && !partition.handover().isDraining()
+        && lightlyLoaded.contains(number);
   }
 
   public ServiceCalls calls() {
@@ -166,7 +184,13 @@ public final class PartitionedServices {
       divide();
     }
     for (int number = 0; number < partitions.size(); number++) {
-      List<ServiceEvent> events = machines.at(Place.of(number)).takeEvents();
+      ServiceMachine machine = machines.at(Place.of(number));
+      if (machine.isLightlyLoaded(maxAttempts, partitions.size())) {
+        lightlyLoaded.add(number);
+      } else {
+        lightlyLoaded.remove(number);
+      }
+      List<ServiceEvent> events = machine.takeEvents();
       if (!events.isEmpty()) {
         invokers.get(number).accept(events, calls.accept(events));
         monitor.accept(number, events);

@@ -21,6 +21,7 @@ import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Invoke;
+import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -37,7 +38,9 @@ import io.raftlessons.snapshots.SnapshotConfig;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +59,7 @@ class PartitionedServicesTest {
   private static final int PARTITIONS = 4;
   private static final long SECOND = 1_000_000_000;
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
+  private static final Placement PLACEMENT = new Placement(0, PARTITIONS, new TreeSet<>());
 
   private final Map<String, Node> nodes = new TreeMap<>();
   private final SimWorld world =
@@ -66,6 +71,12 @@ class PartitionedServicesTest {
 
   /** Whether n2 gets no messages about the log of partition 2. */
   private boolean losing;
+
+  /** Whether n2 gets no messages about the log of partition 1, which it leads. */
+  private boolean deaf;
+
+  /** The number of calls of the service without keys. */
+  private int greetings;
 
   /** Whether the next node that starts is made the only member. */
   private boolean recovering;
@@ -117,6 +128,117 @@ class PartitionedServicesTest {
     boot("n4");
     finish(nodes.get("n2").raft().addVoter("n4", "n4", 0, Duration.ofSeconds(20)));
     await(() -> running("n4").equals(expected));
+  }
+
+  @Test
+  void callsWithoutAKeyRunInThePartitionsThatTheirNodeLeads() {
+    assertThat(partitionsOf(greet("n2", 20))).containsOnly(1);
+    assertThat(partitionsOf(greet("n1", 20))).containsOnly(0, 3);
+  }
+
+  @Test
+  void callsOfOneNodeUseAllPartitionsWhenItsOwnIsBusy() {
+    assertThat(partitionsOf(greet("n2", 80))).containsOnly(0, 1, 2, 3);
+  }
+
+  @Test
+  void partitionIsPreferredAgainWhenItsCallsHaveEnded() {
+    for (String id : greet("n2", 40)) {
+      ServiceCommand kill =
+          ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(id)).build();
+      finish(nodes.get("n3").services().append(kill, 20 * SECOND));
+    }
+    assertThat(partitionsOf(greet("n2", 20))).containsOnly(1);
+  }
+
+  @Test
+  void callWithAnIdempotencyKeyIsOneInvocationAtAllNodes() {
+    List<String> ids =
+        FIRST.stream()
+            .flatMap(node -> accepted(node, List.of(greeting().setIdempotencyKey("k"))).stream())
+            .toList();
+    assertThat(ids).containsOnly(ids.get(0));
+    assertThat(partitionsOf(ids)).containsOnly(PLACEMENT.of("Greeter", "", "last", "k"));
+  }
+
+  @Test
+  void partitionWithLargeJournalsIsNotPreferred() {
+    ByteString input = ByteString.copyFrom(new byte[100_000]);
+    for (int call = 0; call < 28; call++) {
+      accepted("n2", List.of(greeting().setInput(input)));
+    }
+    assertThat(partitionsOf(greet("n2", 4))).isNotEqualTo(List.of(1, 1, 1, 1));
+  }
+
+  @Test
+  void partitionWithoutAFreeSlotIsNotPreferred() {
+    int slots = AttemptOptions.DEFAULTS.maxAttempts() / PARTITIONS;
+    accepted(
+        "n3",
+        Stream.generate(this::greeting)
+            .map(call -> call.setIdempotencyKey(call.getId()))
+            .filter(call -> PLACEMENT.of("Greeter", "", "last", call.getId()) == 1)
+            .limit(slots)
+            .toList());
+    assertThat(partitionsOf(greet("n2", 20))).containsOnly(0, 1, 2, 3);
+  }
+
+  @Test
+  void partitionOfAStoppingNodeIsNotPreferred() {
+    finish(nodes.get("n2").partitions().stopAttempts());
+    assertThat(partitionsOf(greet("n2", 20))).containsOnly(0, 1, 2, 3);
+  }
+
+  @Test
+  void callThatIsRepeatedAfterAChangeOfLeaderStaysInItsPartition() {
+    deaf = true; // The other nodes store the call, and take the partition over.
+    List<String> ids = new ArrayList<>();
+    ServiceCommand call = ServiceCommand.newBuilder().setInvoke(greeting()).build();
+    nodes.get("n2").services().callOnce(call, 20 * SECOND, reply -> ids.add(reply.getId()));
+    await(() -> !running("n1").isEmpty());
+    assertThat(ids).isEmpty();
+
+    deaf = false;
+    await(() -> !ids.isEmpty());
+
+    assertThat(partitionsOf(ids)).containsExactly(1);
+    world.runUntil(world.now() + SECOND);
+    assertThat(running("n1")).hasSize(1);
+  }
+
+  /** Returns a call of a service without keys. Its handler never ends. */
+  private Invoke.Builder greeting() {
+    byte[] unique = ByteBuffer.allocate(InvocationIds.UNIQUE_BYTES).putInt(++greetings).array();
+    return Invoke.newBuilder()
+        .setId(InvocationIds.create("Greeter", "", unique))
+        .setService("Greeter")
+        .setHandler("last");
+  }
+
+  private List<String> greet(String node, int count) {
+    return accepted(node, Stream.generate(this::greeting).limit(count).toList());
+  }
+
+  /** Makes calls at the same time, and returns their ids when the cluster has accepted them. */
+  private List<String> accepted(String node, List<Invoke.Builder> calls) {
+    List<String> ids = new ArrayList<>();
+    for (Invoke.Builder call : calls) {
+      ServiceCommand command = ServiceCommand.newBuilder().setInvoke(call).build();
+      nodes.get(node).services().callOnce(command, 20 * SECOND, reply -> ids.add(reply.getId()));
+    }
+    await(() -> ids.size() == calls.size());
+    return ids;
+  }
+
+  /** Returns the partitions that the ids name, and checks that the invocations are there. */
+  private List<Integer> partitionsOf(List<String> ids) {
+    for (String id : ids) {
+      CompletableFuture<Boolean> found =
+          nodes.get("n1").services().read(id, machine -> machine.isRunning(id));
+      finish(found);
+      assertThat(found).isCompletedWithValue(true);
+    }
+    return ids.stream().map(PLACEMENT::of).toList();
   }
 
   private void boot(String id) {
@@ -178,9 +300,9 @@ class PartitionedServicesTest {
     return new Transport() {
       @Override
       public void send(Envelope envelope) {
-        if (!losing
-            || !envelope.getTo().equals("n2")
-            || envelope.getSegmentMessage().getPartition() != 2) {
+        int partition = envelope.getSegmentMessage().getPartition();
+        boolean isLost = (losing && partition == 2) || (deaf && partition == 1);
+        if (!isLost || !envelope.getTo().equals("n2")) {
           network.send(envelope);
         }
       }
@@ -224,16 +346,21 @@ class PartitionedServicesTest {
         .forEach(
             name -> service.addHandlersBuilder().setName(name).setType(Handler.Type.EXCLUSIVE));
     Deployment.Builder deployment = Deployment.newBuilder().setId("dp_1").addServices(service);
+    deployment
+        .addServicesBuilder()
+        .setName("Greeter")
+        .setType(Service.Type.SERVICE)
+        .addHandlersBuilder()
+        .setName("last");
     return ServiceCommand.newBuilder()
         .setPutDeployment(PutDeployment.newBuilder().setDeployment(deployment))
         .build();
   }
 
   private static String keyIn(int partition) {
-    Placement placement = new Placement(0, PARTITIONS, new TreeSet<>());
     return IntStream.range(0, 100)
         .mapToObj(Integer::toString)
-        .filter(key -> placement.of("Relay", key, "", "") == partition)
+        .filter(key -> PLACEMENT.of("Relay", key, "", "") == partition)
         .findFirst()
         .orElseThrow();
   }

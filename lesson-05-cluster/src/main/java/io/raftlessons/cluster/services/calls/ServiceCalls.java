@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ public final class ServiceCalls {
   private final List<Place> partitions;
   private final Reader reader;
   private final LongSupplier logTime;
+  private final PartitionChoice choice;
 
   /** Callers that wait for the output of an invocation, by its id. */
   private final ListMultimap<String, Caller> waiting =
@@ -126,13 +128,21 @@ public final class ServiceCalls {
   /**
    * @param groups the Raft group, followed by the partitions
    * @param logTime returns log time in milliseconds; called by any thread
+   * @param isPreferred says whether this node leads the partition with a number and can start a
+   *     call there at once; called by any thread
    */
-  public ServiceCalls(EventLoop loop, List<Group> groups, Reader reader, LongSupplier logTime) {
+  public ServiceCalls(
+      EventLoop loop,
+      List<Group> groups,
+      Reader reader,
+      LongSupplier logTime,
+      IntPredicate isPreferred) {
     this.logTime = logTime;
     this.loop = loop;
     this.groups = List.copyOf(groups);
     partitions = Place.partitions(groups.size() - 1);
     this.reader = reader;
+    choice = new PartitionChoice(partitions.size(), isPreferred);
   }
 
   /**
@@ -498,6 +508,22 @@ public final class ServiceCalls {
     return divided()
         .thenCompose(
             known -> call(known, known.placed(command.getInvoke()), timeoutNanos, accepted));
+  }
+
+  /**
+   * Works like {@link #call}, but runs a call without any key in a partition that this node leads,
+   * if possible. The caller must not repeat the command, because a second choice could differ, and
+   * the handler would then run twice.
+   */
+  public CompletableFuture<OutputCommand> callOnce(
+      ServiceCommand command, long timeoutNanos, Consumer<ServiceReply> accepted) {
+    return divided()
+        .thenCompose(
+            known -> {
+              Invoke invoke = choice.place(known, command.getInvoke());
+              return call(known, invoke, timeoutNanos, accepted)
+                  .whenComplete((output, failure) -> choice.release(known, invoke.getId()));
+            });
   }
 
   private CompletableFuture<OutputCommand> call(

@@ -68,6 +68,14 @@ final class JournalRoom {
     return weight;
   }
 
+  /**
+   * Returns whether few invocations can run, and the journals use at most half of the room that the
+   * clients of each partition always have.
+   */
+  boolean isLightlyLoaded(int maxRunnable, int partitions) {
+    return runnable < maxRunnable && weight <= maxBytes / 3 / partitions / 2;
+  }
+
   /** Returns the invocation with the lowest ticket; null if none has a ticket. */
   @Nullable Invocation firstInQueue() {
     return queue.isEmpty() ? null : queue.first();

@@ -70,6 +70,14 @@ public record Placement(long cluster, int partitions, SortedSet<Integer> earlier
     return call.toBuilder().setId(InvocationIds.withPrefix(prefix, call.getId())).build();
   }
 
+  /** Returns a new call without any key, with an id that leads to the given partition. */
+  public Invoke movedTo(int partition, Invoke call) {
+    // Without the highest bit, the sum cannot overflow as an unsigned number.
+    int random = InvocationIds.prefix(call.getId()) >>> 1;
+    int prefix = random - of(random) + partition;
+    return call.toBuilder().setId(InvocationIds.withPrefix(prefix, call.getId())).build();
+  }
+
   private int prefix(String service, String key, String handler, String idempotencyKey) {
     if (key.isEmpty()) {
       int hash = hash(service, handler, idempotencyKey);

@@ -444,6 +444,11 @@ public final class ServiceMachine {
     return objects.heapBytes() + invocations.table().heapBytes() + outboxes().weight();
   }
 
+  /** See {@link JournalRoom#isLightlyLoaded}. */
+  public boolean isLightlyLoaded(int maxRunnable, int partitions) {
+    return invocations.table().journals().isLightlyLoaded(maxRunnable, partitions);
+  }
+
   Usage usage() {
     return Usage.newBuilder()
         .setState(objects.weight())

@@ -37,7 +37,12 @@ class ServiceCallsTest {
 
   private final MachineWithoutInvocations machine = new MachineWithoutInvocations();
   private final ServiceCalls calls =
-      new ServiceCalls(loop, List.of(new PendingGroup(), new PendingGroup()), machine, () -> 0);
+      new ServiceCalls(
+          loop,
+          List.of(new PendingGroup(), new PendingGroup()),
+          machine,
+          () -> 0,
+          partition -> false);
 
   private final class PendingGroup implements Group {
     @Override

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class WaitingCallersTest {
   private final VirtualLoop loop = new VirtualLoop();
   private final ServiceCalls calls =
-      new ServiceCalls(loop, List.of(new SilentGroup()), new SilentReader(), () -> 0);
+      new ServiceCalls(
+          loop, List.of(new SilentGroup()), new SilentReader(), () -> 0, partition -> false);
 
   private static final class SilentGroup implements Group {
     @Override

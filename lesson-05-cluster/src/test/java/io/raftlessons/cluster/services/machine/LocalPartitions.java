@@ -71,7 +71,8 @@ public final class LocalPartitions {
     for (Place place : Place.all(partitions)) {
       groups.add(group(place, () -> tell(calls[0])));
     }
-    calls[0] = new ServiceCalls(loop, groups, this::read, System::currentTimeMillis);
+    calls[0] =
+        new ServiceCalls(loop, groups, this::read, System::currentTimeMillis, partition -> false);
     tell(calls[0]);
     return calls[0];
   }
