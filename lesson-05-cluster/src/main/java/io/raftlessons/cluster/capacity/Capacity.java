@@ -136,16 +136,16 @@ public final class Capacity {
       return Optional.empty();
     }
     double ratio = ratio();
+    Limit now = limit();
     return Optional.of(
         Room.newBuilder()
-            .setRetention(keys.retention(limit().members()))
+            .setRetention(keys.retention(now.members()))
             .setRefuseKeys(keyRatio() >= 1)
-            .setRefuseKeysOfHandlers(
-                keys.count() >= FULL_FOR_HANDLERS * keys.limit(limit().bytes(), 0))
+            .setRefuseKeysOfHandlers(keys.count() >= FULL_FOR_HANDLERS * keys.limit(now.bytes(), 0))
             .setRefuseData(ratio >= 1)
             .setRefuseCalls(ratio >= FULL_FOR_CALLS)
-            .setShrinkOutputs(lastingRatio() >= FULL_FOR_OUTPUTS || ratio >= OVERFULL_FOR_OUTPUTS)
-            .setReplyBytes((long) (limit().bytes() * REPLY_SHARE / state.partitions()))
+            .setShrinkOutputs(lasting(ratio) >= FULL_FOR_OUTPUTS || ratio >= OVERFULL_FOR_OUTPUTS)
+            .setReplyBytes((long) (now.bytes() * REPLY_SHARE / state.partitions()))
             .build());
   }
 
@@ -157,8 +157,9 @@ public final class Capacity {
   public void describeTo(ServiceCommand.Builder command) {
     long smallest = limit().smallestHeap();
     if (smallest > 0) {
+      double ratio = ratio();
       // The journals must not keep their own handlers from ending.
-      command.setHeap(smallest).setFull(lastingRatio() >= 1 || ratio() >= OVERFULL);
+      command.setHeap(smallest).setFull(lasting(ratio) >= 1 || ratio >= OVERFULL);
     }
   }
 
@@ -206,9 +207,9 @@ public final class Capacity {
     return (double) (state.all().getAsLong() + keys.bytesTakenFrom(room)) / room;
   }
 
-  /** Returns how full the cluster is without the calls that have not ended. */
-  private double lastingRatio() {
-    return ratio() - (double) state.running().getAsLong() / limit().bytes();
+  /** Returns a value of {@link #ratio} without the calls that have not ended. */
+  private double lasting(double ratio) {
+    return ratio - (double) state.running().getAsLong() / limit().bytes();
   }
 
   /** Returns how full the room for idempotency keys is. From 1 on, new keys are refused. */
@@ -226,8 +227,11 @@ public final class Capacity {
    * #room}. It cannot know whether the command is a repetition.
    */
   public Optional<byte[]> refusal(byte[] command) {
+    if (describesRoom) {
+      return Optional.empty();
+    }
     double ratio = ratio();
-    if (describesRoom || ratio < 1) {
+    if (ratio < 1) {
       return Optional.empty();
     }
     try {

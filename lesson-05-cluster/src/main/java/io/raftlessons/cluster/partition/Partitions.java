@@ -257,7 +257,8 @@ public final class Partitions implements Partition.Siblings {
 
   @Override
   public OptionalLong logTime() {
-    return raft.logTime().stream().mapToLong(Instant::toEpochMilli).findAny();
+    Optional<Instant> time = raft.logTime();
+    return time.isPresent() ? OptionalLong.of(time.get().toEpochMilli()) : OptionalLong.empty();
   }
 
   /** Replaces the state of the partitions by a snapshot of another node, where that is newer. */

@@ -28,10 +28,15 @@ public record ServiceDirectory(
   }
 
   public Optional<Handler> handler(String service, String handler) {
-    return Optional.ofNullable(services.get(service)).map(Entry::service).stream()
-        .flatMap(found -> found.getHandlersList().stream())
-        .filter(found -> found.getName().equals(handler))
-        .findFirst();
+    Entry entry = services.get(service);
+    if (entry != null) {
+      for (Handler found : entry.service().getHandlersList()) {
+        if (found.getName().equals(handler)) {
+          return Optional.of(found);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   public boolean isKeyed(String service) {
