@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ public final class Archive {
    * processor time, which the node needs for its start.
    */
   static final int LOOKS_BEFORE_START = 5;
+
+  /** Number of further checks that {@link #yieldTo} may skip. */
+  static final int LOOKS_WHILE_BUSY = 25;
 
   /** A snapshot of twice this size waits twice as long. */
   private static final long BYTES_PER_INTERVAL = 16 << 20;
@@ -135,6 +139,15 @@ public final class Archive {
   private int failuresInARow;
   private volatile boolean closed;
 
+  /** Returns a number that changes while the node serves calls. */
+  private LongSupplier progress = () -> 0;
+
+  /** The value of {@link #progress} at the last check. */
+  private long lastProgress;
+
+  /** Number of checks that may still be skipped for calls; 0 after the first attempt. */
+  private int looksToYield = LOOKS_WHILE_BUSY;
+
   /**
    * @param loop an event loop for this archive alone, because its tasks block
    * @param destination receives the snapshots; used only on that loop
@@ -198,6 +211,17 @@ public final class Archive {
         });
   }
 
+  /**
+   * Postpones the first use of the destination until the node is idle, but only for a limited time.
+   * The first calls then need not share the processors with the start of the S3 client. May be
+   * called by any thread.
+   *
+   * @param newProgress returns a number that changes while the node serves calls
+   */
+  public void yieldTo(LongSupplier newProgress) {
+    loop.execute(() -> progress = newProgress);
+  }
+
   /** Stops further checks and uploads. May be called by any thread. */
   public void close() {
     closed = true;
@@ -229,8 +253,12 @@ public final class Archive {
     if (closed) {
       return;
     }
+    long before = lastProgress;
+    lastProgress = progress.getAsLong();
     if (looksToWait > 0) {
       looksToWait--;
+    } else if (looksToYield > 0 && lastProgress != before) {
+      looksToYield--;
     } else {
       attempt(requireNonNull(node).isLeader().getAsBoolean());
     }
@@ -238,6 +266,7 @@ public final class Archive {
   }
 
   private void attempt(boolean uploads) {
+    looksToYield = 0;
     try {
       if (!checked) {
         destination.check();

@@ -16,6 +16,7 @@ import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.page.ClusterPage;
 import io.raftlessons.cluster.page.Drills;
+import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
 import io.raftlessons.cluster.security.ClusterTls;
@@ -199,7 +200,15 @@ final class NodeProcess implements AutoCloseable {
     Node started = builder.build(others::newest, serviceClient, cause -> failure = cause);
     network.operators.prepareSnapshots(started.partitions()::beforeSnapshot);
     network.operators.handOverWith(started.partitions()::handOver);
+    // The settings of any other store may be wrong, and the operator must learn that at once.
+    if (config.embedsS3()) {
+      archive.ifPresent(own -> own.yieldTo(() -> appliedRecords(started)));
+    }
     return started;
+  }
+
+  private static long appliedRecords(Node node) {
+    return node.partitions().status().stream().mapToLong(PartitionStatus::appliedLsn).sum();
   }
 
   /** Raises the version of the cluster as soon as all members run this version. */

@@ -161,6 +161,34 @@ class ArchiveTest {
   }
 
   @Test
+  void firstUploadWaitsUntilTheNodeIsIdleButLaterOnesDoNot() throws IOException {
+    long idleFrom = loop.now() + 10 * SECOND;
+    archive.yieldTo(() -> Math.min(loop.now(), idleFrom));
+    take(node.store, 10);
+    begin(archive);
+    run(5);
+    assertThat(remote.asked).isZero();
+    run(1);
+    assertThat(archive.status().newestIndex()).isEqualTo(10);
+
+    archive.yieldTo(loop::now);
+    take(node.store, 20);
+    run(1);
+    assertThat(archive.status().newestIndex()).isEqualTo(20);
+  }
+
+  @Test
+  void nodeThatIsNeverIdleUploadsAfterALimitedTime() throws IOException {
+    archive.yieldTo(loop::now);
+    take(node.store, 10);
+    begin(archive);
+    run(Archive.LOOKS_WHILE_BUSY);
+    assertThat(remote.asked).isZero();
+    run(1);
+    assertThat(archive.status().newestIndex()).isEqualTo(10);
+  }
+
+  @Test
   void followerCopiesNothingButReadsTheArchivesList() throws IOException {
     node.leads = false;
     begin(archive);
