@@ -91,6 +91,7 @@ final class Launcher implements AutoCloseable {
 
   private final Drills drills;
   private final StudentParts parts;
+  private final ClassArchive classes = ClassArchive.ofThisProgram();
   private final ControlServer control;
   private final CountDownLatch finished = new CountDownLatch(1);
 
@@ -229,7 +230,9 @@ final class Launcher implements AutoCloseable {
         console.event(parts.describe());
       }
       startS3();
-      nodes.values().forEach(node -> node.start(!identity.bootstrapped(), parts, this::ended));
+      nodes
+          .values()
+          .forEach(node -> node.start(!identity.bootstrapped(), parts, classes, this::ended));
       Map<String, ClusterView> settled =
           await(
               this::views,
@@ -245,6 +248,9 @@ final class Launcher implements AutoCloseable {
         addMembers(settled);
       }
       ready = true;
+      if (parts.classes().isEmpty()) {
+        classes.createLater();
+      }
     } catch (CommandException e) {
       stopAll(config.get(Settings.STOP_TIMEOUT));
       throw e;
@@ -545,7 +551,7 @@ final class Launcher implements AutoCloseable {
   }
 
   private String startNode(LocalNode node) {
-    node.start(false, parts, this::ended);
+    node.start(false, parts, classes, this::ended);
     await(
         () -> ask(node).join(),
         Optional::isPresent,
@@ -568,6 +574,7 @@ final class Launcher implements AutoCloseable {
 
   private void stopAll(Duration timeout) {
     closing = true;
+    classes.close();
     drills.close();
     statusChanged.release();
     drainAll();

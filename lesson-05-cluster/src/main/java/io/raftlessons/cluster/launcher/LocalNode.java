@@ -106,9 +106,11 @@ final class LocalNode {
    *
    * @param bootstrap whether the node writes the first configuration if it has no data
    * @param parts the student's parts that the node uses
+   * @param classes the archive that the node uses or helps to create
    * @param ended called when the process has ended, for any reason
    */
-  synchronized void start(boolean bootstrap, StudentParts parts, Consumer<LocalNode> ended) {
+  synchronized void start(
+      boolean bootstrap, StudentParts parts, ClassArchive classes, Consumer<LocalNode> ended) {
     if (running()) {
       throw new CommandException(name() + " is already running (pid " + pid() + ")");
     }
@@ -119,7 +121,9 @@ final class LocalNode {
     PortCheck.requireFree(config, number);
     try {
       Process started =
-          NodeCommand.node(config, number, bootstrap, parts).redirectErrorStream(true).start();
+          NodeCommand.node(config, number, bootstrap, parts, classes)
+              .redirectErrorStream(true)
+              .start();
       endReason = "";
       isolated = false;
       process = started;

@@ -46,17 +46,20 @@ final class NodeCommand {
    * node needs neither the flags nor the configuration file.
    */
   static ProcessBuilder node(
-      ClusterConfig config, int node, boolean bootstrap, StudentParts parts) {
+      ClusterConfig config, int node, boolean bootstrap, StudentParts parts, ClassArchive classes) {
     List<String> arguments = new ArrayList<>(List.of("--supervised", NodeMain.TOGETHER));
     if (bootstrap) {
       arguments.add(NodeMain.BOOTSTRAP);
     }
     String classPath = System.getProperty("java.class.path");
+    List<String> options = new ArrayList<>();
     if (parts.classes().isPresent()) {
       classPath = parts.classes().get() + File.pathSeparator + classPath;
       arguments.add(NodeMain.MINE + "=" + parts.numbers());
+    } else {
+      options.addAll(classes.jvmOptions()); // The archive fits only the program's own class path.
     }
-    List<String> options = new ArrayList<>(jvmOptions(config));
+    options.addAll(jvmOptions(config));
     if (RealHost.hasFewProcessors()) {
       // The optimizing compilers of three nodes would slow down all requests in the first minutes.
       // The JVM uses the last value of an option, so the user's options must follow this one.
@@ -141,11 +144,26 @@ final class NodeCommand {
     if (chaos) {
       arguments.add(UpCommand.CHAOS);
     }
+    List<String> options = new ArrayList<>(SMALL_JVM);
+    options.addAll(ClassArchive.ofThisProgram().launcherOptions());
     ProcessBuilder command =
-        java(SMALL_JVM, System.getProperty("java.class.path"), MAIN_CLASS, arguments);
+        java(options, System.getProperty("java.class.path"), MAIN_CLASS, arguments);
     command.command().addAll(0, List.of("/bin/sh", "-c", DETACHED, "sh"));
     command.environment().putAll(config.environment());
     return command;
+  }
+
+  /** Returns the command that writes the classes of a list to a {@link ClassArchive}. */
+  static ProcessBuilder classArchive(String classPath, Path list, Path archive) {
+    return new ProcessBuilder(
+        executable().toString(),
+        NATIVE_ACCESS,
+        "-Xshare:dump",
+        "-Xmx256m",
+        "-XX:SharedClassListFile=" + list,
+        "-XX:SharedArchiveFile=" + archive,
+        "-cp",
+        classPath);
   }
 
   private static ProcessBuilder java(

@@ -114,6 +114,10 @@ class ClusterCommandTest {
    * Runs 'cluster node' of a package with a shell script as {@code java}, and returns its output.
    */
   private List<String> runPackagedNode(String java) throws Exception {
+    return runPackaged("node", java);
+  }
+
+  private List<String> runPackaged(String command, String java) throws Exception {
     Path bin = Files.createDirectories(temporary.resolve("package/bin"));
     Path script = Files.copy(Path.of("cluster"), bin.resolve("cluster"));
     Files.createFile(temporary.resolve("package/lesson-05-cluster.jar"));
@@ -123,10 +127,11 @@ class ClusterCommandTest {
     Files.writeString(temporary.resolve("jre/release"), "JAVA_VERSION=\"17.0.1\"\n");
     Path out = temporary.resolve("out");
     ProcessBuilder process =
-        new ProcessBuilder("sh", script.toString(), "node").redirectOutput(out.toFile());
+        new ProcessBuilder("sh", script.toString(), command).redirectOutput(out.toFile());
     process.environment().remove("RAFT_DATA_DIR");
     process.environment().put("JAVA_HOME", temporary.resolve("jre").toString());
     process.environment().put("XDG_DATA_HOME", temporary.resolve("home").toString());
+    process.environment().put("XDG_CACHE_HOME", temporary.resolve("my cache").toString());
     assertThat(process.start().waitFor()).isZero();
     return Files.readAllLines(out);
   }
@@ -166,6 +171,20 @@ class ClusterCommandTest {
     assertThat(runPackagedNode(java))
         .containsExactly(
             "-Xmx1g -Da=b -jar " + temporary.resolve("package/lesson-05-cluster.jar") + " node");
+  }
+
+  @Test
+  void scriptOfAPackageUsesTheClassArchiveInTheCacheOfTheUser() throws Exception {
+    Path directory =
+        Path.of(temporary + "/my cache/raft-lessons" + temporary.toRealPath() + "/package");
+    Path archive =
+        Files.createFile(Files.createDirectories(directory).resolve(ClassArchive.ARCHIVE));
+    assertThat(runPackaged("up", "printf '%s\\n' \"$@\""))
+        .containsSubsequence(
+            "-XX:SharedArchiveFile=" + archive,
+            "-D" + ClassArchive.PROPERTY + "=" + directory,
+            "-jar",
+            "up");
   }
 
   @Test

@@ -13,7 +13,9 @@ class NodeCommandTest {
   void jvmOptionsOfTheUserOverrideThoseForFewProcessors() {
     ClusterConfig config =
         ConfigLoader.load(Map.of("jvm-options", "-XX:TieredStopAtLevel=4"), Map.of());
-    List<String> command = NodeCommand.node(config, 1, false, StudentParts.NONE).command();
+    List<String> command =
+        NodeCommand.node(config, 1, false, StudentParts.NONE, ClassArchive.ofThisProgram())
+            .command();
     assertThat(command.stream().filter(option -> option.contains("TieredStopAtLevel")))
         .last()
         .isEqualTo("-XX:TieredStopAtLevel=4");
