@@ -54,7 +54,12 @@ class ResultTableTest {
     table.add(MICRORAFT, SMALL, new Measurement(50, 0, 0.8));
     add(LIMIT, SMALL, 600);
     assertThat(table.toMarkdown())
-        .contains("| TCP | 300 |", "| MicroRaft | 100 (!) |", "| TCP / best peer | 1.50 (!) |", "| TCP / limit | 0.50 |", "(!) Other processes");
+        .contains(
+            "| TCP | 300 |",
+            "| MicroRaft | 100 (!) |",
+            "| TCP / best peer | 1.50 (!) |",
+            "| TCP / limit | 0.50 |",
+            "(!) Other processes");
   }
 
   @Test

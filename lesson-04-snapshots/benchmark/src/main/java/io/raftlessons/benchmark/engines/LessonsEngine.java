@@ -6,20 +6,14 @@ import io.raftlessons.benchmark.replica.ReplicaConfig;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
 import io.raftlessons.membership.Configurations;
-import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.StateMachine;
-import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.NetworkTransport;
-import io.raftlessons.runtime.RealDisk;
-import io.raftlessons.runtime.RealHost;
 import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.TcpTransport;
-import io.raftlessons.snapshots.FileSnapshotStore;
 import io.raftlessons.snapshots.Raft;
-import io.raftlessons.snapshots.SnapshotConfig;
-import io.raftlessons.snapshots.SnapshotStore;
+import io.raftlessons.snapshots.RaftBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -66,7 +60,6 @@ public final class LessonsEngine implements Engine {
   private static Engine start(
       ReplicaConfig config, Register register, NetworkTransport transport, boolean direct)
       throws IOException {
-    String id = name(config.id());
     List<String> voters = new ArrayList<>();
     for (int replica = 0; replica < config.ports().size(); replica++) {
       voters.add(name(replica));
@@ -74,20 +67,14 @@ public final class LessonsEngine implements Engine {
         transport.addPeer(name(replica), config.address(replica));
       }
     }
-    RealDisk disk = new RealDisk(config.directory());
-    RealHost host = direct ? RealHost.direct(id, transport) : new RealHost(id, transport);
-    SegmentedLogStore log = SegmentedLogStore.open(disk, SegmentedLogStore.Options.defaults("log"));
-    FileStableStore stable = new FileStableStore(disk, "state");
-    SnapshotStore snapshots =
-        FileSnapshotStore.open(
-            disk, host::wallClockMillis, FileSnapshotStore.Options.defaults("state"));
-    Raft.bootstrapCluster(stable, log, snapshots, Configurations.ofVoters(voters));
-    Raft.Setup setup =
-        Raft.Setup.reference(
-            RaftConfig.builder(id).cluster(CLUSTER).build(), SnapshotConfig.defaults());
-    transport.start();
-    Raft raft = Raft.create(setup, new Machine(register), log, stable, snapshots, host);
-    return new LessonsEngine(raft);
+    RaftBuilder builder =
+        Raft.builder(RaftConfig.builder(name(config.id())).cluster(CLUSTER).build())
+            .transport(transport)
+            .bootstrap(Configurations.ofVoters(voters));
+    if (direct) {
+      builder.direct();
+    }
+    return new LessonsEngine(builder.open(config.directory(), new Machine(register)));
   }
 
   private static String name(int replica) {

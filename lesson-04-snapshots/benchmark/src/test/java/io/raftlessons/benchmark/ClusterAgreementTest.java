@@ -6,7 +6,7 @@ import io.raftlessons.benchmark.replica.ReplicaStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ClusterTest {
+class ClusterAgreementTest {
   private static final ReplicaStatus LEADER = new ReplicaStatus(true, 10, 77);
 
   @Test
