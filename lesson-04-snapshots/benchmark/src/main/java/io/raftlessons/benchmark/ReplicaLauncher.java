@@ -74,7 +74,7 @@ final class ReplicaLauncher {
   }
 
   private static List<Integer> freePorts() throws IOException {
-    InetAddress host = InetAddress.getByName(ReplicaConfig.HOST);
+    InetAddress host = InetAddress.getLoopbackAddress();
     try (ServerSocket first = new ServerSocket(0, 1, host);
         ServerSocket second = new ServerSocket(0, 1, host);
         ServerSocket third = new ServerSocket(0, 1, host)) {

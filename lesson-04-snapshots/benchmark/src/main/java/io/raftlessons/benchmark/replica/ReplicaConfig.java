@@ -1,5 +1,6 @@
 package io.raftlessons.benchmark.replica;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +28,6 @@ public record ReplicaConfig(int id, List<Integer> ports, Path directory) {
 
   /** Returns the address of a replica for a socket. */
   public InetSocketAddress socketAddress(int replica) {
-    return new InetSocketAddress(HOST, ports.get(replica));
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(replica));
   }
 }
