@@ -138,12 +138,12 @@ class PartitionedServicesTest {
 
   @Test
   void callsOfOneNodeUseAllPartitionsWhenItsOwnIsBusy() {
-    assertThat(partitionsOf(greet("n2", 80))).containsOnly(0, 1, 2, 3);
+    assertThat(partitionsOf(greet("n2", 120))).containsOnly(0, 1, 2, 3);
   }
 
   @Test
   void partitionIsPreferredAgainWhenItsCallsHaveEnded() {
-    for (String id : greet("n2", 40)) {
+    for (String id : greet("n2", 70)) {
       ServiceCommand kill =
           ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(id)).build();
       finish(nodes.get("n3").services().append(kill, 20 * SECOND));

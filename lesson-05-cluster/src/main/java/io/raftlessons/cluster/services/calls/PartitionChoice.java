@@ -15,9 +15,10 @@ import java.util.function.IntPredicate;
 final class PartitionChoice {
   /**
    * Number of waiting clients at which a partition is busy. Further calls are spread over all
-   * partitions, so that the clients of one node also use the processors of the other nodes.
+   * partitions, so that the clients of one node also use the processors of the other nodes. With
+   * fewer clients, spreading would make the batches of each log too small.
    */
-  private static final int BUSY = 32;
+  private static final int BUSY = 64;
 
   private final IntPredicate isPreferred;
 
