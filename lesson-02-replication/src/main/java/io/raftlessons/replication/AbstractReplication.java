@@ -254,6 +254,7 @@ public abstract class AbstractReplication implements Replication {
     }
     log.takeWrite().ifPresent(step::emit);
     machine.handOut(step, commitIndex); // Figure 2, All Servers: apply committed entries
+    log.release(Math.min(machine.lastApplied(), followers.lowestMatchIndex()));
   }
 
   /** Returns up to which index a follower has acknowledged the log; 0 for an unknown one. */

@@ -109,6 +109,15 @@ final class Followers {
     return true;
   }
 
+  /** Returns the index up to which all followers have the log; Long.MAX_VALUE if there are none. */
+  long lowestMatchIndex() {
+    long lowest = Long.MAX_VALUE;
+    for (Progress follower : progress.values()) {
+      lowest = Math.min(lowest, follower.matchIndex());
+    }
+    return lowest;
+  }
+
   long heartbeatAt() {
     return heartbeatAt;
   }

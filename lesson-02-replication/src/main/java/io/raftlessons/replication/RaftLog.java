@@ -312,6 +312,16 @@ public final class RaftLog implements LogView {
   }
 
   /**
+   * Drops entries up to {@code upTo} from memory, because no follower and no state machine needs
+   * them. Otherwise the garbage collector would copy them again and again, which pauses the server.
+   * Entries that are not on disk stay, and so do the newest ones, which a new leader may have to
+   * send.
+   */
+  void release(long upTo) {
+    recent.release(Math.min(upTo, persistedIndex));
+  }
+
+  /**
    * Returns the first of the given entries, as far as they are still in this log. They were read
    * from the store, and in the meantime a truncation or a new leader may have replaced them.
    */

@@ -127,6 +127,11 @@ final class RecentEntries {
     removeDropped();
   }
 
+  /** Drops the entries up to {@code upTo}, except the newest {@link #ALWAYS_KEPT} of the log. */
+  void release(long upTo) {
+    drop(Math.min(upTo, last() - ALWAYS_KEPT));
+  }
+
   private boolean isTooLarge() {
     return bytes > maxBytes || last() - first >= maxEntries;
   }

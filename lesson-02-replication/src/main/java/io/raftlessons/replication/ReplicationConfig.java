@@ -15,9 +15,9 @@ import io.raftlessons.runtime.Transport;
  *     that the leader's state machine has not taken yet
  * @param maxEntryBytes the largest command. A server uses a lower limit if its transport or its log
  *     store requires one
- * @param maxCachedBytes how many bytes of the newest entries stay in memory. The number of these
- *     entries is limited too, to one for each 100 bytes, because small entries take more memory
- *     than their data
+ * @param maxCachedBytes how many bytes of the newest entries stay in memory while a follower or the
+ *     state machine needs them. The number of these entries is limited too, to one for each 100
+ *     bytes, because small entries take more memory than their data
  * @param maxApplyBytes how many bytes of entries the state machine gets before it must report what
  *     it has applied
  */
