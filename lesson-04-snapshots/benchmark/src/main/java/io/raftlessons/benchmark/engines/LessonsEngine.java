@@ -17,6 +17,7 @@ import io.raftlessons.snapshots.RaftBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,7 +89,8 @@ public final class LessonsEngine implements Engine {
 
   @Override
   public CompletableFuture<?> submit(byte[] command) {
-    return raft.apply(command);
+    // This form waits if the disk of the leader falls behind. The other one fails with Busy.
+    return raft.apply(command, Duration.ZERO);
   }
 
   private record Machine(Register register) implements StateMachine {
