@@ -60,6 +60,9 @@ final class FramedSocket {
   private int maxMessageBytes = MAX_HANDSHAKE_BYTES;
   private boolean sawMagic;
 
+  /** Whether {@link #close} was called. The channel cannot tell: a failed connect closes it too. */
+  private boolean closed;
+
   /** When bytes last arrived, in nanoseconds of {@link System#nanoTime}. */
   private long heardAt = System.nanoTime();
 
@@ -84,12 +87,12 @@ final class FramedSocket {
 
   /** Returns whether the connection is open, and no bytes wait to be written. */
   boolean isReady() {
-    return key.isValid() && !out.hasRemaining();
+    return !closed && !out.hasRemaining();
   }
 
   /** Sends a message. The caller limits the memory: it sends much only while {@link #isReady}. */
   void send(MessageLite message) {
-    if (!key.isValid()) {
+    if (closed) {
       return;
     }
     int size = message.getSerializedSize();
@@ -112,11 +115,12 @@ final class FramedSocket {
 
   /** Closes the connection without calling the handler. Idempotent. */
   void close() {
+    closed = true;
     SelectorThread.close(channel);
   }
 
   private void fail(StreamEnd end) {
-    if (key.isValid()) {
+    if (!closed) {
       close();
       handler.failed(end);
     }
@@ -129,7 +133,7 @@ final class FramedSocket {
         read();
       }
       boolean connected = (operations & OP_CONNECT) != 0 && channel.finishConnect();
-      if ((connected || (operations & OP_WRITE) != 0) && key.isValid()) {
+      if ((connected || (operations & OP_WRITE) != 0) && !closed) {
         write();
         if (isReady()) {
           handler.drained();
@@ -168,7 +172,7 @@ final class FramedSocket {
     heardAt = System.nanoTime();
     int filled = in.position();
     in.flip();
-    while (key.isValid() && takeNext()) {}
+    while (!closed && takeNext()) {}
     // The buffer grows with the bytes that arrive, and not with a length that anyone can claim.
     boolean tooSmall = filled == in.capacity() && (in.position() == 0 || filled < MAX_CALL_BYTES);
     if (tooSmall) {

@@ -11,30 +11,30 @@ import java.util.concurrent.ConcurrentHashMap;
  * is at most one such thread for each name. Thread-safe.
  */
 final class HostResolver {
-  /** Resolves a name, and may block. */
+  /** Returns all addresses of a name, and may block. */
   interface Lookup {
-    InetAddress byName(String host) throws UnknownHostException;
+    InetAddress[] byName(String host) throws UnknownHostException;
   }
 
-  static final Lookup SYSTEM = InetAddress::getByName;
+  static final Lookup SYSTEM = InetAddress::getAllByName;
 
   private final String threadName;
   private final Lookup lookup;
 
   /** The lookups that have not ended, by host name. */
-  private final Map<String, CompletableFuture<InetAddress>> running = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<InetAddress[]>> running = new ConcurrentHashMap<>();
 
   HostResolver(String threadName, Lookup lookup) {
     this.threadName = threadName;
     this.lookup = lookup;
   }
 
-  CompletableFuture<InetAddress> resolve(String host) {
+  CompletableFuture<InetAddress[]> resolve(String host) {
     return running.computeIfAbsent(host, this::start);
   }
 
-  private CompletableFuture<InetAddress> start(String host) {
-    CompletableFuture<InetAddress> result = new CompletableFuture<>();
+  private CompletableFuture<InetAddress[]> start(String host) {
+    CompletableFuture<InetAddress[]> result = new CompletableFuture<>();
     Thread thread =
         new Thread(
             () -> {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -32,31 +33,14 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
         resolver
             .resolve(target.host())
             .whenCompleteAsync(
-                (host, failure) -> {
+                (hosts, failure) -> {
                   if (failure != null) {
                     listener.ended(StreamEnd.unavailable("cannot resolve the host: " + failure));
                   } else if (!closed) {
-                    connect(host, target.port(), hello, listener);
+                    new Attempt(List.of(hosts), target.port(), hello, listener).connect();
                   }
                 },
                 thread::post);
-  }
-
-  private void connect(
-      InetAddress host, int port, StreamHeader hello, StreamLayer.Listener listener) {
-    SocketChannel channel = null;
-    try {
-      channel = SocketChannel.open();
-      channel.configureBlocking(false);
-      channel.connect(new InetSocketAddress(host, port));
-      socket = new FramedSocket(thread, channel, new Answers(listener));
-      socket.send(message(hello));
-    } catch (IOException | RuntimeException e) {
-      if (channel != null) {
-        SelectorThread.close(channel);
-      }
-      listener.ended(StreamEnd.unavailable(e.toString()));
-    }
   }
 
   static TcpHello message(StreamHeader hello) {
@@ -91,18 +75,42 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
     }
   }
 
-  /** Passes the events of the connection to the listener of the stream. */
-  private final class Answers implements FramedSocket.Handler {
+  /** Connects to the first of some addresses, and passes the events to the stream's listener. */
+  private final class Attempt implements FramedSocket.Handler {
+    private final List<InetAddress> hosts;
+    private final int port;
+    private final StreamHeader hello;
     private final StreamLayer.Listener listener;
+    private boolean answered;
 
-    Answers(StreamLayer.Listener listener) {
+    Attempt(List<InetAddress> hosts, int port, StreamHeader hello, StreamLayer.Listener listener) {
+      this.hosts = hosts;
+      this.port = port;
+      this.hello = hello;
       this.listener = listener;
+    }
+
+    void connect() {
+      SocketChannel channel = null;
+      try {
+        channel = SocketChannel.open();
+        channel.configureBlocking(false);
+        channel.connect(new InetSocketAddress(hosts.get(0), port));
+        socket = new FramedSocket(thread, channel, this);
+        socket.send(message(hello));
+      } catch (IOException | RuntimeException e) {
+        if (channel != null) {
+          SelectorThread.close(channel);
+        }
+        failed(StreamEnd.unavailable(e.toString()));
+      }
     }
 
     @Override
     public void received(byte[] bytes, int offset, int length)
         throws InvalidProtocolBufferException {
       TcpAnswer answer = TcpAnswer.parser().parseFrom(bytes, offset, length);
+      answered = true;
       if (answer.getProcess() != 0) {
         listener.identified(answer.getProcess(), answer.getContent());
       }
@@ -123,7 +131,12 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
 
     @Override
     public void failed(StreamEnd end) {
-      listener.ended(end);
+      if (answered || end.isRefusal() || hosts.size() == 1) {
+        listener.ended(end);
+      } else {
+        // A name often has an IPv4 and an IPv6 address, and the peer listens on only one of them.
+        new Attempt(hosts.subList(1, hosts.size()), port, hello, listener).connect();
+      }
     }
   }
 }

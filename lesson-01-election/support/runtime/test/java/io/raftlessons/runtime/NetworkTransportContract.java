@@ -205,6 +205,17 @@ abstract class NetworkTransportContract extends NetworkFixture {
   }
 
   @Test
+  void refusedConnectionIsNoticedWithoutATimeout() {
+    NetworkTransport a = start(options("a").alive(Duration.ofSeconds(1), Duration.ofHours(1)));
+    NetworkTransport b = start("b");
+    String gone = b.advertisedAddress();
+    b.close();
+    a.addPeer("b", gone);
+    a.send(message("a", "b", 1));
+    await().atMost(SOON).until(() -> stat(a, "peer.b.dropped") == 1);
+  }
+
+  @Test
   void connectionToAnUnresponsivePeerIsReplaced() throws IOException {
     NetworkTransport a = start(options("a").alive(Duration.ofMillis(50), Duration.ofMillis(300)));
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

@@ -231,7 +231,7 @@ class TcpFaultsTest extends NetworkFixture {
             lookups.incrementAndGet();
             answered.join();
           }
-          return InetAddress.getLoopbackAddress();
+          return new InetAddress[] {InetAddress.getLoopbackAddress()};
         };
     NetworkTransport b = start("b");
     NetworkTransport c = start("c");
@@ -254,6 +254,17 @@ class TcpFaultsTest extends NetworkFixture {
       assertThat(stat(a, "peer.x.connects")).isZero();
     } finally {
       answered.complete(true);
+    }
+  }
+
+  @Test
+  void peerIsReachedAtTheSecondAddressOfItsName() throws IOException {
+    NetworkTransport b = start("b");
+    InetAddress[] both = {InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.1")};
+    try (TcpTransport a = new TcpTransport(options("a").build().tcp(), host -> both)) {
+      a.start();
+      a.addPeer("b", "both.test:" + b.port());
+      await().atMost(Duration.ofSeconds(10)).until(() -> stat(a, "peer.b.connected") == 1);
     }
   }
 
