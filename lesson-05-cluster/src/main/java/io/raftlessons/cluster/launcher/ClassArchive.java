@@ -70,11 +70,16 @@ final class ClassArchive implements AutoCloseable {
     this.classPath = classPath;
   }
 
-  /** Opens the archive that the script has named. Other callers of the program use no archive. */
-  static ClassArchive ofThisProgram() {
+  /**
+   * Opens the archive that the script has named. Other callers of the program use no archive.
+   *
+   * @param mine whether the nodes run a student's classes. Such nodes list no classes, so an
+   *     archive of their cluster would lack most of them
+   */
+  static ClassArchive ofThisProgram(boolean mine) {
     String named = System.getProperty(PROPERTY);
     String classPath = System.getProperty("java.class.path");
-    return named == null
+    return named == null || mine
         ? new ClassArchive(Optional.empty(), classPath)
         : open(Path.of(named), classPath);
   }
@@ -85,6 +90,11 @@ final class ClassArchive implements AutoCloseable {
    * @param jar the jar of the program, whose manifest names the libraries
    */
   static ClassArchive open(Path directory, String jar) {
+    return open(directory, jar, System.getProperty("user.name"));
+  }
+
+  /** Opens a directory if this user owns it. Another owner could replace the program's code. */
+  static ClassArchive open(Path directory, String jar, String user) {
     String name = directory.toString();
     // The JVM's options give these characters a meaning in the name of a file.
     if (name.contains(File.pathSeparator) || name.contains("%")) {
@@ -92,6 +102,9 @@ final class ClassArchive implements AutoCloseable {
     }
     try {
       Files.createDirectories(directory);
+      if (!Files.getOwner(directory).getName().equals(user)) {
+        throw new IOException(directory + " belongs to another user");
+      }
       if (!isCurrent(directory, jar)) {
         delete(directory, ARCHIVE, LIST, UNFINISHED);
         Files.writeString(directory.resolve(STAMP), describe(jar));

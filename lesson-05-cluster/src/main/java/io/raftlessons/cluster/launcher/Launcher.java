@@ -91,7 +91,7 @@ final class Launcher implements AutoCloseable {
 
   private final Drills drills;
   private final StudentParts parts;
-  private final ClassArchive classes = ClassArchive.ofThisProgram();
+  private final ClassArchive classes;
   private final ControlServer control;
   private final CountDownLatch finished = new CountDownLatch(1);
 
@@ -131,6 +131,7 @@ final class Launcher implements AutoCloseable {
     lock = directory.lock();
     try {
       parts = mine.map(this::compile).orElse(StudentParts.NONE);
+      classes = ClassArchive.ofThisProgram(mine.isPresent());
       ClusterIdentity before = directory.identity(config.clusterName());
       if (!before.bootstrapped() && directory.nodes().isEmpty() && count.equals(Optional.of(1))) {
         before = createOneNode();
@@ -248,9 +249,7 @@ final class Launcher implements AutoCloseable {
         addMembers(settled);
       }
       ready = true;
-      if (parts.classes().isEmpty()) {
-        classes.createLater();
-      }
+      classes.createLater();
     } catch (CommandException e) {
       stopAll(config.get(Settings.STOP_TIMEOUT));
       throw e;

@@ -145,7 +145,7 @@ final class NodeCommand {
       arguments.add(UpCommand.CHAOS);
     }
     List<String> options = new ArrayList<>(SMALL_JVM);
-    options.addAll(ClassArchive.ofThisProgram().launcherOptions());
+    options.addAll(ClassArchive.ofThisProgram(mine.isPresent()).launcherOptions());
     ProcessBuilder command =
         java(options, System.getProperty("java.class.path"), MAIN_CLASS, arguments);
     command.command().addAll(0, List.of("/bin/sh", "-c", DETACHED, "sh"));

@@ -83,6 +83,16 @@ class ClassArchiveTest {
   }
 
   @Test
+  void directoryOfAnotherUserIsNeitherReadNorWritten() throws IOException {
+    assertThat(open().jvmOptions()).isNotEmpty();
+    Files.writeString(directory.resolve(ClassArchive.ARCHIVE), "foreign code");
+    List<String> before = files();
+
+    assertThat(ClassArchive.open(directory, jar, "somebody else").launcherOptions()).isEmpty();
+    assertThat(files()).isEqualTo(before);
+  }
+
+  @Test
   @Tag("slow")
   void laterJvmUsesTheArchiveDespiteLeftoversOfKilledProcessesAndPrintsNoWarning()
       throws Exception {

@@ -14,7 +14,7 @@ class NodeCommandTest {
     ClusterConfig config =
         ConfigLoader.load(Map.of("jvm-options", "-XX:TieredStopAtLevel=4"), Map.of());
     List<String> command =
-        NodeCommand.node(config, 1, false, StudentParts.NONE, ClassArchive.ofThisProgram())
+        NodeCommand.node(config, 1, false, StudentParts.NONE, ClassArchive.ofThisProgram(false))
             .command();
     assertThat(command.stream().filter(option -> option.contains("TieredStopAtLevel")))
         .last()
