@@ -113,7 +113,8 @@ public final class MyMembership extends ReferenceMembership {
 
   @Override
   protected void handOver(Step step) {
-    if (all(() -> matchIndex(transfer.target()) == log.lastIndex(), () -> step.now() >= timeoutNowAt)) {
+    if (all(
+        () -> matchIndex(transfer.target()) == log.lastIndex(), () -> step.now() >= timeoutNowAt)) {
       timeoutNowAt = step.now() + config.heartbeatNanos();
       sendTimeoutNow(step, transfer.target());
     }

@@ -168,7 +168,8 @@ public final class MyRaft implements RaftServer {
     } else if (message instanceof AppendEntries request) {
       int count = request.entries().size();
       outside.send(
-          from, new AppendEntriesReply(term, accepts(request), request.prevLogIndex(), count, 0, 0));
+          from,
+          new AppendEntriesReply(term, accepts(request), request.prevLogIndex(), count, 0, 0));
     } else if (message.term() == term) {
       state.onReply(from, message);
     }
