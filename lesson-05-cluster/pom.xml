@@ -201,11 +201,13 @@
         <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
       </dependencies>
       <build>
-        <testResources><testResource><directory>tools/site/resources</directory></testResource></testResources>
         <plugins><plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
           <executions><execution><id>site</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>tools/page/java</source><source>tools/browser/java</source><source>tools/site/java</source></sources></configuration></execution></executions>
+            <configuration><sources><source>tools/page/java</source><source>tools/browser/java</source><source>tools/site/java</source></sources></configuration></execution>
+            <!-- An element testResources would replace the resources of the parent. -->
+            <execution><id>site-resources</id><phase>generate-test-resources</phase><goals><goal>add-test-resource</goal></goals>
+              <configuration><resources><resource><directory>tools/site/resources</directory></resource></resources></configuration></execution></executions>
         </plugin></plugins>
       </build>
     </profile>
