@@ -19,7 +19,7 @@ public final class DataRuleFailures {
   private DataRuleFailures() {}
 
   /**
-   * Runs the graded tests of an exercise whose rules protect data, with one edit in the reference.
+   * Edits the reference's code, and runs those graded tests of an exercise that protect data.
    *
    * @param file the source file, below {@code src/main/java/io/raftlessons/}
    * @return the name and the message of each failed test

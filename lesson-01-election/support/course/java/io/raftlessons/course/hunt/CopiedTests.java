@@ -34,7 +34,7 @@ final class CopiedTests {
   private CopiedTests() {}
 
   /**
-   * Returns for each copy the public test that it contains.
+   * Finds the student's tests that copy a test of the course, and returns the original of each.
    *
    * @param classes the class files of the student's tests, by the names of the classes
    */

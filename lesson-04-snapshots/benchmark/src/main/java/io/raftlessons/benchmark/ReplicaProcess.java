@@ -73,7 +73,7 @@ final class ReplicaProcess {
   }
 
   private String ask(String request, long seconds) throws IOException, InterruptedException {
-    // If the process has ended, the PrintStream drops the request, and the reader reports the end.
+    // println does not throw if the replica has ended. The queue of answers then shows the end.
     requests.println(request);
     Optional<String> answer = answers.poll(seconds, SECONDS);
     if (answer == null) {

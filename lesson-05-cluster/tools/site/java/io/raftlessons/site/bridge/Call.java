@@ -55,7 +55,7 @@ record Call(Kind kind, String owner, String name, String descriptor) {
     return types;
   }
 
-  /** Returns the slots before the first argument. A constructor's result takes the place of one. */
+  /** Returns the number of slots before the first argument: 1 for the object of a constructor. */
   int skippedSlots() {
     return kind == Kind.CONSTRUCTOR ? 1 : 0;
   }

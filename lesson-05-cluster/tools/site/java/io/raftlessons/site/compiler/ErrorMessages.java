@@ -22,7 +22,7 @@ final class ErrorMessages {
 
   /**
    * Returns at most one error for each line, because further ones mostly follow from the first.
-   * Java that the browser cannot run takes precedence, then a syntax error.
+   * Prefers an error about code that the browser cannot run, and then a syntax error.
    */
   List<CompileError> of(IProblem[] problems) {
     Map<Integer, CompileError> byLine = new TreeMap<>();
