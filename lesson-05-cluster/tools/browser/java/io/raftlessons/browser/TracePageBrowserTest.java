@@ -1,5 +1,6 @@
 package io.raftlessons.browser;
 
+import io.raftlessons.script.ScriptSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -36,6 +37,19 @@ import org.junit.jupiter.api.Test;
 /** Tests the trace page in Chromium. The tests open the page from a file, without a web server. */
 @Tag("slow")
 class TracePageBrowserTest {
+  /** Returns the texts of a diagram that an arrow may cross, or that end outside the diagram. */
+  private static final String UNREADABLE_TEXTS =
+      """
+      svg => {
+        const boxes = selector => [...svg.querySelectorAll(selector)].map(e => ({text: e.textContent, box: e.getBBox()}));
+        const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+        const arrows = boxes('.msg');
+        if (!arrows.length) throw new Error('the diagram has no arrow');
+        return boxes('text')
+            .filter(({text, box}) => text !== '⚡' && (box.x + box.width > svg.width.baseVal.value || arrows.some(arrow => overlap(arrow.box, box))))
+            .map(({text}) => text);
+      }""";
+
   private static Chromium chromium;
 
   private final List<String> complaints = new ArrayList<>();
@@ -200,6 +214,18 @@ class TracePageBrowserTest {
     assertThat(page.evaluate("$('legend').scrollWidth <= innerWidth")).isEqualTo(true);
     assertThat((int) page.evaluate("$('legend').offsetHeight")).isBetween(15, 30);
     picture("figure8-laptop");
+  }
+
+  @Test
+  void noArrowCrossesATextOfATraceOrOfAFigure() throws IOException {
+    show(written(new ReplicationTraces(), "figure8", "figure8"), "");
+    for (int width : List.of(1280, 360)) {
+      page.setViewportSize(width, 720);
+      page.evaluate("layout(); draw(true)");
+      assertThat(page.locator("#win").evaluate(UNREADABLE_TEXTS)).isEqualTo(List.of());
+    }
+    show(ScriptSuite.root().resolve("lesson-02-replication/figures/figure8-d.svg"), "");
+    assertThat(page.locator("svg").evaluate(UNREADABLE_TEXTS)).isEqualTo(List.of());
   }
 
   @Test

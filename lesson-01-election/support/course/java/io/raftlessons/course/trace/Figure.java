@@ -18,8 +18,12 @@ import java.util.stream.Collectors;
  */
 final class Figure {
   private static final int HEAD = 30;
-  private static final int MAX_LANE_WIDTH = 232;
-  private static final int WIDTH = 860;
+  private static final int MAX_LANE_WIDTH = 90;
+
+  /** The maximum distance between the first lane and the last one, in pixels. */
+  private static final int LANES_WIDTH = 220;
+
+  private static final int WIDTH = 680;
   private static final int SMALL_GUTTER = 52;
   private static final int CELL = 30;
 
@@ -40,16 +44,24 @@ final class Figure {
 
   private final StringBuilder out = new StringBuilder();
   private final int laneWidth;
-  private final int width;
+
+  /** The left edge of the texts. All arrows are left of this edge, so no arrow crosses a text. */
+  private final int namesX;
+
+  /** The left edge of the label that follows the name of a server. */
+  private final int labelsX;
+
   private int height = HEAD;
 
   private Figure(Recording run, FigureSpec spec) {
     this.run = run;
     this.spec = spec;
     lanes = spec.lanes().isEmpty() ? run.nodes : spec.lanes();
-    laneWidth =
-        Math.min(MAX_LANE_WIDTH, (WIDTH - SMALL_GUTTER - Geometry.PAD) / Math.max(1, lanes.size()));
-    width = SMALL_GUTTER + Geometry.PAD + lanes.size() * laneWidth;
+    int gaps = lanes.size() - 1;
+    laneWidth = Math.min(MAX_LANE_WIDTH, LANES_WIDTH / Math.max(1, gaps));
+    namesX = SMALL_GUTTER + 2 * Geometry.PAD + gaps * laneWidth;
+    int longestName = lanes.stream().mapToInt(String::length).max().orElse(0);
+    labelsX = namesX + (int) ((longestName + 1) * Geometry.CHAR);
     for (Event event : run.events.subList(spec.from(), spec.to() + 1)) {
       if (isDrawn(event)) {
         rows.put(event.number, height);
@@ -87,7 +99,7 @@ final class Figure {
     line(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"diagram\" role=\"img\""
             + " aria-labelledby=\"title alt\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\">",
-        width, whole, width, whole);
+        WIDTH, whole, WIDTH, whole);
     line("<title id=\"title\">%s</title>", TracePage.escape(spec.title()));
     line("<desc id=\"alt\">%s</desc>", TracePage.escape(spec.alt()));
     line("<style>%n%s</style>", Resources.styleOfFigure());
@@ -95,10 +107,10 @@ final class Figure {
         "<defs><pattern id=\"hatch\" width=\"7\" height=\"7\" patternUnits=\"userSpaceOnUse\""
             + " patternTransform=\"rotate(45)\"><line class=\"hatchline\" x1=\"0\" y1=\"0\""
             + " x2=\"0\" y2=\"7\"/></pattern></defs>");
-    line("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"6\"/>", width, whole);
+    line("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"6\"/>", WIDTH, whole);
     text("dim", 6, 20, "step");
     for (String lane : lanes) {
-      text("head", x(lane) - 8, 20, lane);
+      text("head", x(lane) - 4 * lane.length(), 20, lane);
     }
     run.faults.forEach(this::fault);
     lanes.forEach(this::lane);
@@ -172,16 +184,12 @@ final class Figure {
     }
     int y0 = fault.from() < spec.from() ? HEAD : y(fault.from());
     int y1 = y(to);
-    List<String> at = fault.nodes().stream().filter(lanes::contains).toList();
-    if (fault.nodes().isEmpty()) {
-      line(
-          "<rect class=\"band\" x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"/>",
-          SMALL_GUTTER, y0, width - SMALL_GUTTER, Math.max(2, y1 - y0));
-    }
-    for (String lane : at) {
-      line(
-          "<rect class=\"band\" x=\"%d\" y=\"%d\" width=\"44\" height=\"%d\"/>",
-          x(lane) - 22, y0, Math.max(2, y1 - y0));
+    for (String lane : lanes) {
+      if (fault.nodes().isEmpty() || fault.nodes().contains(lane)) {
+        line(
+            "<rect class=\"band\" x=\"%d\" y=\"%d\" width=\"28\" height=\"%d\"/>",
+            x(lane) - 14, y0, Math.max(2, y1 - y0));
+      }
     }
   }
 
@@ -209,8 +217,9 @@ final class Figure {
   private void stub(Message message, int y) {
     int from = x(message.from);
     int sign = x(message.to) > from ? 1 : -1;
-    double atX = from + (x(message.to) - from) * .42;
-    double atY = y + Geometry.ROW * .55;
+    boolean far = Math.abs(x(message.to) - from) > laneWidth;
+    double atX = from + sign * laneWidth / 2.0;
+    double atY = y + Geometry.ROW * (far ? .25 : .55);
     line(
         "<path class=\"msg %s lost\" d=\"M%d %dL%s %s\"/>",
         message.style, from + sign * 8, y, number(atX), number(atY));
@@ -252,7 +261,7 @@ final class Figure {
     if (event.node.isEmpty()) {
       int lineY = y + 4;
       for (String text : label(event)) {
-        text("fault", SMALL_GUTTER + 4, lineY, text);
+        text("fault", namesX, lineY, text);
         lineY += Geometry.LINE;
       }
       return;
@@ -268,7 +277,8 @@ final class Figure {
     if (!event.disk.isEmpty()) {
       line("<path class=\"msg oth\" d=\"M%d %dv8m-3 -3l3 3l3 -3\"/>", x - 13, y - 4);
     }
-    label(event, x + 17, y + 4);
+    text("head", namesX, y + 4, event.node);
+    label(event, labelsX, y + 4);
   }
 
   /** Returns the label of the message that an event processes, or "" if there is none. */
@@ -279,13 +289,11 @@ final class Figure {
   /** Returns the lines of text beside an event. */
   private List<String> label(Event event) {
     if (event.node.isEmpty()) {
-      return Lines.of("! " + event.label, width - SMALL_GUTTER - 8);
+      return Lines.of("! " + event.label, WIDTH - namesX - 8);
     }
     String message = messageOf(event);
     String colon = message.isEmpty() || event.label.isEmpty() ? "" : ": ";
-    int free = width - x(event.node) - 24;
-    int room = lanes.size() > 3 ? Math.min(free, laneWidth * 19 / 10) : laneWidth - 26;
-    return Lines.of(message + colon + event.label, room);
+    return Lines.of(message + colon + event.label, WIDTH - labelsX - 8);
   }
 
   /** Draws the label of an event, and its message in the colour of the message. */

@@ -1,6 +1,9 @@
 /* ---- the diagram ---- */
 const view = {cursor: 0, fold: true, past: -1, filter: '', hidden: new Set(), predict: false, theme: '', bare: false};
 let rows = [], yOf = [], height = 0, laneX = {}, laneW = 100, width = 600, shown = [];
+/* The left edges of the columns, in pixels. Only the lanes contain arrows, so no arrow crosses a text. */
+let columns = {lanes: 0, names: 0, labels: 0, clients: 0};
+const NARROW = 600;                                        // in pixels. A narrower diagram has no columns for the time and the clients
 
 function matches(e, terms) {
   const m = e.m !== undefined ? MSG[e.m] : null;
@@ -29,8 +32,8 @@ function causalPast(p) {
   return seen;
 }
 
-function wrap(text, columns) {
-  const lines = [''], most = Math.max(4, Math.floor(columns));
+function wrap(text, characters) {
+  const lines = [''], most = Math.max(4, Math.floor(characters));
   for (let word of text.split(' ')) {
     const z = lines.length - 1;
     if (!lines[z]) lines[z] = word; else if (lines[z].length + word.length + 1 > most) lines.push(word); else lines[z] += ' ' + word;
@@ -45,20 +48,25 @@ const clip = lines => lines.length > LINES ? [...lines.slice(0, LINES - 1), line
 
 /* Returns the text beside an event: the message that it processes, and the result. */
 function labelLines(e) {
-  const clients = D.op.length ? D.geo.client : 0, x = laneX[e.n];
-  const room = !e.n ? width - GUTTER - 30 : shown.length > 3 ? Math.min(width - clients - x - 28, laneW * 1.85) : laneW - 30;
+  const room = columns.clients - columns.labels - 10;
   const message = e.m !== undefined ? MSG[e.m].l : '';
   return clip(wrap(message + (message && e.l ? ': ' : '') + short(e.l), room / CHAR));
 }
 
+/* Divides the width among the steps, the lanes, the texts and the calls of clients. */
+function placeColumns() {
+  shown = NODES.filter(n => !view.hidden.has(n));
+  width = Math.max(300, $('scroll').clientWidth || 700);
+  const narrow = width < NARROW, lanes = narrow ? 36 : GUTTER, gaps = shown.length - 1;
+  laneW = Math.max(26, Math.min(110, width * (narrow ? .22 : .27) / Math.max(1, gaps)));
+  laneX = Object.fromEntries(shown.map((n, i) => [n, lanes + PAD + i * laneW]));
+  const names = lanes + 2 * PAD + gaps * laneW, longest = Math.max(...NODES.map(n => n.length));
+  columns = {lanes, names, labels: names + (longest + 1) * CHAR, clients: D.op.length && !narrow ? width - D.geo.client : width};
+}
+
 /* Computes the positions of all events: a row for each event and a lane for each server, as in a figure. */
 function layout() {
-  shown = NODES.filter(n => !view.hidden.has(n));
-  width = Math.max(320, $('scroll').clientWidth || 700);
-  const clients = D.op.length ? D.geo.client : 0;
-  laneW = Math.max(90, (width - GUTTER - PAD - clients) / Math.max(1, shown.length));
-  laneX = {};
-  shown.forEach((n, i) => laneX[n] = GUTTER + PAD + i * laneW);
+  placeColumns();
   const terms = view.filter.trim().split(/\s+/).filter(Boolean);
   const only = view.past >= 0 ? causalPast(view.past) : null;
   rows = []; yOf = []; height = 6;
@@ -71,7 +79,7 @@ function layout() {
     if (terms.length && !matches(e, terms)) visible = false;
     if (view.predict && p > view.cursor) { yOf[p] = height; return; }
     if (visible && !(view.fold && e.q && p !== view.cursor && p !== BAD)) {
-      const say = e.k === 'say', lines = say ? wrap(e.l, (width - GUTTER - 20) / SAYCHAR) : labelLines(e);
+      const say = e.k === 'say', lines = say ? wrap(e.l, (columns.clients - columns.names - 20) / SAYCHAR) : labelLines(e);
       rows.push({p, y: height, h: say ? lines.length * SAY + 10 : ROW + (lines.length - 1) * LINE, say, lines});
       pill = null;
     } else if (visible || !terms.length && !only && !(e.n && view.hidden.has(e.n))) {
@@ -101,10 +109,11 @@ let rowOf = new Map();
 function heads() {
   rowOf = new Map(rows.filter(r => !r.pill && !r.predict).map(r => [r.p, r]));
   let out = `<svg class="diagram" width="${width}" height="28">`;
-  out += `<text class="dim" x="6" y="18">step</text><text class="dim" x="${GUTTER - 8}" y="18" text-anchor="end">ms</text>`;
-  shown.forEach(n => out += `<text class="head headbtn" data-n="${esc(n)}" x="${laneX[n] - 8}" y="18">${esc(n)}<title>hide ${esc(n)}</title></text>`);
-  if (D.op.length) out += `<text class="head" x="${width - D.geo.client + 6}" y="18">clients</text>`;
-  if (view.hidden.size) out += `<text class="headbtn dim" data-n="*" x="${GUTTER - 40}" y="18">show ${view.hidden.size} hidden</text>`;
+  out += '<text class="dim" x="6" y="18">step</text>';
+  if (width >= NARROW) out += `<text class="dim" x="${GUTTER - 8}" y="18" text-anchor="end">ms</text>`;
+  shown.forEach(n => out += `<text class="head headbtn" data-n="${esc(n)}" x="${laneX[n]}" y="18" text-anchor="middle">${esc(n)}<title>hide ${esc(n)}</title></text>`);
+  if (columns.clients < width) out += `<text class="head" x="${columns.clients + 6}" y="18">clients</text>`;
+  if (view.hidden.size) out += `<text class="headbtn dim" data-n="*" x="${columns.names}" y="18">show ${view.hidden.size} hidden</text>`;
   $('heads').innerHTML = out + '</svg>';
 }
 
@@ -129,11 +138,11 @@ function svgOf(y0, y1, live) {
   for (const f of D.fault) {
     const a = yOf[at(f.from)], b = f.to < 0 ? height : yOf[at(f.to)];
     if (a === undefined || b === undefined || !inWin(a, b)) continue;
-    const lanes = f.nodes.length ? f.nodes.filter(n => laneX[n] !== undefined) : [null], half = view.bare ? 14 : 22;
-    for (const n of lanes) out.push(`<rect class="band" x="${n ? laneX[n] - half : GUTTER}" y="${a}" width="${n ? 2 * half : width - GUTTER}" height="${Math.max(2, b - a)}"><title>${esc(f.kind + ' ' + f.text)}</title></rect>`);
+    const lanes = shown.filter(n => !f.nodes.length || f.nodes.includes(n));
+    for (const n of lanes) out.push(`<rect class="band" x="${laneX[n] - 14}" y="${a}" width="28" height="${Math.max(2, b - a)}"><title>${esc(f.kind + ' ' + f.text)}</title></rect>`);
   }
   for (const n of shown) lane(out, n, y0, y1, inWin);
-  clients(out, inWin);
+  if (!view.bare && columns.clients < width) clients(out, inWin);
   for (const m of LIVE) arrows(out, m, inWin);
   for (const r of vis) if (view.bare) mark(out, EV[r.p], r.y + ROW / 2 + 4); else rowText(out, r);
   return out.join('');
@@ -151,7 +160,7 @@ function lane(out, n, y0, y1, inWin) {
 
 /* Draws the calls of clients. Calls that overlap are drawn side by side, and their texts are right of all of them. A call without an answer has a dotted line. */
 function clients(out, inWin) {
-  const left = width - D.geo.client + 14, bars = [], busy = [];
+  const left = columns.clients + 14, bars = [], busy = [];
   for (const o of D.op) {
     const p = at(o.call), a = yOf[p], b = o.known ? yOf[at(o.ret)] : a + ROW * 3;
     if (p === undefined || a === undefined || view.predict && p > view.cursor) continue;
@@ -185,8 +194,8 @@ function arrows(out, m, inWin) {
   }
   if (!s || !inWin(s.y, s.y + ROW * 2)) return;
   if (m.lost || !ends.length && m.r.length === m.recv.length) {
-    const a = yOf[m.s], sign = xb > xa ? 1 : -1, far = view.bare && Math.abs(xb - xa) > laneW + 1;
-    const x = view.bare ? xa + sign * 20 : xa + (xb - xa) * .42, y = a + ROW * (far ? .25 : .55);
+    const a = yOf[m.s], sign = xb > xa ? 1 : -1, far = Math.abs(xb - xa) > laneW + 1;
+    const x = xa + sign * laneW / 2, y = a + ROW * (far ? .25 : .55);
     out.push(`<path class="msg ${m.c} lost" d="M${xa + sign * 8} ${a}L${x} ${y}"/>`);
     out.push(m.lost ? `<path class="cross" d="M${x - 5} ${y - 5}l10 10m0 -10l-10 10"><title>${esc(m.l)}: ${esc(m.lost)}</title></path>` : `<circle class="dot" cx="${x}" cy="${y}" r="3"><title>${esc(m.l)}: still in flight</title></circle>`);
   }
@@ -202,28 +211,29 @@ function arrow(out, m, xa, a, xb, b, faint) {
 }
 
 function rowText(out, r) {
-  const e = EV[r.p], y = r.y + ROW / 2 + 4;
-  if (r.predict) { out.push(`<text class="say" x="${GUTTER + 10}" y="${y + 8}">What happens next? Press ▶ to see it.</text>`); return; }
+  const e = EV[r.p], y = r.y + ROW / 2 + 4, {names, labels} = columns, room = columns.clients - names;
+  if (r.predict) { out.push(`<text class="say" x="${names}" y="${y}">${textLines(['What happens next?', 'Press ▶ to see it.'], names, '', 0)}</text>`); return; }
   if (r.pill) {
-    out.push(`<rect class="pill" x="${GUTTER}" y="${r.y + 3}" width="${width - GUTTER - 8}" height="${ROW - 6}" rx="8" pointer-events="none"/><text class="dim" x="${GUTTER + 12}" y="${y}" pointer-events="none">⋯ ${r.pill} quiet step${r.pill > 1 ? 's' : ''}</text>`);
+    out.push(`<rect class="pill" x="${names - 6}" y="${r.y + 3}" width="${room}" height="${ROW - 6}" rx="8" pointer-events="none"/><text class="dim" x="${names}" y="${y}" pointer-events="none">⋯ ${r.pill} quiet step${r.pill > 1 ? 's' : ''}</text>`);
     return;
   }
   if (r.say) {
-    out.push(`<rect class="saybox" x="${GUTTER - 4}" y="${r.y + 2}" width="${width - GUTTER - 4}" height="${r.h - 4}" rx="5" pointer-events="none"/>`);
-    r.lines.forEach((l, k) => out.push(`<text class="say" x="${GUTTER + 6}" y="${r.y + 17 + k * SAY}" pointer-events="none">${esc(l)}</text>`));
+    out.push(`<rect class="saybox" x="${names - 6}" y="${r.y + 2}" width="${room}" height="${r.h - 4}" rx="5" pointer-events="none"/>`);
+    r.lines.forEach((l, k) => out.push(`<text class="say" x="${names}" y="${r.y + 17 + k * SAY}" pointer-events="none">${esc(l)}</text>`));
     return;
   }
   const prev = EV[r.p - 1], ms = (e.t).toFixed(D.decimals);
   out.push(`<text class="dim" x="6" y="${y}" pointer-events="none">${e.i}</text>`);
-  if (!prev || prev.t !== e.t) out.push(`<text class="dim" x="${GUTTER - 8}" y="${y}" text-anchor="end" pointer-events="none">${ms}</text>`);
-  if (!e.n) { out.push(`<text class="fault" x="${GUTTER + 4}" y="${y}" pointer-events="none">⚡ ${textLines(r.lines, GUTTER + 20, '', 0)}</text>`); return; }
+  if (width >= NARROW && (!prev || prev.t !== e.t)) out.push(`<text class="dim" x="${GUTTER - 8}" y="${y}" text-anchor="end" pointer-events="none">${ms}</text>`);
+  if (!e.n) { out.push(`<text class="fault" x="${names}" y="${y}" pointer-events="none">⚡ ${textLines(r.lines, labels, '', 0)}</text>`); return; }
   const x = laneX[e.n];
   if (x === undefined) return;
   mark(out, e, y);
   if (e.disk) out.push(`<path class="msg oth disk" d="M${x - 13} ${y - 8}v8m-3 -3l3 3l3 -3" pointer-events="none"/>`);
   const m = e.m !== undefined ? MSG[e.m] : null, style = m ? 'f-' + m.c : down(e) && e.k !== 'start' ? 'fault' : '';
   const whole = (m ? m.type + ' from ' + m.from + ' ' : '') + e.l;
-  out.push(`<text x="${x + 17}" y="${y}" pointer-events="none">${textLines(r.lines, x + 17, style, m ? m.l.length : e.l.length)}<title>${esc(whole)}</title></text>`);
+  out.push(`<text x="${names}" y="${y}" font-weight="700" pointer-events="none">${esc(e.n)}</text>`);
+  out.push(`<text x="${labels}" y="${y}" pointer-events="none">${textLines(r.lines, labels, style, m ? m.l.length : e.l.length)}<title>${esc(whole)}</title></text>`);
 }
 
 /* Draws the sign of an event on its lane. A bare diagram has these signs, but no texts. */
