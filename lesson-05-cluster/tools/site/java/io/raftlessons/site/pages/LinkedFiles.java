@@ -22,13 +22,21 @@ final class LinkedFiles {
       "<p class=\"note\">The commands on this page run in a clone of the repository.</p>\n";
 
   private final Path root;
+  private final List<Workbench> workbenches;
   private final Addresses addresses;
   private final Layout layout;
   private final Diagrams diagrams;
   private final SiteFolder folder;
 
-  LinkedFiles(Path root, Addresses addresses, Layout layout, Diagrams diagrams, SiteFolder folder) {
+  LinkedFiles(
+      Path root,
+      List<Workbench> workbenches,
+      Addresses addresses,
+      Layout layout,
+      Diagrams diagrams,
+      SiteFolder folder) {
     this.root = root;
+    this.workbenches = workbenches;
     this.addresses = addresses;
     this.layout = layout;
     this.diagrams = diagrams;
@@ -60,7 +68,7 @@ final class LinkedFiles {
               .formatted(
                   Html.escape(name),
                   Html.escape(path),
-                  Files.isDirectory(file) ? listing(file) : numberedLines(file));
+                  Files.isDirectory(file) ? listing(file) : numberedLines(path, source(path)));
       folder.add(address, layout.page(address, name, "source", main));
     }
   }
@@ -87,12 +95,25 @@ final class LinkedFiles {
     }
   }
 
+  /** Returns the text of a file. For a student's file, returns its starting text. */
+  private String source(String path) throws IOException {
+    if (!path.contains(Workbench.SOURCES)) {
+      return TextFile.readString(root.resolve(path));
+    }
+    return workbenches.stream()
+        .flatMap(workbench -> workbench.starterAt(path).stream())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(path + " may contain a solution. Do not link to it"));
+  }
+
   /** Returns the lines of a file, with the anchors that GitHub gives them. */
-  private static String numberedLines(Path file) throws IOException {
+  private static String numberedLines(String path, String text) {
     StringBuilder html = new StringBuilder("<pre class=\"lines\"><code");
-    html.append(file.toString().endsWith(".java") ? " class=\"language-java\">" : ">");
+    html.append(path.endsWith(".java") ? " class=\"language-java\">" : ">");
     int number = 0;
-    for (String line : TextFile.readLines(file)) {
+    for (String line : text.lines().toList()) {
       html.append("<span id=\"L%d\">%s</span>\n".formatted(++number, Html.escape(line)));
     }
     return html + "</code></pre>\n";

@@ -65,7 +65,7 @@ public final class Site {
       pages.add(lesson, texts.stream().flatMap(List::stream).toList(), workbenches);
     }
     ALWAYS_LINKED.forEach(path -> addresses.href(FRONT_PAGE, path, ""));
-    LinkedFiles files = new LinkedFiles(root, addresses, layout, diagrams, folder);
+    LinkedFiles files = new LinkedFiles(root, workbenches, addresses, layout, diagrams, folder);
     for (Optional<String> path = addresses.nextLinked();
         path.isPresent();
         path = addresses.nextLinked()) {

@@ -2,8 +2,10 @@ package io.raftlessons.site.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,6 +149,37 @@ class SiteTest {
           .isEqualTo(addresses().stream().map(address -> "course/" + address).sorted().toList())
           .doesNotContain("course/outdated.html");
     }
+  }
+
+  @Test
+  void solutionInTheCloneIsNeitherInTheEditorNorOnThePageOfItsFile(@TempDir Path clone)
+      throws IOException {
+    String path = "lesson-02-replication/" + Workbench.SOURCES + Workbench.MY_RAFT;
+    Files.createDirectories(clone.resolve(path).getParent());
+    Files.writeString(clone.resolve(path), "class MyRaft { int solved; }");
+    Workbench workbench = Workbench.ofEmptyPage(new Lesson(clone.resolve("lesson-02-replication")));
+    SiteFolder folder = new SiteFolder();
+    Addresses addresses = new Addresses(clone);
+    Layout layout = new Layout(addresses, List.of());
+    new LinkedFiles(clone, List.of(workbench), addresses, layout, new Diagrams(folder), folder)
+        .add(path);
+    folder.write(clone.resolve("site"));
+    assertThat(
+            List.of(
+                workbench.html(addresses, Map.of()),
+                Files.readString(clone.resolve("site").resolve(Addresses.of(path)))))
+        .allSatisfy(html -> assertThat(html).contains("void tick() {}").doesNotContain("solved"));
+  }
+
+  @Test
+  void emptyPageBeginsWithTheSameFileAsInAClone() throws IOException {
+    Lesson lesson = Lesson.all().get(1);
+    String inClone =
+        TextFile.readString(lesson.directory().resolve(Workbench.SOURCES + Workbench.MY_RAFT));
+    assumeTrue(inClone.contains("void tick() {}"), "somebody has begun to write MyRaft here");
+    assertThat(Workbench.ofEmptyPage(lesson).starters().get(Workbench.MY_RAFT))
+        .as("starters/MyRaft.txt must be a copy of the unsolved MyRaft.java")
+        .isEqualToNormalizingNewlines(inClone);
   }
 
   @Test

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.commonmark.node.Heading;
@@ -60,7 +60,10 @@ record Workbench(
                   "workbench.js"))
           .toList();
 
-  private static final String SOURCES = "src/exercise/java/";
+  /** The source root of a student's files. The site never reads it: it may contain solutions. */
+  static final String SOURCES = "src/exercise/java/";
+
+  static final String MY_RAFT = "io/raftlessons/emptypage/MyRaft.java";
 
   static Workbench of(Lesson lesson) throws IOException {
     Map<String, String> starters = new LinkedHashMap<>();
@@ -76,14 +79,21 @@ record Workbench(
   }
 
   /** Returns the workbench of the empty page, which is a chapter of the given lesson. */
-  static Workbench ofEmptyPage(Lesson lesson) throws IOException {
-    String file = "io/raftlessons/emptypage/MyRaft.java";
+  static Workbench ofEmptyPage(Lesson lesson) {
     return new Workbench(
         EMPTY_PAGE,
         lesson,
-        Map.of(file, TextFile.readString(lesson.directory().resolve(SOURCES + file))),
+        Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt")),
         Stream.of(Goal.values()).map(Task::of).toList(),
         new StoryPlay(PlainRaft::new, Goal.REPLICATION));
+  }
+
+  /** Returns the starting text of a student's file, if this workbench has a file with this path. */
+  Optional<String> starterAt(String path) {
+    String root = lesson.name() + "/" + SOURCES;
+    return path.startsWith(root)
+        ? Optional.ofNullable(starters.get(path.substring(root.length())))
+        : Optional.empty();
   }
 
   /** Returns the classes that the student's code may use. */
