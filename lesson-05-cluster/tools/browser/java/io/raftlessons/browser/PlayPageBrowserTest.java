@@ -89,7 +89,7 @@ class PlayPageBrowserTest {
     page.addInitScript(CLOCK);
     page.onConsoleMessage(message -> complaints.add(message.type() + ": " + message.text()));
     page.onPageError(complaints::add);
-    String address = url.replaceFirst("\\?.*", "");
+    String address = url.replaceFirst("[?#].*", "");
     page.onRequest(
         request -> {
           if (!request.url().startsWith(address) && !request.url().startsWith("data:")) {
@@ -262,6 +262,32 @@ class PlayPageBrowserTest {
     page.keyboard().press("Enter");
     assertThat(page.locator("#notice"))
         .containsText(Pattern.compile("^\"<b>go</b> home\" is not possible: unknown command"));
+  }
+
+  @Test
+  void pageWorksIfTheBrowserBlocksItsStorage() {
+    open(FILE, ColorScheme.LIGHT, 1280, 800);
+    page.addInitScript(
+        "Object.defineProperty(window, 'sessionStorage', {get() { throw new Error('blocked'); }})");
+    page.reload();
+    pass(7);
+    assertThat(page.locator("#live")).hasText("n3 is the leader.");
+  }
+
+  @Test
+  void addressWithAWrongSeedSaysWhatIsWrong() {
+    open(FILE + "#seed=7x", ColorScheme.LIGHT, 1280, 800);
+    assertThat(page.locator("#notice")).containsText("a seed is a number");
+  }
+
+  @Test
+  void emptyCommandDoesNotBecomeAStep() throws IOException {
+    open(new ElectionPlay(), "", ColorScheme.LIGHT, 1280, 800);
+    page.click("#help");
+    page.press("#command", "Enter");
+    page.keyboard().press("Escape");
+    click("[data-command='timeout n1']");
+    assertThat(lines()).isEqualTo("timeout n1");
   }
 
   @Test

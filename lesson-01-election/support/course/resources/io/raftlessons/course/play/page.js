@@ -40,7 +40,7 @@ function show(result) {
   if (focused !== document.body && !clock.running && (command || wasMarked || !focused.isConnected && !$('settings').contains(document.activeElement))) refocus(command);
   if (inFrame) return;                                     // a frame may have no address and no storage
   if (linkTo(play) !== (location.hash || '#')) history.replaceState(null, '', linkTo(play));
-  sessionStorage.setItem(KEY, JSON.stringify({...play, running: clock.running}));
+  tabStorage.write({...play, running: clock.running});
 }
 
 /* The button that had the focus may be gone. Then the marked button gets it, or the first one of the page. */
@@ -128,7 +128,13 @@ $('slider').oninput = () => {
     return goTo(at);
   });
 };
-$('typed').onsubmit = e => { e.preventDefault(); $('keys').close(); then(() => current && act($('command').value.trim())); };
+$('typed').onsubmit = e => {
+  e.preventDefault();
+  const command = $('command').value.trim().replace(/\s+/g, ' ');
+  if (!command) return;                                    // an empty line in the play would make every later step fail
+  $('keys').close();
+  then(() => current && act(command));
+};
 new ResizeObserver(() => { if (current) { drawHistory(current.events.at(-2) || 0); paint(clock.running ? clock.shown : current.time.now); } }).observe($('picture'));
 
 {
@@ -141,11 +147,16 @@ new ResizeObserver(() => { if (current) { drawHistory(current.events.at(-2) || 0
   $('plays').append(...P.lessons.map(l => el('optgroup', {label: heading(l.name)}, PLAYS.filter(p => p.lesson === l.name).map(p => el('option', {value: PLAYS.indexOf(p)}, p.title)))));
 }
 if (!inFrame) {
-  const saved = JSON.parse(sessionStorage.getItem(KEY)), address = linked();
+  const saved = tabStorage.read(), address = linked();
   if (saved && linkTo(saved) === (location.hash || '#')) play = saved;
   then(async () => {
     if (!play && address) await random(address);
-    if (!play) return start(inPage ? WATCH : P.start);
+    if (!play) {
+      const refusal = notice;
+      await start(inPage ? WATCH : P.start);
+      if (refusal) fail(`The address leads to no play: ${refusal}`);
+      return;
+    }
     if (current) return;
     await goTo(play.at);
     if (saved.running && !stillPictures.matches) run();

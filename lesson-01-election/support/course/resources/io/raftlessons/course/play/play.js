@@ -1,5 +1,5 @@
 /* ---- the play: a list of commands, of which the first ones are done ---- */
-const P = JSON.parse($('data').textContent), KEY = 'play' + location.search;
+const P = JSON.parse($('data').textContent), KEY = 'raft-in-five-lessons:play' + location.search;
 const inPage = P.home === 'FILE', inFrame = P.home === 'FRAME';
 let framedLesson = '';                                     // in a frame, the lesson that all requests name
 let play, current = null, notice = '', queue = Promise.resolve();
@@ -8,6 +8,11 @@ const isComment = line => line.startsWith('#');
 const lesson = p => P.lessons.find(l => l.name === p.lesson);
 /* Returns how many lines stay when the user undoes everything. */
 const first = p => p.scene >= 0 ? lesson(p).scenes[p.scene].lines.length : p.lines.findIndex(line => line.startsWith('cluster ')) + 1;
+
+/* Keeps the play for a reload of this tab. The page also works if the browser blocks its storage or the storage is full. */
+const tabStorage = {
+  read() { try { return JSON.parse(sessionStorage.getItem(KEY)); } catch { return null; } },
+  write(value) { try { sessionStorage.setItem(KEY, JSON.stringify(value)); } catch { /* a reload then starts a new play */ } }};
 
 /* Asks the servers. If they are not a part of this page, ./lab play runs them. */
 async function ask(play, lines) {
