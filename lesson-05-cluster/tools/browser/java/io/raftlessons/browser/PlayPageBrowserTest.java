@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -376,16 +375,15 @@ class PlayPageBrowserTest {
   }
 
   @Test
-  void frameShowsWhyItsServersHaveStoppedAndPlaysAgainWithOtherServers() throws IOException {
+  void frameShowsWhyItsServersHaveStopped() throws IOException {
     context = chromium.newContext(ColorScheme.LIGHT, 700, 600);
     page = context.newPage();
     page.onPageError(complaints::add);
-    AtomicReference<PlayAnswers> servers = new AtomicReference<>(answers(new ElectionPlay()));
-    page.exposeFunction("remote", request -> servers.get().answer((String) request[0]));
+    PlayAnswers servers = new PlayAnswers((name, bug) -> Optional.of(new ElectionPlay()));
+    page.exposeFunction("remote", request -> servers.answer((String) request[0]));
     page.setContent(
         PlayPage.html(
             new ElectionPlay(),
-            "with your servers",
             "let stopped; const answer = r => stopped ? Promise.reject(stopped) : remote(r);"));
     page.evaluate(CLOCK);
     page.evaluate("() => openPlay()");
@@ -396,13 +394,5 @@ class PlayPageBrowserTest {
     pass(1);
     assertThat(page.locator("#notice")).hasText("The servers were stopped.");
     assertThat(page.locator("#run")).hasText("Let time run");
-    servers.set(answers(new ElectionPlay(BrokenParts.ALONE)));
-    page.evaluate("() => { stopped = null; return openPlay(); }");
-    assertThat(page.locator("#alarm")).containsText("term 1 has two leaders");
-    assertThat(page.locator("#notice")).isEmpty();
-  }
-
-  private static PlayAnswers answers(LessonPlay lesson) {
-    return new PlayAnswers((name, bug) -> Optional.of(lesson));
   }
 }

@@ -42,17 +42,16 @@ public final class PlayPage {
   /**
    * Returns the page of one lesson for a frame of another page. The page is empty until its global
    * function {@code openPlay} is called. {@code openPlay(start)} shows the {@link PlayStart#data}
-   * of a play, and all later requests name the lesson of this data. {@code openPlay()} plays the
-   * current lines again because the servers have changed, or else opens the lesson's first play.
+   * of a play, and all later requests name the lesson of this data. {@code openPlay()} opens the
+   * first play of the lesson.
    *
-   * @param about says whose servers these are, such as "with your servers"
    * @param servers a script that defines the function {@code answer}, which returns the result of
    *     {@link PlayAnswers#answer} or a promise of it
    */
-  public static String html(LessonPlay lesson, String about, String servers) throws IOException {
+  public static String html(LessonPlay lesson, String servers) throws IOException {
     PlayStart start =
         lesson.scenes().isEmpty() ? PlayStart.free(lesson) : PlayStart.ofScene(lesson, 0);
-    return html(List.of(lesson), start, Home.FRAME, about, servers);
+    return html(List.of(lesson), start, Home.FRAME, "", servers);
   }
 
   /** Returns the page of a lesson that asks its server for answers. */

@@ -106,11 +106,10 @@ async function random({lesson: name, seed, bug}) {
   if (current && !current.broken) await goTo(lesson(play).free.lines.length);
 }
 
-/* Shows a play in a frame. Without an argument, plays the current lines again, because the servers have changed. */
-function openPlay(chosen) {
+/* Shows a play in a frame. Without an argument, shows the first play of the lesson. */
+function openPlay(chosen = P.start) {
   return then(() => {
-    if (chosen) framedLesson = chosen.lesson;
-    notice = '';
-    return chosen || !play ? start({...chosen || P.start, lesson: P.lessons[0].name}) : goTo(play.at, false);
+    framedLesson = chosen.lesson;
+    return start({...chosen, lesson: P.lessons[0].name});
   });
 }

@@ -45,7 +45,7 @@ final class Diagrams {
   void addPlay(Workbench workbench) throws IOException {
     folder.add(
         "frames/" + workbench.program() + ".html",
-        PlayPage.html(workbench.play(), "", Html.resource("embedded/play-servers.js")));
+        PlayPage.html(workbench.play(), Html.resource("embedded/play-servers.js")));
   }
 
   /** Adds a page for each {@code ./lab trace NAME} in a text. {@code commands.js} links to them. */

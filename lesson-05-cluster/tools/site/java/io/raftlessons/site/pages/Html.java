@@ -1,6 +1,7 @@
 package io.raftlessons.site.pages;
 
 import io.raftlessons.course.trace.Resources;
+import io.raftlessons.course.trace.TracePage;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -13,10 +14,7 @@ final class Html {
   private Html() {}
 
   static String escape(String text) {
-    return text.replace("&", "&amp;")
-        .replace("<", "&lt;")
-        .replace(">", "&gt;")
-        .replace("\"", "&quot;");
+    return TracePage.escape(text);
   }
 
   /** Returns the text of a resource below this package. */
