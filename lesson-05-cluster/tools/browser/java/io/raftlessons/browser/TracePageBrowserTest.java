@@ -1,6 +1,5 @@
 package io.raftlessons.browser;
 
-import io.raftlessons.script.ScriptSuite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -19,6 +18,7 @@ import io.raftlessons.replication.Replication;
 import io.raftlessons.replication.script.ReplicationTraces;
 import io.raftlessons.replication.sim.ReplicationScenario;
 import io.raftlessons.script.ElectionTraces;
+import io.raftlessons.script.ScriptSuite;
 import io.raftlessons.sim.BrokenParts;
 import io.raftlessons.sim.SimBatch;
 import io.raftlessons.snapshots.SnapshotTraces;
@@ -236,6 +236,19 @@ class TracePageBrowserTest {
     assertThat(page.evaluate("rowOf.get(35).lines.join(' ').endsWith('log + 2:1')"))
         .isEqualTo(true);
     assertThat(page.evaluate("$('right').scrollWidth <= $('right').clientWidth")).isEqualTo(true);
+  }
+
+  /** The fields are parsed from a text that can contain the commands of clients. */
+  @Test
+  void fieldsOfAServerAreShownAsText() throws IOException {
+    show(written(new ReplicationTraces(), "one-command", "one-command"), "");
+    page.evaluate(
+        """
+        const markup = '"><u>x</u>', last = EV.findLast(e => e.n);
+        last.d = {role: markup, currentTerm: markup, lastApplied: markup};
+        load(D); layout(); go(N - 1);""");
+    assertThat(page.locator("u").count()).isZero();
+    assertThat(page.textContent("#left")).contains("<u>x</u>");
   }
 
   @Test

@@ -154,7 +154,7 @@ function lane(out, n, y0, y1, inWin) {
     const a = l[0] === 0 && k === 0 ? 0 : yOf[l[0]], b = k + 1 < ls.length ? yOf[ls[k + 1][0]] : stop;
     if (b <= a || !inWin(a, b)) return;
     const kind = l[1] === 'down' ? 'down' : `${l[1]} s${l[2] % 8}`;
-    out.push(`<line class="lane ${kind}" x1="${x}" y1="${Math.max(a, y0 - 40)}" x2="${x}" y2="${Math.min(b, y1 + 40)}"><title>${esc(n)}: ${l[1] === 'down' ? 'down' : l[1].toLowerCase() + ' in term ' + l[2]}</title></line>`);
+    out.push(`<line class="lane ${esc(kind)}" x1="${x}" y1="${Math.max(a, y0 - 40)}" x2="${x}" y2="${Math.min(b, y1 + 40)}"><title>${esc(n)}: ${l[1] === 'down' ? 'down' : esc(l[1].toLowerCase()) + ' in term ' + l[2]}</title></line>`);
   });
 }
 

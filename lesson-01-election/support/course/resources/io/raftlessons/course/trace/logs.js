@@ -17,7 +17,7 @@ function logs(state, before, nodes) {
   for (const n of nodes) {
     const s = state[n], old = places((before[n] || {}).log || '[]').list.map(String), commit = +(s.commitIndex ?? (s.chain ? hi : 0)), disk = +(s.persisted || 0);
     const pr = lead && lead !== n && state[lead][n] ? state[lead][n].match(/next (\d+) match (\d+)/) : null;
-    out += `<tr><th scope="row" title="commitIndex ${commit}, lastApplied ${s.lastApplied || 0}">${esc(n)}${n === lead ? '★' : ''}</th>`;
+    out += `<tr><th scope="row" title="commitIndex ${commit}, lastApplied ${esc(s.lastApplied || 0)}">${esc(n)}${n === lead ? '★' : ''}</th>`;
     for (let i = lo; i <= hi + 1; i++) {
       const entry = all[n].list.find(x => x[0] === i), mark = pr ? (+pr[2] === i ? ' m' : '') + (+pr[1] === i ? ' x' : '') : '';
       if (entry) out += `<td class="e${i <= commit ? ' c' : ''}${i <= disk ? ' p' : ''}${old.includes(String(entry)) ? '' : ' new'}${mark}" style="--c:var(--t${entry[1] % 8})" title="entry ${i} of ${UNIT} ${entry[1]}${i <= commit ? ', committed' : ''}${i <= disk ? ', on disk' : ''}">${entry[1]}`;
