@@ -210,7 +210,10 @@ class SiteBrowserTest {
       upload("MyElection (1).java", file, "is in the editor");
       assertThat(download()).isEqualTo(text);
     }
-    upload("notes.txt", "no Java".getBytes(UTF_8), "does not contain a class of this page");
+    upload(
+        "notes.txt",
+        "// see class MyElection".getBytes(UTF_8),
+        "does not contain a class of this page");
     click("Reset");
     assertThat(download()).isEqualTo(Starter.of(part()));
     page.reload();
@@ -236,6 +239,26 @@ class SiteBrowserTest {
     assertThat(page.locator("#notice")).containsText("does not save your work");
     page.keyboard().press("Escape");
     assertThat(page.locator("#editor textarea")).not().isFocused();
+  }
+
+  @Test
+  void resetWarnsIfTheStorageHasNoRoomForTheEarlierVersion() throws IOException {
+    open(page, LESSON);
+    write(solved());
+    page.evaluate(
+        """
+        let filler = '';
+        for (let size = 1 << 23; size > 0; size >>= 1) {
+          try {
+            localStorage.filler = filler + 'x'.repeat(size);
+            filler = localStorage.filler;
+          } catch (full) {}
+        }""");
+    page.click("#open-files");
+    click("Reset");
+    assertThat(page.innerText("#file-list")).contains("lost when you leave the page");
+    click("Restore");
+    assertThat(download()).isEqualTo(solved());
   }
 
   /** A trace contains scripts, and they run with the rights of the site's host. */

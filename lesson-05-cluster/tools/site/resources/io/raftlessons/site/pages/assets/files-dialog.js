@@ -45,6 +45,8 @@ class FilesDialog {
       el('p', {className: 'actions'},
         button('Download', () => download(file), 'primary'),
         button('Reset', replacing(file.starter, 'the reset', `${file.title} is reset. You can restore your earlier version.`))),
+      file.unsaved && el('p', {className: 'note'}, 'The storage of this browser is full or turned off, so this file or its earlier versions are lost when you leave the page. ',
+        'Download the file. To download an earlier version, restore it first.'),
       versions.length > 0 && [el('h4', {}, 'Earlier versions'), el('ul', {}, versions)]);
   }
 
@@ -67,7 +69,8 @@ class FilesDialog {
       return `${upload.name} cannot be read: ${failure.message}`;
     }
     // A browser renames a second download, so the class in the file counts more than the name.
-    const declares = file => new RegExp(`\\bclass\\s+${file.title.replace('.java', '')}\\b`).test(text);
+    const code = withoutCommentsAndStrings(text);
+    const declares = file => new RegExp(`\\bclass\\s+${file.title.replace('.java', '')}\\b`).test(code);
     const candidates = this.files.filter(declares);
     const file = candidates.find(candidate => candidate.title === upload.name) ?? candidates[0];
     if (!file) return `${upload.name} does not contain a class of this page. ${wanted}`;

@@ -31,9 +31,9 @@ class WorkFile {
     return this.doc.getValue();
   }
 
-  /** Whether the browser has refused to store the present text. */
+  /** Whether the browser has refused to store the present text or the earlier versions. */
   get unsaved() {
-    return store.unsaved.has(`file:${this.name}`);
+    return store.unsaved.has(`file:${this.name}`) || store.unsaved.has(`versions:${this.name}`);
   }
 
   /** The replaced texts, newest first. @returns {Version[]} */
@@ -78,7 +78,7 @@ class WorkFile {
       this.#keep(found, 'this tab overwrote it');
       this.notify(`Another tab has changed ${this.title} at the same time. Its text is under "Files", as an earlier version.`);
     }
-    const failedBefore = this.unsaved;
+    const failedBefore = store.unsaved.has(`file:${this.name}`);
     this.#stored = this.text;
     if (!store.set(`file:${this.name}`, this.text) && !failedBefore) {
       this.notify(`This browser does not save your work: its storage is full or turned off. Download ${this.title} before you leave the page.`);
