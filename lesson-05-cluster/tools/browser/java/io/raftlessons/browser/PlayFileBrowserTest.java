@@ -26,7 +26,7 @@ class PlayFileBrowserTest {
   private static final String OUTDATED =
       "docs/play.html is outdated. Run ./mvnw -q -Ppage -pl lesson-05-cluster -am test";
 
-  /** Plays a seed. Returns two requests, each before its answer. */
+  /** Plays a seed, and returns two requests. Each request is followed by its answer. */
   private static final String PLAY =
       """
       seed => {

@@ -132,7 +132,7 @@ class PlayPageBrowserTest {
 
   /** Waits until the page shows the result of this many steps. */
   private void awaitStep(int done, int all) {
-    page.evaluate("() => queue"); // a promise, which is kept when the page has shown the result
+    page.evaluate("() => queue"); // the promise resolves when the page has shown the result
     assertThat(page.locator("#where")).hasText(done + " / " + all);
   }
 

@@ -1,4 +1,6 @@
-/** Tests the trace page in a real browser. The tests need the profile {@code browser}. */
+/**
+ * Tests the trace, play and cluster pages in Chromium. The tests need the profile {@code browser}.
+ */
 @NullMarked
 package io.raftlessons.browser;
 

@@ -116,7 +116,9 @@ public final class JavaScriptBuild {
     return this;
   }
 
-  /** Finds the reachable code with less time and memory. The script then contains more of it. */
+  /**
+   * Finds the reachable code with less time and memory. The script then contains more unused code.
+   */
   public JavaScriptBuild quickAnalysis() {
     quick = true;
     return this;
@@ -202,7 +204,7 @@ public final class JavaScriptBuild {
         TeaVMProblemRenderer.describeProblems(compiler, new ConsoleTeaVMToolLog(false));
       }
       throw new IllegalStateException(
-          "TeaVM cannot compile %s. Add substitutes, or omit the callers. -Djs.readable=true shows who calls them:%n%s"
+          "TeaVM cannot compile %s. Add substitutes, or omit the callers. -Djs.readable=true shows the chain of calls:%n%s"
               .formatted(
                   entry.getSimpleName(),
                   String.join(

@@ -5,7 +5,7 @@ import org.teavm.extension.introspect.IntrospectClass;
 import org.teavm.extension.spi.reflection.SimpleReflectionPolicy;
 import org.teavm.extension.spi.resources.ResourcesPolicy;
 
-/** Says what TeaVM cannot find in the code: resources, and what is accessed by reflection. */
+/** Lists the resources and the reflective accesses, because TeaVM cannot find them in the code. */
 public class PagePolicy extends SimpleReflectionPolicy implements ResourcesPolicy {
   @Override
   protected void setup() {

@@ -32,7 +32,7 @@ public final class ElectionHints {
         .orElse("");
   }
 
-  /** Returns the command by which all running servers hear from the leader. */
+  /** Returns the next command that makes all running servers hear from the leader. */
   public static String towardsFollowing(Situation situation) {
     if (!situation.messages().isEmpty()) {
       return "deliver all";

@@ -9,8 +9,9 @@ import io.raftlessons.sim.ReachCounters;
 import java.util.List;
 
 /**
- * What a lesson contributes to {@code ./lab play}. The command finds the implementation with {@link
- * java.util.ServiceLoader}, so the lesson names its public class in the file {@code
+ * The servers, scenes and buttons that a lesson contributes to {@code ./lab play}. The command
+ * finds the implementation with {@link java.util.ServiceLoader}, so the lesson names its public
+ * class in the file {@code
  * src/course/resources/META-INF/services/io.raftlessons.course.play.LessonPlay}.
  */
 public interface LessonPlay {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * runs as JavaScript in a browser.
  *
  * <p>An answer depends only on its request. But the servers of the last request are kept, so a
- * request that continues the same play costs only its new steps. Create other answers when the code
- * of the servers changes.
+ * request that continues the same play costs only its new steps. Create a new instance when the
+ * code of the servers changes.
  */
 public final class PlayAnswers {
   /** Maximum number of lines of a play. */

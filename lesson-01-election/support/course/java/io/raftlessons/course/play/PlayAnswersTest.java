@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the answers keep the servers of a play, and that this changes no answer. */
+/**
+ * Tests that {@link PlayAnswers} reuses the servers of a play, and that reuse changes no answer.
+ */
 class PlayAnswersTest {
   private static final String OPENING = "\nwithout-pre-vote\ncluster n1 n2 n3\n";
 
@@ -32,7 +34,7 @@ class PlayAnswersTest {
   }
 
   @Test
-  void requestsThatContinueAPlayStartNoServersAgain() {
+  void requestThatContinuesAPlayReusesItsServers() {
     answers.answer(request("live", "run 100"));
     answers.answer(request("live", "run 300"));
     answers.answer(request("live", "run 310; crash n3"));

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** Creates the page of a play as HTML. */
 public final class PlayPage {
-  /** Where the page is shown. */
+  /** The environment that shows the page and runs its servers. */
   private enum Home {
     /** The file {@code docs/play.html}, which contains the servers. */
     FILE,
@@ -30,7 +30,7 @@ public final class PlayPage {
   private PlayPage() {}
 
   /**
-   * Returns the page that needs no server, on which the servers of the first lesson run.
+   * Returns the page that contains the servers of some lessons, and so needs no web server.
    *
    * @param servers a script that defines the function {@code answer}, which does the same as {@link
    *     PlayAnswers#answer}

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the page shows when it is opened.
+ * The play with which the page opens.
  *
  * @param title the heading
  * @param lines the commands and comments that are already played
  * @param scene the number of the scene, or -1 if there is none
- * @param deviation what the servers do other than a script expects; empty if the play is not a
- *     script, or if they do what it expects
- * @param deviatesAfter after how many lines the page shows the deviation
+ * @param deviation a sentence that says how the servers deviate from the script; empty if the play
+ *     is not a script, or if the servers follow the script
+ * @param deviatesAfter the number of lines after which the page shows the deviation
  */
 public record PlayStart(
     String title, List<String> lines, int scene, String deviation, int deviatesAfter) {
@@ -78,7 +78,9 @@ public record PlayStart(
         : new PlayStart(name, lines, -1);
   }
 
-  /** Returns a script, at its end or where the servers do something else than it expects. */
+  /**
+   * Returns a script at the first step at which the servers deviate from it, or else at its end.
+   */
   public static PlayStart of(LessonPlay lesson, Script script) {
     PlayStart start = of(script);
     CommandRun run =

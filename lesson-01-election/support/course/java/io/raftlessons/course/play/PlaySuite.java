@@ -89,7 +89,7 @@ public abstract class PlaySuite {
     return played.broken().map(BrokenRule::sentence).orElse("");
   }
 
-  /** A visitor of the page may have nothing but the page. */
+  /** A visitor of the page may have no clone in which to run a command. */
   @Test
   void textsNameNoCommandOfTheTerminal() throws IOException {
     assertThat(Json.text(PlayPage.data(play()))).doesNotContain("./");
@@ -129,7 +129,7 @@ public abstract class PlaySuite {
 
   /** The page lets time run in small parts, and undo plays the same time in one part. */
   @Test
-  void timeThatRunsInPartsAfterARandomPlayShowsTheSamePageAsAtOnce() {
+  void runInPartsShowsTheSamePageAsOneLongRun() {
     List<String> lines = new ArrayList<>(RandomPlay.of(play(), 1).lines());
     lines.add("run 1");
     Playback inParts = Playback.of(play(), null, lines);

@@ -58,8 +58,8 @@ final class Playback {
   }
 
   /**
-   * Goes on to the end of other lines, if they begin with the lines that were played. Time may run
-   * longer in the last of these.
+   * Plays the rest of a longer play that begins with the lines that were played. If the last played
+   * line is a {@code run}, the longer play may have a longer time in that line.
    *
    * @return false if the other lines must be played from the beginning; nothing has changed then
    */
@@ -188,7 +188,7 @@ final class Playback {
     return run.timers();
   }
 
-  /** Returns the last events, without the heartbeats during which time has run. */
+  /** Returns the last events, without the heartbeats that were sent while time was running. */
   Excerpt excerpt() {
     return excerpt;
   }

@@ -19,9 +19,9 @@ public record Scene(String title, List<String> setup, List<Step> steps, String e
    * bold words.
    *
    * @param task says what to do and on which button to click
-   * @param next returns the command that leads on from a situation, so that the page can mark its
+   * @param next returns the next command to give in a situation, so that the page can mark its
    *     button, or "" if no single command does
-   * @param done returns whether the user has done it
+   * @param done returns whether the user has completed the step
    * @param seen explains what has happened. The page shows it together with the next task
    */
   public record Step(

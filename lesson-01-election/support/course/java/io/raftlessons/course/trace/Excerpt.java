@@ -13,14 +13,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The last events of a recording that goes on, for the diagram of a play. The time that its methods
+ * The last events of an unfinished recording, for the diagram of a play. The time that its methods
  * take does not depend on the length of the recording.
  */
 public final class Excerpt {
   /** Maximum number of events in an excerpt. */
   public static final int MAX_EVENTS = 500;
 
-  /** The fields that the page draws, so that it needs each event that changes one of them. */
+  /**
+   * The fields that the page draws. The excerpt keeps every event that changes one of these fields.
+   */
   private static final List<String> DRAWN =
       List.of("role", "currentTerm", "leader", "log", "commitIndex", "persisted");
 

@@ -108,7 +108,7 @@ public final class RunRecorder implements Recorder {
     return recording.events.size();
   }
 
-  /** Returns the recording, which is not complete and goes on. */
+  /** Returns the unfinished recording, to which this recorder adds further events. */
   Recording soFar() {
     return recording;
   }

@@ -8,8 +8,8 @@ import io.raftlessons.wire.Store;
 import io.raftlessons.wire.Stored;
 
 /**
- * Formats the messages about the log of a partition (lesson 5). The positions in these messages are
- * the first ones that are not included. The texts name the last ones that are.
+ * Formats the messages about the log of a partition (lesson 5). A message has the exclusive end of
+ * a range of records, but its text names the last record of the range.
  */
 public final class SegmentMessageText {
   /** The participant of a script that stands for the Raft group with the chain. */

@@ -1,7 +1,7 @@
 /* ---- the cards: what each server knows, the messages on their way to it, and its buttons ---- */
 const term = server => +(server.fields.currentTerm || 0);
 
-/* Returns the buttons of a server, or those of the whole group for ''. While time runs, timers and messages need none. */
+/* Returns the buttons of a server, or those of the whole group for ''. While time runs, there are no buttons for timers and messages. */
 const choices = id => current.broken ? [] : current.choices.filter(c => c.server === id && !(clock.running && /^(timeout|heartbeat|tick|deliver) /.test(c.command)));
 
 function button(label, command, hint) {
@@ -23,7 +23,7 @@ function facts(server, names) {
   if (server.stopped) out.push(server.stopped.trim());
   if (term(server) > 0) out.push('term ' + f.currentTerm);
   const hidden = new Set(['role', 'currentTerm', 'votedFor', 'leader', 'votes', 'log', 'commitIndex', 'lastApplied', 'persisted', 'configuration', 'committedConfiguration', 'snapshot', ...names]);
-  if (f.votes) out.push('votes of ' + f.votes.replace(/[[\]]/g, '')); else if (f.votedFor && f.votedFor !== '-') out.push('voted for ' + f.votedFor);
+  if (f.votes) out.push('votes from ' + f.votes.replace(/[[\]]/g, '')); else if (f.votedFor && f.votedFor !== '-') out.push('voted for ' + f.votedFor);
   if (f.configuration && !f.configuration.endsWith('[]')) out.push('members ' + f.configuration.replace(/^\d+:\[|\]$/g, ''));
   if (f.snapshot) out.push('snapshot up to ' + f.snapshot.replace(/:.*/, ''));
   for (const name in f) if (!hidden.has(name)) out.push(`${name} ${f[name]}`);

@@ -1,15 +1,16 @@
 /* ---- running time ----
  * Time is a step of the play like any other: the line "run 400" lets the servers run for 400 ms.
- * The servers are never ahead of the picture. The picture moves on by itself, and asks them to
- * catch up when something is due. So a click always meets the state that the user sees. */
+ * The servers are never ahead of the picture. The picture advances with each animation frame, and
+ * the servers catch up when a timer or a message is due. So a click applies to the state that the user sees. */
 const clock = {
   running: false,
-  shown: 0,                                                // the time in the picture, in microseconds of the servers
+  shown: 0,                                                // the simulated time that the picture shows, in microseconds
   frame: 0,                                                // the id of the requested animation frame
   asking: false};                                          // whether the servers are catching up
-const LONGEST_FRAME = 100;                                 // in real milliseconds. A hidden tab has no frames, and its time must not count
-const BETWEEN_REQUESTS = 60, LONGEST_LEAD = 200;           // in real milliseconds
-const REPLAY_PART = 2000;                                  // in milliseconds of the servers
+const LONGEST_FRAME = 100;                                 // the most real milliseconds that one frame counts. A hidden tab has no frames, and its time must not count
+const BETWEEN_REQUESTS = 60;                               // the minimum pause between two requests, in real milliseconds
+const LONGEST_LEAD = 200;                                  // how far the picture may advance beyond a due request, in real milliseconds
+const REPLAY_PART = 2000;                                  // the simulated milliseconds that one request of a replay covers
 
 const runMillis = line => +(/^run (\d+)$/.exec(line || '') || [0, 0])[1];
 const hasRun = (p, at = p.at) => p.lines.slice(0, at).some(runMillis);
@@ -34,7 +35,7 @@ function stopClock() {
   cancelAnimationFrame(clock.frame);
 }
 
-/* Moves the picture on. If the servers are slow, it waits for them. */
+/* Advances the time of the picture. The picture waits for servers that are slow. */
 function advance(realMillis) {
   const {now, next} = current.time;
   const due = now + 1000 * Math.ceil(clamp(next + 1 - now, micros(BETWEEN_REQUESTS), micros(1000)) / 1000);
@@ -46,7 +47,7 @@ function advance(realMillis) {
   paint(clock.shown);
 }
 
-/* Lets the servers run up to the time in the picture. A run that follows a run makes its line longer. */
+/* Lets the servers run up to the time in the picture. Two consecutive runs become one line of the play. */
 async function catchUp() {
   const millis = Math.floor((clock.shown - current.time.now) / 1000), before = runMillis(play.lines[play.at - 1]);
   if (millis > 0) await playLines([...play.lines.slice(0, play.at - (before ? 1 : 0)), `run ${before + millis}`]);
@@ -66,7 +67,7 @@ function run() {
   if (current) show(current);
 }
 
-/* Plays long runs in parts, because the page would freeze, and slow servers would seem to hang. The servers continue where the last part has ended. */
+/* Plays a long run in parts, because one request would freeze the page or exceed its time limit. The servers continue where the last part has ended. */
 async function replayInParts(lines) {
   const all = lines.reduce((sum, line) => sum + runMillis(line), 0);
   let done = 0, next = REPLAY_PART;
@@ -75,7 +76,7 @@ async function replayInParts(lines) {
       $('run').textContent = `Replaying ${Math.round(100 * next / all)} %`;
       await new Promise(resume => setTimeout(resume));
       const part = await ask({...play, scene: 'live'}, next > done ? [...lines.slice(0, i), `run ${next - done}`] : lines.slice(0, i));
-      if (part.refused || part.stop || part.broken) return; // the request for all lines reports it
+      if (part.refused || part.stop || part.broken) return; // the caller requests all lines next, and reports the failure
     }
     done += runMillis(line);
   }

@@ -6,7 +6,7 @@ function filled(element, attributes, children) {
   return element;
 }
 
-/* Create an element of HTML or of SVG. Children that are strings become text, never HTML. */
+/* These two functions create an HTML element and an SVG element. Children that are strings become text, never HTML. */
 const el = (tag, attributes, ...children) => filled(document.createElement(tag), attributes, children);
 const shape = (tag, attributes, ...children) => filled(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 

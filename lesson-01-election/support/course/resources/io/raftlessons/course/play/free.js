@@ -11,7 +11,7 @@ function chosenFreePlay() {
   return {...ofSize(lesson(play).free, $('size')?.value), bug, ...bug && {title: 'Find the bug'}};
 }
 
-/* Shows the controls of free play. They stay while the play is the same, because the user may be typing. */
+/* Shows the controls of free play. The controls are replaced only when the play changes, because the user may be typing. */
 let shownSettings;
 function showSettings() {
   const hidden = play.scene >= 0 || play.watch, shows = hidden ? '' : [play.lesson, serversOf(play), play.bug, play.seed].join();
@@ -31,7 +31,7 @@ function settings(play, lesson) {
     el('div', {}, el('label', {for: 'seed'}, 'Random play'), el('input', {id: 'seed', inputmode: 'numeric', pattern: '[0-9]{1,18}', required: '', title: 'any number. The same number always leads to the same play', value: play.seed || 1}), el('button', {}, 'Play'))].filter(Boolean);
 }
 
-/* Tells the user what to try. */
+/* Returns the paragraphs that suggest what to try. */
 function ideas(play, lesson, bug) {
   if (play.seed) return paragraphs(`Messages arrive in any order, some are lost, and servers crash. Click **Next step**, or any other button to continue in your own way.${inPage ? ' The address of this page leads back to this play.' : ''}`);
   return bug ? [el('p', {}, 'These servers contain a bug: ', el('b', {}, bug.title), '. Can you make them break a rule?'), ...(ahead() ? [] : [el('p', {}, el('button', {id: 'solve'}, 'Show me how'))])] : paragraphs(lesson.ideas);

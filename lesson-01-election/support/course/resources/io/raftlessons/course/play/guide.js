@@ -15,13 +15,13 @@ function guide() {
   return story();
 }
 
-/* Says what the servers are doing, from their state alone. */
+/* Returns the text and the buttons of the first screen. The text depends only on the state of the servers. */
 function commentary() {
   const running = current.servers.filter(s => !s.down), crashed = current.servers.find(s => s.down), leader = leaderOf(running);
   const candidates = running.filter(s => s.role === 'CANDIDATE').map(s => s.id);
   const text =
-    2 * running.length <= current.servers.length ? '**Too many servers are down.** A leader needs more than half of all servers, so the cluster has to wait. Restart one.'
-    : leader && crashed ? `**${leader.id} leads, although ${crashed.id} is down.** Two of three servers are a majority, so the cluster goes on. Restart ${crashed.id}, and watch it join again.`
+    2 * running.length <= current.servers.length ? '**Too many servers are down.** A leader needs more than half of all servers, so the cluster has to wait. Restart a server.'
+    : leader && crashed ? `**${leader.id} leads, although ${crashed.id} is down.** Two of three servers are a majority, so the cluster keeps working. Restart ${crashed.id}, and watch it join again.`
     : leader ? `**${leader.id} is the leader.** Its messages restart the timers of the others, so no other server campaigns. What happens if it fails?`
     : candidates.length > 1 ? `**${candidates.join(' and ')} both ask for votes.** If no candidate gets a majority, their timers expire again, at different random times.`
     : candidates.length ? `**The timer of ${candidates[0]} has expired.** It asks the others for their votes. With two of three, it becomes the leader.`
@@ -72,7 +72,7 @@ function story() {
   return [el('h2', {}, play.title), ...next, ...bug, ...about];
 }
 
-/* Returns the ways on from the first screen, from the end of a scene, and from a bug that was found. */
+/* Returns the links and buttons that lead to the next activity. They appear on the first screen, after a scene, and after a bug is found. */
 function onward() {
   const own = lesson(play), later = PLAYS.slice(PLAYS.indexOf(menuEntry()) + 1), found = current.broken && bugOf(play);
   const ended = current.scene && current.scene.step === current.scene.steps && !clock.running;
@@ -81,7 +81,7 @@ function onward() {
   const hunt = found ? later.find(p => p.bug) : hunts.find(p => p.lesson === own.name) || hunts.findLast(p => p.lesson < own.name);
   const findBug = own.bugs.length ? `To find a bug, run \`./lab play --bug ${own.bugs[0].id}\`. ` : '';
   return [
-    el('h3', {}, 'Go on'),
+    el('h3', {}, 'What next?'),
     el('div', {class: 'ways'},
       playButton(scene, play.watch ? 'Hold an election by hand' : 'Next: ' + scene?.title, ended),
       ended ? playButton(own.free, 'Free play') : '',
@@ -90,7 +90,7 @@ function onward() {
     P.home === 'LAB' ? paragraphs(findBug + '`./lab` names your next exercise.') : ''];
 }
 
-/* Says what a server should do here according to the script. */
+/* Returns the alert for a step at which a server deviates from the script. */
 const deviation = sentence => [el('h2', {}, sentence), el('p', {}, 'The script expects something else from this step on. You can undo and repeat the step.')];
 
 function alarm(rule, bug) {
@@ -101,7 +101,7 @@ function alarm(rule, bug) {
 function announce(from) {
   const leader = leaderOf(current.servers), sentences = EV.filter(e => e.i >= from && e.k !== 'say').map(e => el('p', {}, told(e)).textContent);
   const text = clock.running ? leader ? `${leader.id} is the leader.` : 'There is no leader.'
-    : current.scene || play.at <= first(play) ? '' // the guide of a scene says it
+    : current.scene || play.at <= first(play) ? '' // the guide of a scene is a live region itself
     : [...sentences.slice(0, 6), ...sentences.length > 6 ? [`And ${sentences.length - 6} more events`] : []].join('. ');
   if ($('live').textContent !== text) $('live').textContent = text;
 }

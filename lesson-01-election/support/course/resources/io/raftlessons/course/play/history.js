@@ -2,14 +2,14 @@
 const LANE = 40;                                           // the distance between two lanes, in pixels
 const REQUEST = /^(propose|read|append|transfer|add|remove|snapshot) (?!\d+:)/; // begins the label of a call from a client or an operator
 let states = {};                                           // the fields of each server after the last event
-let drawn = '';                                            // identifies what the diagram shows
+let drawn = '';                                            // a key of the drawn events, so that an unchanged diagram is not drawn again
 
 /* Returns the one name that a message has everywhere on the page. */
 const nameOf = m => play.technical && !current.scene || !m.words ? m.label || m.l : m.words;
 const inkOf = style => style === 'hb' ? 'var(--soft)' : `var(--${style})`;
 const quoted = m => el('q', {style: `color: ${inkOf(m.c)}`}, nameOf(m));
 
-/* The colours are those of the diagram: one for each term, or for each segment in lesson 5. */
+/* Returns the colour of a server's term, or of its segment in lesson 5. The diagram uses the same colours. */
 const colour = server => server.down || !server.fields.role ? 'var(--soft)' : `var(--t${+((states[server.id] || {}).currentTerm || 0) % 8})`;
 
 function loadHistory(run) {
@@ -58,7 +58,7 @@ function drawHistory(from) {
   $('scroll').scrollTop = height;
 }
 
-/* Explains only the signs that the diagram contains. */
+/* Shows only those items of the legend whose symbols occur in the diagram. */
 function showLegend() {
   const terms = new Set(NODES.flatMap(n => life[n].filter(stretch => stretch[1] !== 'down').map(stretch => stretch[2])).filter(Boolean));
   for (const item of $('legend').children) item.hidden = !(item.dataset.sign === 'terms' ? terms.size > 1 && UNIT === 'term' : $('win').querySelector(item.dataset.sign));

@@ -4,13 +4,13 @@ const hunt = l => inPage && l.bugs.length ? [{...l.free, title: 'Find the bug', 
 const PLAYS = [...inPage ? [WATCH] : [], ...P.lessons.flatMap(l => [...l.scenes, l.free, ...hunt(l)])];
 if (!inFrame && !PLAYS.some(p => p.title === P.start.title)) PLAYS.unshift(P.start);
 
-let shownEntry;                                            // the value that the menu got last
+let shownEntry;                                            // the value that showControls has last given the menu
 let wantedSteps;                                           // the last position of the slider
 
 const heading = name => name.replace(/lesson-0(\d)-/, 'Lesson $1: ');
 const menuEntry = () => PLAYS.find(p => p.lesson === play.lesson && p.title === play.title);
 const bugOf = play => lesson(play).bugs.find(bug => bug.id === play.bug);
-/* Returns whether a scene is not finished. It shows only the controls that it explains. */
+/* Returns whether the user is in an unfinished scene. Such a scene shows only the controls that it explains. */
 const guided = () => Boolean(current.scene) && current.scene.step < current.scene.steps && !clock.running;
 /* Returns the command of the marked button. */
 const marked = () => clock.running ? '' : current.scene ? current.scene.next : ahead();
@@ -43,7 +43,7 @@ function show(result) {
   tabStorage.write({...play, running: clock.running});
 }
 
-/* The button that had the focus may be gone. Then the marked button gets it, or the first one of the page. */
+/* Moves the focus after a step, which may have removed the focused button. Prefers the marked button, then the button with the same command. */
 function refocus(command) {
   const all = [...document.querySelectorAll('[data-command]')];
   const target = document.querySelector('.next') || all.find(b => b.dataset.command === command) || all[0] || $('undo');
@@ -65,7 +65,7 @@ function showControls() {
   $('naming').hidden = Boolean(current.scene);
   $('technical').checked = Boolean(play.technical);
   const entry = String(PLAYS.indexOf(menuEntry() || lesson(play).free));
-  if (shownEntry !== entry) $('plays').value = shownEntry = entry; // not each time, because the user may be choosing
+  if (shownEntry !== entry) $('plays').value = shownEntry = entry; // only after a change, because the user may be choosing in the menu
 }
 
 function theme(t) { view.theme = t; document.documentElement.dataset.theme = t; }

@@ -1,11 +1,11 @@
 /* ---- the picture: the servers with their timers, and the messages on their way ---- */
 const FULL_RING = 300_000;                                 // the longest election timeout of lessons 1 to 4, in microseconds
-const LABEL = {char: 6.9, line: 14};                       // the size of a message's name, in pixels
+const LABEL = {char: 6.9, line: 14};                       // the width of a character and the height of a line in a message's name, in pixels
 const stillPictures = matchMedia('(prefers-reduced-motion: reduce)');
 const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
 const tenths = value => Math.round(value * 10) / 10;
 
-/* Draws the current state as it is at a time, which may be a little later than that of the servers. */
+/* Draws the servers and the messages at a simulated time, which may be a little ahead of the servers' time. */
 function paint(now) {
   const {clientWidth: w, clientHeight: h} = $('picture');
   if (!current || !w) return;
@@ -32,7 +32,7 @@ function arrange(servers, w, h) {
   return {w, h, radius, outer, at};
 }
 
-/* Returns the point at a part of the way between the rings of two servers, moved to the right of the way. */
+/* Returns a point on the link between two servers. `part` is 0 at the sender and 1 at the receiver, and `aside` shifts the point to the right, in pixels. */
 function along(field, from, to, part, aside = 0) {
   const a = field.at[from], b = field.at[to], length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
   const dx = (b.x - a.x) / length, dy = (b.y - a.y) / length, margin = field.outer + 10, way = margin + part * (length - 2 * margin);
@@ -68,7 +68,7 @@ function disc(field, server, now) {
     shape('text', {class: 'caption', y: y < field.h / 2 ? -outer - 7 : outer + 17}, shape('tspan', {}, caption), term(server) && (field.w > 480 || current.servers.length < 5) ? ` in term ${term(server)}` : ''));
 }
 
-/* Draws each message as far as it has come. Messages that are delayed by hand queue up behind each other. */
+/* Draws each message at its present position on its link. Messages that the user has delayed form a queue. */
 function darts(field, messages, now) {
   const ahead = {}, {latency} = current.time;
   const shown = messages.filter(m => field.at[m.to] && m.from !== m.to);
@@ -81,7 +81,7 @@ function darts(field, messages, now) {
   });
 }
 
-/* Writes the names of the messages beside their link, where they stand still. A name that would cover something is left out. */
+/* Writes the names of the messages at a fixed place beside their link. Omits a name that would cover a server or another name. */
 function names(field, links, messages) {
   const {w, h, outer} = field, out = [];
   const taken = Object.values(field.at).flatMap(({x, y}) => [{x, y, w: 1.7 * outer, h: 1.7 * outer}, {x, y: y + (y < h / 2 ? -1 : 1) * (outer + 12), w: 130, h: 14}]);
@@ -99,7 +99,7 @@ function names(field, links, messages) {
   return out;
 }
 
-/* Returns the two places for some lines beside the middle of a link. */
+/* Returns the two boxes, one on each side of a link's middle, in which some lines of text can stand. */
 function beside(field, a, b, lines) {
   const w = LABEL.char * Math.max(...lines.map(line => line.text.length)), h = LABEL.line * lines.length, middle = along(field, a, b, .5);
   const distance = 17 + (Math.abs(middle.dy) * w + Math.abs(middle.dx) * h) / 2;

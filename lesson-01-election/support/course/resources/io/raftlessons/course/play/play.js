@@ -1,4 +1,4 @@
-/* ---- the play: a list of commands, of which the first ones are done ---- */
+/* ---- the play: a list of commands. The first `play.at` lines are played, and Redo plays the others ---- */
 const P = JSON.parse($('data').textContent), KEY = 'raft-in-five-lessons:play' + location.search;
 const inPage = P.home === 'FILE', inFrame = P.home === 'FRAME';
 let framedLesson = '';                                     // in a frame, the lesson that all requests name
@@ -14,7 +14,7 @@ const tabStorage = {
   read() { try { return JSON.parse(sessionStorage.getItem(KEY)); } catch { return null; } },
   write(value) { try { sessionStorage.setItem(KEY, JSON.stringify(value)); } catch { /* a reload then starts a new play */ } }};
 
-/* Asks the servers. If they are not a part of this page, ./lab play runs them. */
+/* Sends lines to the servers, and returns the answer. The servers run in this page, in its parent page, or in ./lab play. */
 async function ask(play, lines) {
   const request = [`${framedLesson || play.lesson} ${play.scene} ${play.bug || ''}`, ...lines].join('\n');
   try {
@@ -29,14 +29,14 @@ async function ask(play, lines) {
 /* Asks for the result of some lines. A scene does not describe what happens while time runs, so a run leaves the scene. */
 const resultOf = lines => ask({...play, scene: clock.running ? 'live' : lines.some(runMillis) ? 'free' : play.scene}, lines);
 
-/* Runs one action after the other, so that a fast click waits for the result of the one before it. */
+/* Runs one action after the other, so that a fast click waits for the result of the previous click. */
 const then = action => queue = queue.then(action).catch(reportError);
 
-/* Shows the play after some of its lines. Ends earlier if a line cannot be played. */
-async function goTo(at, serversAreThere = current && at === play.at) {
+/* Shows the play after its first `at` lines, or before the first line that cannot be played. */
+async function goTo(at, alreadyPlayed = current && at === play.at) {
   stopClock();
   const lines = play.lines.slice(0, at);
-  if (!serversAreThere) await replayInParts(lines);
+  if (!alreadyPlayed) await replayInParts(lines);
   const result = await resultOf(lines);
   if (result.refused) return fail(result.refused);
   if (result.stop && result.stop.line > 0) {
@@ -55,7 +55,7 @@ async function act(command) {
   return playLines([...play.lines.slice(0, play.at), command]);
 }
 
-/* Makes these lines the play if the last one is possible. */
+/* Replaces the lines of the play, unless the servers refuse the last of the new lines. */
 async function playLines(lines) {
   const result = await resultOf(lines), command = lines.at(-1);
   if (result.refused) return fail(result.refused);
@@ -85,7 +85,7 @@ function forward() {
   return Math.min(play.lines.length, at + 1);
 }
 
-/* Returns the next command if the user follows a play that was made before. */
+/* Returns the next command if the user steps through a script or a random play, or else ''. */
 const ahead = () => play.follows && play.lines.slice(play.at).find(line => !isComment(line)) || '';
 
 /* Starts a play. The comments of a script use the technical names of messages, so the page does too. */
@@ -98,7 +98,7 @@ async function start(chosen) {
   if (play.watch && !stillPictures.matches) run();
 }
 
-/* Starts the random play of a number. It opens where it breaks a rule, or else at its beginning. */
+/* Starts the random play of a seed. The page shows the step that breaks a rule, or else the beginning. */
 async function random({lesson: name, seed, bug}) {
   const chosen = await ask({lesson: name, scene: 'seed', bug}, [seed]);
   if (chosen.refused) return fail(chosen.refused);

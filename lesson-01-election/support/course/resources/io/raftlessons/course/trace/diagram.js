@@ -236,7 +236,7 @@ function rowText(out, r) {
   out.push(`<text x="${labels}" y="${y}" pointer-events="none">${textLines(r.lines, labels, style, m ? m.l.length : e.l.length)}<title>${esc(whole)}</title></text>`);
 }
 
-/* Draws the sign of an event on its lane. A bare diagram has these signs, but no texts. */
+/* Draws the symbol of an event on its lane. With `view.bare`, the diagram has only these symbols and no texts. */
 function mark(out, e, y) {
   const x = laneX[e.n];
   if (x === undefined) return;
@@ -245,7 +245,7 @@ function mark(out, e, y) {
   else out.push(`<circle class="dot ${e.k}" cx="${x}" cy="${y - 4}" r="${e.k === 'recv' ? 3.4 : 4}" pointer-events="none"/>`);
 }
 
-/* Returns the lines of a label. The first characters have a separate style. */
+/* Returns the lines of a label as SVG. The first `styled` characters get the class `style`. */
 function textLines(lines, x, style, styled) {
   let out = '', left = styled;
   lines.forEach((line, k) => {

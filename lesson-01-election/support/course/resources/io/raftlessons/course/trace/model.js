@@ -5,7 +5,7 @@ const down = e => e.k === 'crash' || e.k === 'stop' || e.k === 'start';
 
 /* ---- the model: servers, messages and causes ---- */
 let D, EV, MSG, NODES, N;
-let UNIT;                                                  // what the colours and the numbers in the logs mean: 'term' or 'segment'
+let UNIT;                                                  // the meaning of the colours and of the numbers in the logs: 'term' or 'segment'
 let ROW, LINE, LINES, GUTTER, CHAR, SAY, SAYCHAR, PAD;      // sizes, in pixels
 let place;                                                 // an event's number -> its index in EV
 let LIVE;                                                  // the messages that the data contains

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Gives the files of the repository their addresses in the site, and records the files that pages
  * link to. A path is relative to the repository, and an address is relative to the site.
  *
- * <p>The chapters of a lesson share one page. So the compiler stays warm from one chapter to the
+ * <p>The chapters of a lesson share one page. So the compiler stays loaded from one chapter to the
  * next, and Firefox, which gives each page on a disk its own storage, finds the student's work.
  */
 final class Addresses {
@@ -75,7 +75,7 @@ final class Addresses {
         : Optional.empty();
   }
 
-  /** Returns the way from a page to the root of the site, such as {@code ../../}. */
+  /** Returns the relative path from a page to the root of the site, such as {@code ../../}. */
   static String up(String page) {
     return "../".repeat((int) page.chars().filter(c -> c == '/').count());
   }
@@ -122,7 +122,7 @@ final class Addresses {
     return samePage || chapterName(path).isPresent() ? address + "#" + articleId(path) : address;
   }
 
-  /** Returns each linked path once. */
+  /** Returns the next linked path that no earlier call has returned, if there is one. */
   Optional<String> nextLinked() {
     return Optional.ofNullable(waiting.poll());
   }

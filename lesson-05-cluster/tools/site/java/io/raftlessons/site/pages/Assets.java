@@ -44,7 +44,7 @@ final class Assets {
     }
   }
 
-  /** Returns some files of CodeMirror as one text. */
+  /** Returns the concatenated text of some files of CodeMirror. */
   static String codeMirror(List<String> files) throws IOException {
     Properties jar = new Properties();
     try (InputStream in = open("maven/org.webjars.npm/codemirror/pom.properties")) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Writes the page of a lesson, and that of the empty page if the lesson contains this chapter. */
+/** Writes the page of a lesson. Lesson 2 has a second page for the chapter "Your own Raft". */
 final class LessonPages {
   private static final String NEEDS_A_CLONE =
       """

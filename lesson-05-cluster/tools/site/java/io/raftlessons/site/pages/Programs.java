@@ -13,7 +13,7 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Packs the compiled programs and their data for the site. A page on a disk can neither fetch a
- * file nor start a worker from one, but it can load a script. So each file becomes a script that
+ * file nor start a worker from a file, but it can load a script. So each file becomes a script that
  * passes its compressed content to {@code programs.js}.
  */
 final class Programs {

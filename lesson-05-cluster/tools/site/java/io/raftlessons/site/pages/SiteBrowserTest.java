@@ -84,7 +84,7 @@ class SiteBrowserTest {
   }
 
   @AfterEach
-  void pageHadNoProblem() {
+  void closeWindowAndAssertNoProblems() {
     context.close();
     assertThat(problems).isEmpty();
   }
@@ -210,10 +210,7 @@ class SiteBrowserTest {
       upload("MyElection (1).java", file, "is in the editor");
       assertThat(download()).isEqualTo(text);
     }
-    upload(
-        "notes.txt",
-        "// see class MyElection".getBytes(UTF_8),
-        "does not contain a class of this page");
+    upload("notes.txt", "// see class MyElection".getBytes(UTF_8), "declares none of the classes");
     click("Reset");
     assertThat(download()).isEqualTo(Starter.of(part()));
     page.reload();
@@ -285,7 +282,7 @@ class SiteBrowserTest {
     Frame frame = tab.mainFrame().childFrames().get(0);
     frame.evaluate("addEventListener('message', () => window.received = true)");
     tab.evaluate("frames[0].postMessage({trace: 'a trace'}, '*')");
-    // Showing a trace removes the listener.
+    // Showing a trace removes the listener, so the text of the frame also ends the wait.
     frame.waitForFunction("window.received || document.body.innerText.trim()");
     return frame.innerText("body").strip();
   }

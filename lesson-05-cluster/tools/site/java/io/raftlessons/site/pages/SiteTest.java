@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the files of a site in which only lesson 1 has its programs. No test runs them. */
+/**
+ * Tests the files of a site in which only lesson 1 has its programs. No test here runs a program.
+ */
 class SiteTest {
   private static final Pattern LINK =
       Pattern.compile("<(?:a|img|source|link|script)\\s[^>]*?(?:href|src|srcset)=\"([^\"]*)\"");

@@ -111,7 +111,8 @@ record Workbench(
     List<Task> described = tasks.stream().filter(task -> task.text().equals(text.path())).toList();
     for (Task task : described) {
       Heading section = text.heading(task.heading()).or(() -> text.heading("Your turn")).get();
-      // The way to a chapter's first exercise leads through the whole chapter.
+      // The link to a chapter's first exercise opens the chapter at its top, because the student
+      // needs to read the chapter first.
       boolean opensChapter =
           task.equals(described.get(0)) && !Addresses.anchorPrefix(text.path()).isEmpty();
       text.insertBefore(

@@ -1,6 +1,6 @@
 package io.raftlessons.page.java.lang;
 
-/** Contains what the code refers to that parses default values in protobuf files. */
+/** Has the members that protobuf's parser of default values refers to. */
 public final class Character$UnicodeBlock {
   public static final Character$UnicodeBlock HIGH_PRIVATE_USE_SURROGATES = null;
   public static final Character$UnicodeBlock HIGH_SURROGATES = null;

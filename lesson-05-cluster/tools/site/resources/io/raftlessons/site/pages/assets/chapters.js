@@ -1,4 +1,4 @@
-// Follows the reader through the chapters of a page. The style sheet shows the chapter that
+// Updates the title and the chapter menu of a page. The style sheet shows the chapter that
 // contains the anchor of the address, so the chapters also work without this script.
 'use strict';
 

@@ -2,7 +2,7 @@
 'use strict';
 
 /**
- * @typedef {object} Offer what the site has in the place of a command
+ * @typedef {object} Offer the button or link that replaces a command on the site
  * @property {string} label
  * @property {() => void} [action]
  * @property {string} [href]

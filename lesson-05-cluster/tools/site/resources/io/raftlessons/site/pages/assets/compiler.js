@@ -19,7 +19,7 @@ class Compiler {
 
   #worker = new Program('compiler', Compiler.PATIENCE_SECONDS);
 
-  /** The latest compilation. Run needs none of its own if the files were checked while typing. */
+  /** The latest compilation. Run reuses its result if the files have not changed. */
   #latest = {key: '', result: undefined};
 
   /** @param {string} program the program against whose classes the files are compiled */

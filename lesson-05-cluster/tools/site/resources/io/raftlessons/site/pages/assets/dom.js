@@ -1,7 +1,7 @@
 // Builds elements. Strings always become text, so nothing that a student writes becomes markup.
 'use strict';
 
-/** The way from this page to the root of the site, such as "../". */
+/** The relative path from this page to the root of the site, such as "../". */
 const ROOT = document.body.dataset.root;
 
 /** @param {string} id */

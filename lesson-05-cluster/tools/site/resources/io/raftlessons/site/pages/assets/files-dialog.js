@@ -56,7 +56,7 @@ class FilesDialog {
     this.onReplaced(file);
   }
 
-  /** Takes over a file, and returns a sentence about the result. @param {File} upload */
+  /** Puts an uploaded file into the editor, and returns a sentence about the result. @param {File} upload */
   async #upload(upload) {
     const wanted = `Choose ${this.files.map(file => file.title).join(' or ')}.`;
     if (upload.size > FilesDialog.MAX_UPLOAD_BYTES) {
@@ -68,12 +68,12 @@ class FilesDialog {
     } catch (failure) {
       return `${upload.name} cannot be read: ${failure.message}`;
     }
-    // A browser renames a second download, so the class in the file counts more than the name.
+    // A browser renames a second download, so the class that the file declares decides, and not its name.
     const code = withoutCommentsAndStrings(text);
     const declares = file => new RegExp(`\\bclass\\s+${file.title.replace('.java', '')}\\b`).test(code);
     const candidates = this.files.filter(declares);
     const file = candidates.find(candidate => candidate.title === upload.name) ?? candidates[0];
-    if (!file) return `${upload.name} does not contain a class of this page. ${wanted}`;
+    if (!file) return `${upload.name} declares none of the classes that you edit here. ${wanted}`;
     this.#replace(file, text, 'the upload');
     return `${upload.name} is in the editor as ${file.title}.`;
   }

@@ -1,4 +1,4 @@
-// Finds the names that are possible at a place in a Java file. It matches declarations with
+// Finds the names that are possible at the cursor in a Java file. It matches declarations with
 // patterns instead of parsing the file, so it also works in a file that is half written.
 'use strict';
 
@@ -30,7 +30,7 @@ class JavaScope {
   /**
    * @param {Type[]} types the given types
    * @param {string} text the file
-   * @param {number} offset the place in the file
+   * @param {number} offset the position of the cursor in the file
    */
   constructor(types, text, offset) {
     this.types = types;
@@ -43,7 +43,7 @@ class JavaScope {
     this.parents = parent ? this.#ancestors(this.#parseType(parent)) : [];
   }
 
-  /** Returns the members that can stand at the place, the nearest ones first. @returns {Member[]} */
+  /** Returns the members that are valid at the cursor, with local ones first. @returns {Member[]} */
   candidates() {
     const dot = /\.\s*$/.exec(this.code.slice(0, this.offset));
     if (dot) return this.#membersAfter(dot.index);
@@ -70,7 +70,7 @@ class JavaScope {
     return this.types.find(type => type.name === name);
   }
 
-  /** Returns the variables at the place, if wanted, then the file's own members, then inherited ones. */
+  /** Returns the local variables (if `withVariables`), then the file's own members, then the inherited members. */
   #ownAndInherited(withVariables = true) {
     const declared = [...this.code.matchAll(JavaScope.DECLARATION)];
     const inScope = declared.filter(found => withVariables && found.index < this.offset && this.#reaches(found)).reverse();
@@ -87,7 +87,7 @@ class JavaScope {
     return before.split(/[{(]/).length - before.split(/[})]/).length;
   }
 
-  /** Returns whether the block of a declaration is still open at the place. */
+  /** Returns whether the block of a declaration is still open at the cursor. */
   #reaches(declaration) {
     // A parameter or a loop variable stands in parentheses, and ends with the block after them.
     const before = this.code.slice(0, declaration.index);

@@ -34,10 +34,10 @@ function gunzip(base64) {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).blob();
 }
 
-/** Ends a call that the student has stopped. */
+/** The failure of a call that the student has stopped. */
 class Stopped extends Error {}
 
-/** Ends a call that has made no progress for too long. */
+/** The failure of a call that has made no progress for too long. */
 class Stuck extends Error {}
 
 /** A program in a worker. It runs one call at a time, and starts a new worker after a failure. */
@@ -89,7 +89,7 @@ class Program {
     return result;
   }
 
-  /** Ends the running call and the waiting ones. An idle worker stays, because it is warm. */
+  /** Ends the running call and the waiting ones. An idle worker stays, because starting a new one is slow. */
   stop() {
     this.#stops++;
     this.#abort?.(new Stopped());

@@ -18,7 +18,7 @@ const progress = {
     this.show();
   },
 
-  /** Forgets the verdicts, because they were about other files. */
+  /** Deletes the verdicts of a program. They are invalid after one of its files is replaced. */
   forget(program) {
     store.set(`progress:${program}`, {tasks: {}});
     this.show();

@@ -42,7 +42,7 @@ class Results {
     this.bench = bench;
   }
 
-  /** Marks the present result as that of an earlier run. */
+  /** Dims the present result, because a new run has begun. */
   fade() {
     $('panel-result').classList.add('outdated');
     panel.show('result');
@@ -73,10 +73,10 @@ class Results {
   /** @param {Result} result @param {Task} [next] the task to which the student can go on */
   show(result, next) {
     this.lastStory = result.story?.play ?? result.red?.find(test => test.play)?.play;
-    // A lesson passes although some of its exercises are not started.
+    // `passed` is also true if some exercises are not started, so the points decide.
     const complete = result.passed && result.points === result.max;
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
-    // The buttons of the next task and of a failed test say what to do next.
+    // The grader's note on the next exercise would repeat or contradict the buttons.
     const notes = (result.notes ?? []).filter(note => !((next || result.red?.length) && note.startsWith('Next: exercise')));
     // There may be a warning for each other exercise, and they must not hide the first failure.
     const isWarning = note => note.startsWith('warning:');

@@ -2,13 +2,13 @@
 'use strict';
 
 class Runner {
-  /** A program reports progress before each test, and ends an endless loop of the student itself. */
+  /** The time limit for a run without progress. A program itself detects most endless loops much earlier. */
   static PATIENCE_SECONDS = 30;
 
   /** Number of the latest run. An earlier run must not change the page any more. */
   #latest = 0;
 
-  /** What the latest run does: '' if it has ended, else 'compiling', 'grading', 'long runs' or 'story'. */
+  /** The phase of the latest run: '' if it has ended, else 'compiling', 'grading', 'long runs' or 'story'. */
   #phase = '';
 
   /** @param {Workbench} bench */
@@ -36,7 +36,7 @@ class Runner {
 
   /** @param {string} args the arguments of ./lab, such as "1.2", or "" for all tasks */
   async run(args) {
-    // Stopping ends the worker. A check that is still loading must not cost the warm one.
+    // Stopping terminates a busy worker, and a new worker is slow. So only a run is stopped, and not a check.
     if (this.busy) this.grader.stop();
     const run = ++this.#latest;
     const current = () => run === this.#latest;
@@ -86,7 +86,7 @@ class Runner {
 
   #explain(failure) {
     if (this.#phase === 'story') {
-      this.results.addNote(`The search for a story has ended without one. ${failure.message}`);
+      this.results.addNote(`The search for a short run that shows the failure was aborted. ${failure.message}`);
     } else if (failure instanceof Stuck) {
       const advice = this.#phase === 'compiling' ? 'Run again.' : 'Look for an endless loop in your code, and run again.';
       this.results.say('bad', 'The page has stopped the run.', el('p', {}, `${failure.message} ${advice}`));

@@ -19,7 +19,7 @@ class TaskPanels {
   /** The ids of the exercises whose solution the student wanted to see without solving them. */
   #revealed = new Set();
 
-  /** Describes what the panels show. Drawing them without a change would take the focus away. */
+  /** A key of the panels' content. Redrawing unchanged panels would take the focus away. */
   #shown = '';
 
   /** @param {Workbench} bench */

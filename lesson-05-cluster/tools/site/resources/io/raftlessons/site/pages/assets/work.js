@@ -9,7 +9,7 @@ class WorkFile {
   /** The text that this tab has last read from the storage or written to it. */
   #stored;
 
-  /** Whether the editor is taking over the text of another tab, which must not be saved again. */
+  /** Whether the editor is copying a change from another tab. Such a change is already saved. */
   #following = false;
 
   /**
@@ -76,7 +76,7 @@ class WorkFile {
     const found = this.#read();
     if (found !== this.#stored) {
       this.#keep(found, 'this tab overwrote it');
-      this.notify(`Another tab has changed ${this.title} at the same time. Its text is under "Files", as an earlier version.`);
+      this.notify(`Another tab has changed ${this.title} at the same time. You can restore the other tab's text under "Files".`);
     }
     const failedBefore = store.unsaved.has(`file:${this.name}`);
     this.#stored = this.text;

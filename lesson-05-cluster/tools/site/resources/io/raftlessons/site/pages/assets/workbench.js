@@ -1,7 +1,7 @@
 // Connects the parts of the workbench, and offers the actions that its buttons and the text use.
 'use strict';
 
-/** Returns whether the page was opened anew, and not by Reload or Back. */
+/** Returns whether a link or a typed address has opened the page, and not Reload or Back. */
 const cameByLink = () => performance.getEntriesByType('navigation')[0]?.type === 'navigate';
 
 class Workbench {
@@ -146,7 +146,7 @@ class Workbench {
     this.#checking = true;
     const checked = JSON.stringify(textsOf(this.files));
     try {
-      // A run must keep the classes that it has loaded.
+      // A check must not replace the classes in the grader while a run uses them.
       const [{errors}] = await Promise.all([this.runner.load(() => !this.runner.busy), this.completion.load()]);
       if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(errors);
     } catch (failure) {
@@ -199,7 +199,7 @@ class Workbench {
 
   #select(task) {
     if (task === this.selected) return;
-    // A visit to a page is not yet work on one of its tasks.
+    // The first selection happens when the page opens, and must not change the front page's link "Continue".
     if (this.selected) this.#remember(task);
     this.selected = task;
     for (const chip of all('#workbench .chip')) chip.ariaCurrent = chip.dataset.task === task.id ? 'step' : null;
@@ -248,7 +248,7 @@ class Workbench {
       });
     }
     for (const write of all('[data-write]')) write.onclick = () => this.write(write.dataset.write);
-    // The text links to the student's file, whose page in the site cannot be edited.
+    // A link to the student's file opens the editor, because the linked page is read-only.
     for (const link of all('article a[href$=".java.html"]')) {
       const file = this.editor.fileNamed(link.pathname.replace(/\.html$/, ''));
       if (file) link.replaceWith(button(link.textContent, () => this.#edit(file), 'place'));
@@ -278,7 +278,7 @@ class Workbench {
 
 const workbench = new Workbench(JSON.parse($('workbench-data').textContent));
 
-// The programs load behind the text and its pictures.
+// The programs load after the text and its pictures, so that they do not delay the text.
 addEventListener('load', () => {
   // The buttons of the commands have moved the text, so the browser's own jump may have missed.
   if (cameByLink()) $(location.hash.slice(1))?.scrollIntoView();

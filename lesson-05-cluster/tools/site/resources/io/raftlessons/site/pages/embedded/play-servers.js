@@ -1,4 +1,4 @@
-// The servers of the play page in a frame. They run in a worker of the lesson's page (viewer.js).
+// Forwards the requests of a framed play page to viewer.js, which runs the servers in a worker.
 const answer = (() => {
   /** @type {Map<number, {resolve: Function, reject: Function}>} the requests without an answer */
   const waiting = new Map();

@@ -1,4 +1,4 @@
-// Follows a compiled program in its worker, and calls the program's functions for programs.js.
+// Is appended to each compiled program. Calls the program's functions when programs.js sends a message.
 (() => {
   /** The page shows only the end of what is printed, and a loop may print without end. */
   const MAX_PRINTED_CHARS = 20000;
