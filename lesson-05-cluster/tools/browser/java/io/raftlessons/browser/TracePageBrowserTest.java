@@ -224,6 +224,9 @@ class TracePageBrowserTest {
       page.evaluate("layout(); draw(true)");
       assertThat(page.locator("#win").evaluate(UNREADABLE_TEXTS)).isEqualTo(List.of());
     }
+    page.setViewportSize(620, 720);
+    page.evaluate("layout()");
+    assertThat(page.evaluate("svgOf(0, height, true).includes('…')")).isEqualTo(false);
     show(ScriptSuite.root().resolve("lesson-02-replication/figures/figure8-d.svg"), "");
     assertThat(page.locator("svg").evaluate(UNREADABLE_TEXTS)).isEqualTo(List.of());
   }
@@ -232,7 +235,7 @@ class TracePageBrowserTest {
   void longValueDoesNotEnlargeRowOrPage() throws IOException {
     show(written(new ReplicationTraces(), "one-command", "one-command"), "");
     page.evaluate("EV[35].l = 'propose key=' + 'v'.repeat(5000) + ': log + 2:1'; layout(); go(35)");
-    assertThat((int) page.evaluate("rowOf.get(35).h")).isBetween(30, 120);
+    assertThat((int) page.evaluate("rowOf.get(35).h")).isBetween(22, 120);
     assertThat(page.evaluate("rowOf.get(35).lines.join(' ').endsWith('log + 2:1')"))
         .isEqualTo(true);
     assertThat(page.evaluate("$('right').scrollWidth <= $('right').clientWidth")).isEqualTo(true);

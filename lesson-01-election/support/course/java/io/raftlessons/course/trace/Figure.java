@@ -48,7 +48,7 @@ final class Figure {
   /** The left edge of the texts. All arrows are left of this edge, so no arrow crosses a text. */
   private final int namesX;
 
-  /** The left edge of the label that follows the name of a server. */
+  /** The left edge of the label that follows the names of a server and of a sender. */
   private final int labelsX;
 
   private int height = HEAD;
@@ -61,7 +61,7 @@ final class Figure {
     laneWidth = Math.min(MAX_LANE_WIDTH, LANES_WIDTH / Math.max(1, gaps));
     namesX = SMALL_GUTTER + 2 * Geometry.PAD + gaps * laneWidth;
     int longestName = lanes.stream().mapToInt(String::length).max().orElse(0);
-    labelsX = namesX + (int) ((longestName + 1) * Geometry.CHAR);
+    labelsX = namesX + (int) ((2 * longestName + 5) * Geometry.CHAR);
     for (Event event : run.events.subList(spec.from(), spec.to() + 1)) {
       if (isDrawn(event)) {
         rows.put(event.number, height);
@@ -277,7 +277,10 @@ final class Figure {
     if (!event.disk.isEmpty()) {
       line("<path class=\"msg oth\" d=\"M%d %dv8m-3 -3l3 3l3 -3\"/>", x - 13, y - 4);
     }
-    text("head", namesX, y + 4, event.node);
+    String sender = event.message < 0 ? "" : " ← " + run.messages.get(event.message).from;
+    line(
+        "<text x=\"%d\" y=\"%d\"><tspan font-weight=\"700\">%s</tspan><tspan class=\"dim\">%s</tspan></text>",
+        namesX, y + 4, TracePage.escape(event.node), TracePage.escape(sender));
     label(event, labelsX, y + 4);
   }
 
@@ -293,7 +296,11 @@ final class Figure {
     }
     String message = messageOf(event);
     String colon = message.isEmpty() || event.label.isEmpty() ? "" : ": ";
-    return Lines.of(message + colon + event.label, WIDTH - labelsX - 8);
+    String text = message + colon + event.label;
+    if (text.isEmpty() && !event.sent.isEmpty()) {
+      text = "sends " + run.messages.get(event.sent.get(0)).label;
+    }
+    return Lines.of(text, WIDTH - labelsX - 8);
   }
 
   /** Draws the label of an event, and its message in the colour of the message. */

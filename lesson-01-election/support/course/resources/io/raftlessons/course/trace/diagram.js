@@ -1,9 +1,10 @@
 /* ---- the diagram ---- */
 const view = {cursor: 0, fold: true, past: -1, filter: '', hidden: new Set(), predict: false, theme: '', bare: false};
 let rows = [], yOf = [], height = 0, laneX = {}, laneW = 100, width = 600, shown = [];
-/* The left edges of the columns, in pixels. Only the lanes contain arrows, so no arrow crosses a text. */
-let columns = {lanes: 0, names: 0, labels: 0, clients: 0};
-const NARROW = 600;                                        // in pixels. A narrower diagram has no columns for the time and the clients
+/* The left edges of the columns with texts, in pixels. All arrows are left of these columns, so no arrow crosses a text. */
+let columns = {names: 0, labels: 0, clients: 0};
+const NARROW = 600;                                        // in pixels. A narrower diagram omits the time and the senders of messages
+const MIN_LABELS = 200;                                    // in pixels. The column of the clients is omitted if it would leave less for the labels
 
 function matches(e, terms) {
   const m = e.m !== undefined ? MSG[e.m] : null;
@@ -50,7 +51,8 @@ const clip = lines => lines.length > LINES ? [...lines.slice(0, LINES - 1), line
 function labelLines(e) {
   const room = columns.clients - columns.labels - 10;
   const message = e.m !== undefined ? MSG[e.m].l : '';
-  return clip(wrap(message + (message && e.l ? ': ' : '') + short(e.l), room / CHAR));
+  const text = message + (message && e.l ? ': ' : '') + short(e.l);
+  return clip(wrap(text || (e.out ? 'sends ' + MSG[e.out[0]].l : ''), room / CHAR));
 }
 
 /* Divides the width among the steps, the lanes, the texts and the calls of clients. */
@@ -61,7 +63,8 @@ function placeColumns() {
   laneW = Math.max(26, Math.min(110, width * (narrow ? .22 : .27) / Math.max(1, gaps)));
   laneX = Object.fromEntries(shown.map((n, i) => [n, lanes + PAD + i * laneW]));
   const names = lanes + 2 * PAD + gaps * laneW, longest = Math.max(...NODES.map(n => n.length));
-  columns = {lanes, names, labels: names + (longest + 1) * CHAR, clients: D.op.length && !narrow ? width - D.geo.client : width};
+  const labels = names + (narrow ? longest + 1 : 2 * longest + 5) * CHAR, clients = width - D.geo.client;
+  columns = {names, labels, clients: D.op.length && clients - labels >= MIN_LABELS ? clients : width};
 }
 
 /* Computes the positions of all events: a row for each event and a lane for each server, as in a figure. */
@@ -232,7 +235,7 @@ function rowText(out, r) {
   if (e.disk) out.push(`<path class="msg oth disk" d="M${x - 13} ${y - 8}v8m-3 -3l3 3l3 -3" pointer-events="none"/>`);
   const m = e.m !== undefined ? MSG[e.m] : null, style = m ? 'f-' + m.c : down(e) && e.k !== 'start' ? 'fault' : '';
   const whole = (m ? m.type + ' from ' + m.from + ' ' : '') + e.l;
-  out.push(`<text x="${names}" y="${y}" font-weight="700" pointer-events="none">${esc(e.n)}</text>`);
+  out.push(`<text x="${names}" y="${y}" pointer-events="none"><tspan font-weight="700">${esc(e.n)}</tspan>${m && width >= NARROW ? `<tspan class="dim"> ← ${esc(m.from)}</tspan>` : ''}</text>`);
   out.push(`<text x="${labels}" y="${y}" pointer-events="none">${textLines(r.lines, labels, style, m ? m.l.length : e.l.length)}<title>${esc(whole)}</title></text>`);
 }
 

@@ -152,7 +152,7 @@ addEventListener('afterprint', () => { theme(view.theme); draw(); });
 function verdict() {
   const v = D.verdict, h = $('verdict'), headline = v.text.split('\n')[0].replace(/:\s*$/, '');
   h.className = v.ok ? 'ok' : 'bad';
-  const facts = [v.rule && 'breaks the rule ' + v.rule, D.lesson, D.impl && 'with ' + D.impl, D.test, D.seed !== undefined && 'seed ' + D.seed, D.shrunk && `shrunk from ${D.shrunk.from} to ${D.shrunk.to} events of the simulator`, D.left && `${D.left} events are omitted`].filter(Boolean).join(' · ');
+  const facts = [v.rule && 'breaks the rule ' + v.rule, D.lesson, D.impl && 'with ' + ({mine: 'your code', reference: 'the reference'}[D.impl] || D.impl.replace('bug:', 'the bug ')), D.test, D.seed !== undefined && 'seed ' + D.seed, D.shrunk && `shrunk from ${D.shrunk.from} to ${D.shrunk.to} events of the simulator`, D.left && `${D.left} events are omitted`].filter(Boolean).join(' · ');
   h.innerHTML = `<h1 title="${esc(v.text)}">${v.ok ? '✓' : '✗'} ${esc(headline)}</h1><p class="soft">${esc(facts)}</p>` + (D.repro ? `<p><button id="copy">Copy</button> <code id="repro">${esc(D.repro)}</code></p>` : '');
   if (!D.repro) return;
   $('copy').onclick = async () => {
@@ -171,5 +171,5 @@ document.addEventListener('DOMContentLoaded', () => {
   verdict(); bar(); layout();
   const linked = location.hash ? at(+location.hash.slice(1)) : undefined;
   go(linked ?? (BAD >= 0 ? BAD : at(D.start) ?? 0), true);
-  $('scroll').focus();
+  $('scroll').focus({preventScroll: true});
 });
