@@ -168,6 +168,8 @@ class SiteBrowserTest {
     click("scenario: split vote");
     click("Open the trace");
     assertThat(diagram().locator("h1")).containsText("stopped");
+    diagram().locator("#filter").press("Escape");
+    assertThat(diagram().locator("#scroll")).isFocused();
     click("Back to the code");
     assertThat(page.locator("#viewer")).isHidden();
   }
@@ -210,7 +212,7 @@ class SiteBrowserTest {
       upload("MyElection (1).java", file, "is in the editor");
       assertThat(download()).isEqualTo(text);
     }
-    upload("notes.txt", "// see class MyElection".getBytes(UTF_8), "declares none of the classes");
+    upload("notes.txt", "// see class MyElection".getBytes(UTF_8), "does not declare the class");
     click("Reset");
     assertThat(download()).isEqualTo(Starter.of(part()));
     page.reload();

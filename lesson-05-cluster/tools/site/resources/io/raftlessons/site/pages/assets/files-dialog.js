@@ -58,8 +58,8 @@ class FilesDialog {
 
   /** Puts an uploaded file into the editor, and returns a sentence about the result. @param {File} upload */
   async #upload(upload) {
-    const wanted = `Choose ${this.files.map(file => file.title).join(' or ')}.`;
     if (upload.size > FilesDialog.MAX_UPLOAD_BYTES) {
+      const wanted = `Choose ${this.files.map(file => file.title).join(' or ')}.`;
       return `${upload.name} has more than ${FilesDialog.MAX_UPLOAD_BYTES / 1000} kB. ${wanted}`;
     }
     let text;
@@ -70,10 +70,11 @@ class FilesDialog {
     }
     // A browser renames a second download, so the class that the file declares decides, and not its name.
     const code = withoutCommentsAndStrings(text);
-    const declares = file => new RegExp(`\\bclass\\s+${file.title.replace('.java', '')}\\b`).test(code);
+    const className = file => file.title.replace('.java', '');
+    const declares = file => new RegExp(`\\bclass\\s+${className(file)}\\b`).test(code);
     const candidates = this.files.filter(declares);
     const file = candidates.find(candidate => candidate.title === upload.name) ?? candidates[0];
-    if (!file) return `${upload.name} declares none of the classes that you edit here. ${wanted}`;
+    if (!file) return `${upload.name} does not declare the class ${this.files.map(className).join(' or ')}, so your code is unchanged.`;
     this.#replace(file, text, 'the upload');
     return `${upload.name} is in the editor as ${file.title}.`;
   }
