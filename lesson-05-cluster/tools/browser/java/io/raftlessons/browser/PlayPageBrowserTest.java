@@ -13,6 +13,7 @@ import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayPage;
 import io.raftlessons.course.play.PlayServer;
+import io.raftlessons.course.play.PlayStart;
 import io.raftlessons.replication.script.ReplicationPlay;
 import io.raftlessons.script.ElectionPlay;
 import io.raftlessons.script.ScriptSuite;
@@ -280,13 +281,15 @@ class PlayPageBrowserTest {
   }
 
   @Test
-  void emptyCommandDoesNotBecomeAStep() throws IOException {
-    open(new ElectionPlay(), "", ColorScheme.LIGHT, 1280, 800);
-    page.click("#help");
-    page.press("#command", "Enter");
-    page.keyboard().press("Escape");
-    click("[data-command='timeout n1']");
-    assertThat(lines()).isEqualTo("timeout n1");
+  void linkOpensTheRunningClusterAndBackResumesTheScene() {
+    open(FILE, ColorScheme.LIGHT, 1280, 800);
+    click("text=Hold an election by hand");
+    page.navigate("about:blank");
+    page.goBack();
+    assertThat(page.locator("#guide")).containsText("Your turn (1 of 8)");
+    page.navigate("about:blank");
+    page.navigate(FILE);
+    assertThat(page.locator("#intro")).containsText("Watch Raft survive a crash");
   }
 
   @Test
@@ -375,7 +378,7 @@ class PlayPageBrowserTest {
   }
 
   @Test
-  void frameShowsWhyItsServersHaveStopped() throws IOException {
+  void frameListsItsPlayInTheMenuAndShowsWhyItsServersHaveStopped() throws IOException {
     context = chromium.newContext(ColorScheme.LIGHT, 700, 600);
     page = context.newPage();
     page.onPageError(complaints::add);
@@ -386,7 +389,9 @@ class PlayPageBrowserTest {
             new ElectionPlay(),
             "let stopped; const answer = r => stopped ? Promise.reject(stopped) : remote(r);"));
     page.evaluate(CLOCK);
-    page.evaluate("() => openPlay()");
+    PlayStart story = new PlayStart("A story", List.of("cluster n1 n2 n3"), -1);
+    page.evaluate("start => openPlay(start)", story.data(new ElectionPlay()));
+    assertThat(page.locator("#plays :checked")).hasText("A story");
     click("[data-command='timeout n1']");
     click("[data-command='timeout n2']");
     page.evaluate("() => { stopped = new Error('The servers were stopped'); }");

@@ -70,6 +70,13 @@ class PlayAnswersTest {
   }
 
   @Test
+  void diagramOmitsTheFirstStartsAfterAComment() {
+    assertThat(answers.answer("lesson-01-election live\n# A story\ncluster a b c"))
+        .contains("A story")
+        .doesNotContain("starts");
+  }
+
+  @Test
   void scriptOmitsTheHeartbeatsOfARun() {
     assertThat(Playback.of(lesson, null, List.of("cluster n1 n2", "run 500", "run 500")).traces())
         .satisfies(traces -> assertThat(traces.get(1)).anyMatch(line -> line.contains("LEADER")))

@@ -109,14 +109,14 @@ public final class Excerpt {
   }
 
   /**
-   * Removes the starts at the beginning of a play, and adds their result to the state. Of a later
+   * Removes the starts that only comments precede, and adds their result to the state. Of a later
    * start, only the first step of the server remains, which also says what it has read from disk.
    */
   private List<Event> withoutDoubleStarts(List<Event> all, Map<String, Map<String, String>> state) {
     List<Event> shown = new ArrayList<>();
     for (Event event : all) {
       boolean starts = event.kind == Kind.START || event.label.startsWith("starts:");
-      if (shown.isEmpty() && starts && event.sent.isEmpty()) {
+      if (starts && event.sent.isEmpty() && shown.stream().allMatch(e -> e.kind == Kind.SAY)) {
         Recording.apply(event, state);
       } else if (event.kind != Kind.START || !isFollowedByStartingStep(event)) {
         shown.add(event);

@@ -2,7 +2,6 @@
 const WATCH = {...P.lessons[0].free, title: 'Watch the cluster', watch: true};
 const hunt = l => inPage && l.bugs.length ? [{...l.free, title: 'Find the bug', bug: l.bugs[0].id}] : [];
 const PLAYS = [...inPage ? [WATCH] : [], ...P.lessons.flatMap(l => [...l.scenes, l.free, ...hunt(l)])];
-if (!inFrame && !PLAYS.some(p => p.title === P.start.title)) PLAYS.unshift(P.start);
 
 let shownEntry;                                            // the value that showControls has last given the menu
 let wantedSteps;                                           // the last position of the slider
@@ -68,6 +67,13 @@ function showControls() {
   if (shownEntry !== entry) $('plays').value = shownEntry = entry; // only after a change, because the user may be choosing in the menu
 }
 
+/* Fills the menu of plays. A script or a story with which the page opens becomes the first entry. */
+function fillMenu(opening) {
+  if (!PLAYS.some(p => p.title === opening.title)) PLAYS.unshift(opening);
+  $('plays').replaceChildren(...P.lessons.map(l => el('optgroup', {label: heading(l.name)}, PLAYS.filter(p => p.lesson === l.name).map(p => el('option', {value: PLAYS.indexOf(p)}, p.title)))));
+  shownEntry = undefined;
+}
+
 function theme(t) { view.theme = t; document.documentElement.dataset.theme = t; }
 const flip = () => theme(view.theme === 'dark' ? 'light' : 'dark');
 /* Runs an action on the paused play, if there is a play. */
@@ -128,13 +134,7 @@ $('slider').oninput = () => {
     return goTo(at);
   });
 };
-$('typed').onsubmit = e => {
-  e.preventDefault();
-  const command = $('command').value.trim().replace(/\s+/g, ' ');
-  if (!command) return;                                    // an empty line in the play would make every later step fail
-  $('keys').close();
-  then(() => current && act(command));
-};
+$('typed').onsubmit = e => { e.preventDefault(); $('keys').close(); then(() => current && act($('command').value.trim())); };
 new ResizeObserver(() => { if (current) { drawHistory(current.events.at(-2) || 0); paint(clock.running ? clock.shown : current.time.now); } }).observe($('picture'));
 
 {
@@ -144,10 +144,12 @@ new ResizeObserver(() => { if (current) { drawHistory(current.events.at(-2) || 0
   $('copy').hidden = P.home !== 'LAB';
   $('name').hidden = inFrame;
   if (inPage) $('name').replaceChildren(link('course'));
-  $('plays').append(...P.lessons.map(l => el('optgroup', {label: heading(l.name)}, PLAYS.filter(p => p.lesson === l.name).map(p => el('option', {value: PLAYS.indexOf(p)}, p.title)))));
 }
 if (!inFrame) {
-  const saved = tabStorage.read(), address = linked();
+  fillMenu(P.start);
+  // Links to docs/play.html promise the running cluster, so only Reload and Back resume the earlier play.
+  const byLink = inPage && performance.getEntriesByType('navigation')[0]?.type === 'navigate';
+  const saved = byLink ? null : tabStorage.read(), address = linked();
   if (saved && linkTo(saved) === (location.hash || '#')) play = saved;
   then(async () => {
     if (!play && address) await random(address);

@@ -110,6 +110,8 @@ async function random({lesson: name, seed, bug}) {
 function openPlay(chosen = P.start) {
   return then(() => {
     framedLesson = chosen.lesson;
-    return start({...chosen, lesson: P.lessons[0].name});
+    const opening = {...chosen, lesson: P.lessons[0].name};
+    fillMenu(opening);
+    return start(opening);
   });
 }
