@@ -148,6 +148,7 @@ class TracePageBrowserTest {
     assertThat(where()).isEqualTo(violation);
     picture("failure");
     page.click("#copy");
+    page.waitForFunction("$('copy').textContent !== 'Copy'"); // the clipboard answers later
     assertThat(page.textContent("#copy")).isIn("Copied", "Press Ctrl+C");
     page.keyboard().press("c");
     assertThat(page.getAttribute("#past", "aria-pressed")).isEqualTo("true");
