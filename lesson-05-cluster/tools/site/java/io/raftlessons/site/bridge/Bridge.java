@@ -22,8 +22,7 @@ public final class Bridge {
   public static void write(StudentApi api, Path directory) throws IOException {
     CallTable table = new CallTable(api);
     List<ClassNode> classes = new ArrayList<>(List.of(HostWriter.hosts(), HostWriter.host(table)));
-    classes.add(TreeMapPatch.patched());
-    classes.add(ImmutableListPatch.patched());
+    classes.addAll(LibraryPatches.all());
     ShellWriter shells = new ShellWriter(table);
     for (Class<?> base : table.bases()) {
       String name = HostWriter.shellOf(Type.getInternalName(base));

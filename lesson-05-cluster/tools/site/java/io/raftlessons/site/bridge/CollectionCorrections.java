@@ -1,10 +1,13 @@
 package io.raftlessons.site.bridge;
 
-import io.raftlessons.site.bridge.Corrections.Of;
+import io.raftlessons.site.bridge.Corrections.Before;
+import io.raftlessons.site.bridge.Corrections.Replaces;
+import java.util.AbstractMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedList;
@@ -17,75 +20,185 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Corrections} for lists, sets and maps. */
+@SuppressWarnings("ReferenceEquality")
 final class CollectionCorrections {
-  /** The names of TeaVM's classes for {@code List.of} and its like begin with this. */
+  /** The prefix of the names of TeaVM's classes for {@code List.of} and similar methods. */
   private static final String IMMUTABLE = "java.util.TemplateCollections";
+
+  /**
+   * The prefix of the names of TeaVM's classes for {@code unmodifiableList} and similar methods.
+   */
+  private static final String UNMODIFIABLE = "java.util.Collections$";
 
   private CollectionCorrections() {}
 
-  @Of(List.class)
-  static Object get(List<?> list, int index) {
-    return list.get(checked(index, list));
-  }
-
-  @Of(List.class)
-  static Object set(List<Object> list, int index, Object element) {
-    return list.set(isChangeable(list) ? checked(index, list) : index, element);
-  }
-
-  @Of(List.class)
-  static Object remove(List<?> list, int index) {
-    return list.remove(isChangeable(list) ? checked(index, list) : index);
-  }
-
-  /**
-   * Returns whether a list surely allows changes. Another list may refuse them before the index.
-   */
-  private static boolean isChangeable(List<?> list) {
-    return list instanceof ArrayList || list instanceof LinkedList;
-  }
-
-  private static int checked(int index, List<?> list) {
-    if (index < 0 || index >= list.size()) {
-      throw new IndexOutOfBoundsException(
-          "Index " + index + " out of bounds for length " + list.size());
+  @Before(of = List.class, methods = "get|set|remove")
+  static void checkIndex(List<?> list, int index) {
+    if (index >= 0 && index < list.size()) {
+      return;
+    } else if (list instanceof LinkedList) {
+      throw new IndexOutOfBoundsException("Index: " + index + ", Size: " + list.size());
     }
-    return index;
+    LanguageCorrections.checkIndex(index, list.size());
   }
 
-  @Of(List.class)
-  static List<?> subList(List<?> list, int from, int to) {
+  @Before(of = List.class, methods = "add|addAll|listIterator")
+  static void checkPosition(List<?> list, int index) {
+    if (index < 0 || index > list.size()) {
+      throw new IndexOutOfBoundsException("Index: " + index + ", Size: " + list.size());
+    }
+  }
+
+  @Before(of = List.class, methods = "subList")
+  static void checkRange(List<?> list, int from, int to) {
     if (from < 0 || to > list.size()) {
       throw new IndexOutOfBoundsException(from < 0 ? "fromIndex = " + from : "toIndex = " + to);
     }
     if (from > to) {
       throw new IllegalArgumentException("fromIndex(" + from + ") > toIndex(" + to + ")");
     }
-    return list.subList(from, to);
   }
 
-  @Of(Iterable.class)
-  static Iterator<?> iterator(Iterable<?> elements) {
-    return elements instanceof List<?> list ? new Cursor(list) : elements.iterator();
+  /**
+   * Throws for an unmodifiable collection even if the call would change nothing. Checks run in the
+   * order of their names, so this one precedes the checks of an index, as in the JDK.
+   */
+  @Before(
+      of = {Collection.class, Map.class},
+      methods =
+          "add|addAll|set|put\\w*|remove(All|If)?|retainAll|replace\\w*|compute\\w*|merge|clear|sort")
+  static void checkChangeable(Object collection) {
+    if (isImmutable(collection) || collection.getClass().getName().startsWith(UNMODIFIABLE)) {
+      throw new UnsupportedOperationException();
+    }
   }
 
-  @Of(Iterable.class)
+  @Before(of = Collections.class, methods = "sort")
+  static void checkSortable(List<?> list) {
+    checkChangeable(list);
+  }
+
+  /** Throws if a collection from {@code of} or {@code copyOf} is asked for null. */
+  @Before(
+      of = {Collection.class, Map.class},
+      methods = "contains(Key|Value)?|get|getOrDefault|indexOf|lastIndexOf")
+  static void checkWanted(Object collection, @Nullable Object wanted) {
+    if (wanted == null && isImmutable(collection)) {
+      throw new NullPointerException();
+    }
+  }
+
+  private static boolean isImmutable(Object collection) {
+    return collection == List.of()
+        || collection == Set.of()
+        || collection == Map.of()
+        || collection.getClass().getName().startsWith(IMMUTABLE);
+  }
+
+  @Before(of = Map.class, methods = "merge")
+  static void checkValue(Map<?, ?> map, @Nullable Object key, @Nullable Object value) {
+    LanguageCorrections.checkNotNull(value);
+  }
+
+  @Before(of = Collections.class, methods = "swap")
+  static void checkIndexes(List<?> list, int first, int second) {
+    checkIndex(list, first);
+    checkIndex(list, second);
+  }
+
+  @Before(of = List.class, methods = "of\\(Ljava/lang/Object;\\).*")
+  static void checkElement(@Nullable Object element) {
+    LanguageCorrections.checkNotNull(element);
+  }
+
+  @Before(of = Collections.class, methods = "max|min")
+  static void checkNotEmpty(Collection<?> values) {
+    if (values.isEmpty()) {
+      throw new NoSuchElementException();
+    }
+  }
+
+  @Before(of = ArrayList.class, methods = "<init>")
+  static void checkCapacity(int capacity) {
+    if (capacity < 0) {
+      throw new IllegalArgumentException("Illegal Capacity: " + capacity);
+    }
+  }
+
+  /** Copies the source first, because TeaVM fails if a list is added to itself. */
+  @Replaces(Collection.class)
+  static boolean addAll(Collection<Object> target, Collection<Object> source) {
+    return target.addAll(target == source ? new ArrayList<>(source) : source);
+  }
+
+  /** Returns a list that, unlike {@code List.of()}, accepts a call that changes nothing. */
+  @Replaces(Collections.class)
+  static List<Object> emptyList() {
+    return Arrays.asList(new Object[0]);
+  }
+
+  /** Returns a set that, unlike {@code Set.of()}, accepts a call that changes nothing. */
+  @Replaces(Collections.class)
+  static Set<Object> emptySet() {
+    return new HashMap<>().keySet();
+  }
+
+  /** Returns a map that, unlike {@code Map.of()}, accepts a call that changes nothing. */
+  @Replaces(Collections.class)
+  static Map<Object, Object> emptyMap() {
+    return new AbstractMap<>() {
+      @Override
+      public Set<Entry<Object, Object>> entrySet() {
+        return new HashMap<>().entrySet();
+      }
+    };
+  }
+
+  @Replaces(Collections.class)
+  static List<Object> singletonList(Object element) {
+    return Collections.unmodifiableList(new ArrayList<>(Collections.singletonList(element)));
+  }
+
+  @Replaces(Collections.class)
+  static Set<Object> singleton(Object element) {
+    return Collections.unmodifiableSet(new HashSet<>(Collections.singleton(element)));
+  }
+
+  @Replaces(Iterable.class)
+  static Iterator<?> iterator(Iterable<Object> elements) {
+    return elements instanceof List<Object> list ? new Cursor(list, 0) : elements.iterator();
+  }
+
+  @Replaces(List.class)
+  static ListIterator<?> listIterator(List<Object> list) {
+    return new Cursor(list, 0);
+  }
+
+  @Replaces(List.class)
+  static ListIterator<?> listIterator(List<Object> list, int index) {
+    return new Cursor(list, index);
+  }
+
+  @Replaces(Iterable.class)
   static void forEach(Iterable<Object> elements, Consumer<Object> action) {
     if (elements instanceof List<Object> list) {
-      new Cursor(list).forEachRemaining(action);
+      new Cursor(list, 0).forEachRemaining(action);
     } else {
       elements.forEach(action);
     }
   }
 
-  /** Ends at the list's current size, so it notices the same changes as the JDK's iterator. */
-  private static final class Cursor implements Iterator<Object> {
-    private final List<?> list;
-    private final ListIterator<?> position;
+  /**
+   * An iterator that ends at the list's current size, so it notices the same changes as the JDK's.
+   * It takes a new iterator from TeaVM after each change, because the old one loses its place.
+   */
+  private static final class Cursor implements ListIterator<Object> {
+    private final List<Object> list;
+    private ListIterator<Object> position;
 
-    Cursor(List<?> list) {
+    Cursor(List<Object> list, int index) {
       this.list = list;
-      position = list.listIterator();
+      position = list.listIterator(index);
     }
 
     @Override
@@ -100,70 +213,41 @@ final class CollectionCorrections {
     }
 
     @Override
+    public int nextIndex() {
+      return position.nextIndex();
+    }
+
+    @Override
+    public boolean hasPrevious() {
+      return position.hasPrevious();
+    }
+
+    @Override
+    public Object previous() {
+      return position.previous();
+    }
+
+    @Override
+    public int previousIndex() {
+      return position.previousIndex();
+    }
+
+    @Override
+    public void set(Object element) {
+      position.set(element);
+    }
+
+    @Override
+    public void add(Object element) {
+      int index = position.nextIndex();
+      position.add(element);
+      position = list.listIterator(index + 1);
+    }
+
+    @Override
     public void remove() {
       position.remove();
+      position = list.listIterator(position.nextIndex());
     }
-  }
-
-  @Of(Collection.class)
-  static boolean contains(Collection<?> collection, @Nullable Object element) {
-    refuseNull(collection, element);
-    return collection.contains(element);
-  }
-
-  @Of(Map.class)
-  static boolean containsKey(Map<?, ?> map, @Nullable Object key) {
-    refuseNull(map, key);
-    return map.containsKey(key);
-  }
-
-  @Of(Map.class)
-  static @Nullable Object get(Map<?, ?> map, @Nullable Object key) {
-    refuseNull(map, key);
-    return map.get(key);
-  }
-
-  /** Throws if a collection from {@code of} or {@code copyOf} is asked for null. */
-  private static void refuseNull(Object collection, @Nullable Object wanted) {
-    if (wanted == null && collection.getClass().getName().startsWith(IMMUTABLE)) {
-      throw new NullPointerException();
-    }
-  }
-
-  @Of(Collections.class)
-  static List<Object> singletonList(Object element) {
-    return Collections.unmodifiableList(new ArrayList<>(Collections.singletonList(element)));
-  }
-
-  @Of(Collections.class)
-  static Set<Object> singleton(Object element) {
-    return Collections.unmodifiableSet(new HashSet<>(Collections.singleton(element)));
-  }
-
-  @Of(Collections.class)
-  static Comparable<Object> max(Collection<Comparable<Object>> values) {
-    return Collections.max(notEmpty(values));
-  }
-
-  @Of(Collections.class)
-  static Object max(Collection<Object> values, Comparator<Object> order) {
-    return Collections.max(notEmpty(values), order);
-  }
-
-  @Of(Collections.class)
-  static Comparable<Object> min(Collection<Comparable<Object>> values) {
-    return Collections.min(notEmpty(values));
-  }
-
-  @Of(Collections.class)
-  static Object min(Collection<Object> values, Comparator<Object> order) {
-    return Collections.min(notEmpty(values), order);
-  }
-
-  private static <T> Collection<T> notEmpty(Collection<T> values) {
-    if (values.isEmpty()) {
-      throw new NoSuchElementException();
-    }
-    return values;
   }
 }

@@ -1,154 +1,108 @@
 package io.raftlessons.site.bridge;
 
-import io.raftlessons.site.interpreter.Arithmetic;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.objectweb.asm.Type;
 
 /**
- * Methods that the student's code calls in place of those of TeaVM's library, whose results differ
- * from the JDK's. The course's own code does not depend on these differences, and stays fast
- * without the checks. A correction has the name of the method, and takes the receiver as its first
- * argument.
+ * Finds the static methods that correct a student's call of TeaVM's library, where that library
+ * differs from the JDK. The course's own code does not depend on these differences, and stays fast
+ * without the checks. Each such method takes the receiver of the call as its first argument.
  */
 final class Corrections {
-  /** Names the topmost class that declares the corrected method. */
+  /** Marks a method that runs in place of the library's method with its name and parameters. */
   @Retention(RetentionPolicy.RUNTIME)
-  @interface Of {
+  @interface Replaces {
+    /** Returns the topmost class that declares the replaced method. */
     Class<?> value();
   }
 
+  /**
+   * Marks a check that runs before some methods of the library, and throws as the JDK would. The
+   * check receives the first arguments of a call, and is left out if their types do not fit.
+   * Several checks of one call run in the order of their names.
+   */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Before {
+    /** Returns the classes whose methods are checked. Their subclasses are included. */
+    Class<?>[] of();
+
+    /** Returns a regular expression for a method's name, or for its name and its descriptor. */
+    String methods();
+  }
+
+  private static final List<Method> ALL =
+      Stream.of(
+              ArrayCorrections.class,
+              CollectionCorrections.class,
+              LanguageCorrections.class,
+              StreamCorrections.class)
+          .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+          .filter(
+              method ->
+                  method.getAnnotation(Replaces.class) != null
+                      || method.getAnnotation(Before.class) != null)
+          .sorted(Comparator.comparing(Method::getName).thenComparing(Method::toString))
+          .toList();
+
   private Corrections() {}
 
-  @Of(Enum.class)
-  @SuppressWarnings("EnumOrdinal")
-  static int compareTo(Enum<?> constant, Enum<?> other) {
-    return constant.ordinal() - other.ordinal();
+  /** Returns the method that runs in place of a call. */
+  static Optional<Method> replacementOf(Call call) {
+    return ALL.stream().filter(method -> replaces(method, call)).findFirst();
   }
 
-  @Of(Enum.class)
-  static Enum<?> valueOf(Class<? extends Enum<?>> type, String name) {
-    Objects.requireNonNull(name, "Name is null");
-    for (Enum<?> constant : type.getEnumConstants()) {
-      if (constant.name().equals(name)) {
-        return constant;
+  /** Returns the checks that run before a call. */
+  static List<Method> checksOf(Call call) {
+    return ALL.stream().filter(method -> checks(method, call)).toList();
+  }
+
+  /** Returns the corrections that apply to none of these calls. */
+  static List<Method> unusedBy(List<Call> calls) {
+    List<Method> unused = new ArrayList<>(ALL);
+    for (Call call : calls) {
+      unused.removeIf(method -> replaces(method, call) || checks(method, call));
+    }
+    return unused;
+  }
+
+  private static boolean replaces(Method method, Call call) {
+    Replaces replaces = method.getAnnotation(Replaces.class);
+    return replaces != null
+        && method.getName().equals(call.name())
+        && Type.getInternalName(replaces.value()).equals(call.owner())
+        && List.of(Type.getArgumentTypes(method)).equals(call.parameters());
+  }
+
+  private static boolean checks(Method method, Call call) {
+    Before before = method.getAnnotation(Before.class);
+    if (before == null || !call.owner().startsWith("java/")) {
+      return false;
+    }
+    Class<?> owner = CallTable.load(call.owner());
+    return Stream.of(before.of()).anyMatch(type -> type.isAssignableFrom(owner))
+        && (call.name().matches(before.methods()) || call.key().matches(before.methods()))
+        && accepts(method.getParameterTypes(), call.parameters());
+  }
+
+  private static boolean accepts(Class<?>[] parameters, List<Type> arguments) {
+    for (int i = 0; i < parameters.length; i++) {
+      if (i == arguments.size() || !accepts(parameters[i], arguments.get(i))) {
+        return false;
       }
     }
-    throw new IllegalArgumentException(
-        "No enum constant " + type.getName().replace('$', '.') + "." + name);
+    return true;
   }
 
-  @Of(Math.class)
-  static int floorDiv(int x, int y) {
-    return Math.floorDiv(x, divisor(y));
-  }
-
-  @Of(Math.class)
-  static int floorMod(int x, int y) {
-    return Math.floorMod(x, divisor(y));
-  }
-
-  private static int divisor(int y) {
-    if (y == 0) {
-      throw new ArithmeticException("/ by zero");
-    }
-    return y;
-  }
-
-  @Of(Math.class)
-  static long round(double x) {
-    return Arithmetic.toLong(roundHalfUp(x));
-  }
-
-  @Of(Math.class)
-  static int round(float x) {
-    return Arithmetic.toInt(roundHalfUp(x));
-  }
-
-  private static double roundHalfUp(double x) {
-    double floor = Math.floor(x);
-    return x - floor >= 0.5 ? floor + 1 : floor;
-  }
-
-  @Of(Double.class)
-  static int intValue(Double x) {
-    return Arithmetic.toInt(x);
-  }
-
-  @Of(Double.class)
-  static long longValue(Double x) {
-    return Arithmetic.toLong(x);
-  }
-
-  @Of(Stream.class)
-  static Stream<?> skip(Stream<?> stream, long count) {
-    return stream.skip(notNegative(count));
-  }
-
-  @Of(Stream.class)
-  static Stream<?> limit(Stream<?> stream, long count) {
-    return stream.limit(notNegative(count));
-  }
-
-  @Of(IntStream.class)
-  static IntStream skip(IntStream stream, long count) {
-    return stream.skip(notNegative(count));
-  }
-
-  @Of(IntStream.class)
-  static IntStream limit(IntStream stream, long count) {
-    return stream.limit(notNegative(count));
-  }
-
-  @Of(LongStream.class)
-  static LongStream skip(LongStream stream, long count) {
-    return stream.skip(notNegative(count));
-  }
-
-  @Of(LongStream.class)
-  static LongStream limit(LongStream stream, long count) {
-    return stream.limit(notNegative(count));
-  }
-
-  private static long notNegative(long count) {
-    if (count < 0) {
-      throw new IllegalArgumentException(Long.toString(count));
-    }
-    return count;
-  }
-
-  @Of(Arrays.class)
-  static void fill(int[] array, int from, int to, int value) {
-    checkRange(array.length, from, to);
-    Arrays.fill(array, from, to, value);
-  }
-
-  @Of(Arrays.class)
-  static void sort(int[] array, int from, int to) {
-    checkRange(array.length, from, to);
-    Arrays.sort(array, from, to);
-  }
-
-  @Of(Arrays.class)
-  static void fill(long[] array, int from, int to, long value) {
-    checkRange(array.length, from, to);
-    Arrays.fill(array, from, to, value);
-  }
-
-  @Of(Arrays.class)
-  static void sort(long[] array, int from, int to) {
-    checkRange(array.length, from, to);
-    Arrays.sort(array, from, to);
-  }
-
-  private static void checkRange(int length, int from, int to) {
-    if (from <= to && (from < 0 || to > length)) {
-      throw new ArrayIndexOutOfBoundsException(
-          "Array index out of range: " + (from < 0 ? from : to));
-    }
+  private static boolean accepts(Class<?> parameter, Type argument) {
+    return argument.getSort() < Type.ARRAY
+        ? Type.getType(parameter).equals(argument)
+        : parameter.isAssignableFrom(CallTable.load(argument.getInternalName()));
   }
 }

@@ -8,9 +8,7 @@ import io.raftlessons.site.interpreter.Slots;
 import io.raftlessons.site.interpreter.StudentObject;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.Type;
@@ -40,28 +38,7 @@ final class HostWriter {
   /** The characters in one constant. A class file allows 65,535 bytes. */
   private static final int CONSTANT_LENGTH = 60_000;
 
-  private static final Map<String, Method> CORRECTIONS = corrections();
-
   private HostWriter() {}
-
-  private static Map<String, Method> corrections() {
-    Map<String, Method> corrections = new HashMap<>();
-    List<Method> methods = new ArrayList<>(List.of(Corrections.class.getDeclaredMethods()));
-    methods.addAll(List.of(CollectionCorrections.class.getDeclaredMethods()));
-    for (Method method : methods) {
-      Corrections.Of of = method.getAnnotation(Corrections.Of.class);
-      if (of != null) {
-        String owner = Type.getInternalName(of.value());
-        List<Type> parameters = List.of(Type.getArgumentTypes(method));
-        corrections.put(keyOf(owner, method.getName(), parameters), method);
-      }
-    }
-    return corrections;
-  }
-
-  private static String keyOf(String owner, String name, List<Type> parameters) {
-    return owner + "." + name + parameters;
-  }
 
   /** Returns the internal name of the shell of a class. */
   static String shellOf(String base) {
@@ -151,6 +128,10 @@ final class HostWriter {
   }
 
   private static void run(GeneratorAdapter code, Call call) {
+    for (Method check : Corrections.checksOf(call)) {
+      loadArguments(code, call, check.getParameterCount());
+      invoke(code, check);
+    }
     Type result = call.result();
     if (result.getSort() != Type.VOID) {
       code.loadArg(Slots.holdsInt(result) ? INTS : REFS);
@@ -162,19 +143,9 @@ final class HostWriter {
     } else if (call.kind() == Call.Kind.SHELL) {
       newShell(code, call.owner());
     }
-    int slot = call.skippedSlots();
-    for (Type parameter : call.parameters()) {
-      load(code, parameter, slot);
-      slot += parameter.getSize();
-    }
-    Method correction = CORRECTIONS.get(keyOf(call.owner(), call.name(), call.parameters()));
-    if (correction == null) {
-      invoke(code, call);
-    } else {
-      String owner = Type.getInternalName(correction.getDeclaringClass());
-      String descriptor = Type.getMethodDescriptor(correction);
-      code.visitMethodInsn(INVOKESTATIC, owner, call.name(), descriptor, false);
-    }
+    loadArguments(code, call, call.parameters().size());
+    Corrections.replacementOf(call)
+        .ifPresentOrElse(method -> invoke(code, method), () -> invoke(code, call));
     if (Slots.holdsInt(result)) {
       code.arrayStore(Type.INT_TYPE);
     } else if (result.getSort() != Type.VOID) {
@@ -194,6 +165,15 @@ final class HostWriter {
     code.dup();
   }
 
+  /** Pushes the first {@code count} arguments of a call. */
+  private static void loadArguments(GeneratorAdapter code, Call call, int count) {
+    int slot = call.skippedSlots();
+    for (Type parameter : call.parameters().subList(0, count)) {
+      load(code, parameter, slot);
+      slot += parameter.getSize();
+    }
+  }
+
   private static void load(GeneratorAdapter code, Type type, int slot) {
     code.loadArg(Slots.holdsInt(type) ? INTS : REFS);
     code.loadArg(AT);
@@ -207,6 +187,12 @@ final class HostWriter {
       code.arrayLoad(OBJECT);
       Bytecode.fromRef(code, type);
     }
+  }
+
+  private static void invoke(GeneratorAdapter code, Method correction) {
+    String owner = Type.getInternalName(correction.getDeclaringClass());
+    String descriptor = Type.getMethodDescriptor(correction);
+    code.visitMethodInsn(INVOKESTATIC, owner, correction.getName(), descriptor, false);
   }
 
   private static void invoke(GeneratorAdapter code, Call call) {

@@ -306,6 +306,9 @@ final class Decoder {
     if (node.name.equals("<init>")) {
       // The constructor has put the shell in place of the unbuilt object.
       if (call.subject.isUnbuilt()) {
+        if (linker.isException(node.owner)) {
+          emit(Op.FILL_TRACE).a = call.to;
+        }
         stack.replace(call.subject, call.to);
       } else {
         move(Kind.REF, call.to, 0);

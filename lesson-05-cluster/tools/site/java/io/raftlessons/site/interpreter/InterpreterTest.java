@@ -59,6 +59,23 @@ class InterpreterTest {
   }
 
   @Test
+  void exceptionHasTheFramesOfItsCreationAndNotOfItsThrow() throws NoSuchMethodException {
+    Runnable task =
+        (Runnable)
+            load("""
+                class Task implements Runnable {
+                  static class Stale extends RuntimeException {}
+                  public void run() { throw stale(); }
+                  Stale stale() { return new Stale(); }
+                }
+                """)
+                .create("a.Task", "()V");
+
+    assertThat(Arrays.stream(catchThrowable(task::run).getStackTrace()).map(Object::toString))
+        .containsExactly("a.Task.stale(Task.java:4)", "a.Task.run(Task.java:3)");
+  }
+
+  @Test
   void eachTurnEndsAnEndlessLoopAndLeavesNoFrames() throws NoSuchMethodException {
     List<Integer> turns = new ArrayList<>();
     Interpreter interpreter =

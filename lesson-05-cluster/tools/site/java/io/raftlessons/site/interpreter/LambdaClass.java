@@ -151,6 +151,10 @@ final class LambdaClass {
     } else if (isPrimitive(to)) {
       Type primitive = unboxed(from, to);
       String wrapper = DynamicCalls.wrapper(primitive).getInternalName();
+      // A generic method returns Object. In mapToLong(map::get), that object may be an Integer.
+      if (!wrapper.equals(from.getInternalName()) && primitive.getSort() > Type.CHAR) {
+        wrapper = "java/lang/Number";
+      }
       code.visitTypeInsn(CHECKCAST, wrapper);
       code.visitMethodInsn(
           INVOKEVIRTUAL, wrapper, primitive.getClassName() + "Value", "()" + primitive, false);

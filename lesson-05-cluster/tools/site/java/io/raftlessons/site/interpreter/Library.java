@@ -107,7 +107,8 @@ public final class Library {
     return entry(parent).notForwarded.contains(key);
   }
 
-  private boolean inherits(String type, String ancestor) {
+  /** Returns whether a class is a subtype of another one, or is that class itself. */
+  boolean inherits(String type, String ancestor) {
     for (String parent : entry(type).parents) {
       if (inherits(parent, ancestor)) {
         return true;

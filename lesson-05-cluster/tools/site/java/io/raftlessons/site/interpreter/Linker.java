@@ -256,6 +256,12 @@ final class Linker {
     }
   }
 
+  /** Returns whether the class with an internal name extends {@link Throwable}. */
+  boolean isException(String name) {
+    StudentClass own = studentClass(name);
+    return library.inherits(own == null ? name : own.base, "java/lang/Throwable");
+  }
+
   /** Returns the number of a call that a class has or inherits from the library. */
   int find(String owner, String key) {
     StudentClass own = studentClass(owner);

@@ -100,7 +100,7 @@ final class Machine {
       Throwable translated = Failures.translate(failure);
       StackTraceElement[] known = translated.getStackTrace();
       Linker linker = Objects.requireNonNull(current).method.owner.linker;
-      // An exception that is thrown again keeps the frames of its first throw.
+      // An exception keeps the frames of its creation or first throw in the student's code.
       if (known.length == 0
           || linker.studentClass(known[0].getClassName().replace('.', '/')) == null) {
         translated.setStackTrace(stack());
@@ -261,6 +261,7 @@ final class Machine {
       case Op.NEW_ARRAY -> refs[frame + in.to] = ArrayAccess.create(in.type, ints, a, in.number);
       case Op.CHECK_NOT_NULL -> notNull(refs[a], in);
       case Op.THROW -> throw Failures.raise((Throwable) notNull(refs[a], in));
+      case Op.FILL_TRACE -> ((Throwable) refs[a]).setStackTrace(stack());
       case Op.UNSUPPORTED -> throw (Unsupported) in.constant;
       default -> throw new IllegalStateException("unknown operation " + in.op);
     }

@@ -56,6 +56,7 @@ final class Op {
   static final int CHECK_NOT_NULL = 41; // a
   static final int THROW = 42; // a
   static final int UNSUPPORTED = 43; // throws "constant"
+  static final int FILL_TRACE = 44; // gives the new exception a the running frames
 
   private Op() {}
 }

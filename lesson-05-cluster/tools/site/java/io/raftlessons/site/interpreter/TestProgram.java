@@ -29,7 +29,11 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
           "values",
           "library",
           "collections",
-          "streams");
+          "streams",
+          "language",
+          "hashing",
+          "views",
+          "formats");
 
   /** The number of random programs. {@code -Dinterpreter.seeds=1000} tries more of them. */
   private static final int SEEDS = Integer.getInteger("interpreter.seeds", 25);
