@@ -34,6 +34,7 @@ public final class LessonProgram {
           "io.raftlessons.course.exercise.StudentClasses#addTo",
           "io.raftlessons.runtime.ThreadEventLoop#close",
           "io.raftlessons.runtime.ThreadEventLoop#wake",
+          "io.raftlessons.snapshots.OwnedResources#closeSoon",
           "org.assertj.core.configuration.Configuration#applyAndDisplay",
           "org.assertj.core.internal.Failures#threadDumpDescription",
           "org.objectweb.asm.ClassWriter#getCommonSuperClass");

@@ -87,6 +87,17 @@ public final class CompletableFuture<T> implements Future<T> {
     return handle((result, reason) -> action.apply(join()));
   }
 
+  public <U> CompletableFuture<U> thenCompose(Function<? super T, CompletableFuture<U>> action) {
+    CompletableFuture<U> next = new CompletableFuture<>();
+    then(
+        next,
+        () -> {
+          CompletableFuture<U> inner = action.apply(join());
+          inner.then(next, () -> next.complete(inner.join()));
+        });
+    return next;
+  }
+
   public CompletableFuture<Void> thenRun(Runnable action) {
     return thenApply(
         result -> {
