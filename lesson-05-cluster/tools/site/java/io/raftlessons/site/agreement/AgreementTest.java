@@ -66,7 +66,7 @@ class AgreementTest {
         Verdict expected = Verdict.parse(jvm.result(i), !emptyPage);
         Verdict actual = Verdict.parse(results.get(i).json(), !emptyPage);
         print(submission, expected, actual, results.get(i).nanos());
-        if (actual.hasOwnWords()) {
+        if (actual.failsInCourseCode()) {
           compare(softly, submission, expected.withoutMessages(), actual.withoutMessages());
         } else {
           compare(softly, submission, expected, actual);
@@ -104,7 +104,7 @@ class AgreementTest {
         jvm.summary(),
         browser.summary(),
         "%.1f s".formatted(nanos / 1e9),
-        jvm.equals(browser) ? "equal" : browser.hasOwnWords() ? "other words" : "DIFFERENT");
+        jvm.equals(browser) ? "equal" : browser.failsInCourseCode() ? "other words" : "DIFFERENT");
   }
 
   private static void compare(

@@ -65,7 +65,7 @@ public final class StudentFiles {
     return files;
   }
 
-  /** Returns what follows {@code return} in an empty method. */
+  /** Returns the default value that an empty method returns, as source text. */
   private static String nothing(String declaration, String name) {
     return switch (declaration.replaceFirst("(?s).* (\\S+) " + name + "\\(.*", "$1")) {
       case "void" -> "";

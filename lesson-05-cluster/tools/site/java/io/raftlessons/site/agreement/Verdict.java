@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The result of a grading, without what depends on the speed of the machine.
+ * The result of a grading, without the durations, which depend on the machine.
  *
  * @param report the lines that {@code ./lab} prints
  * @param red each failed test with its message. The report has room for only a few of them
@@ -43,9 +43,9 @@ record Verdict(boolean passed, List<String> report, List<String> red) {
 
   /**
    * Returns whether an exception in the course's code, and not in the student's, has failed a test.
-   * The browser has its own words for a null there, and TeaVM's library gives no message.
+   * The message of such an exception differs between the browser and the JVM.
    */
-  boolean hasOwnWords() {
+  boolean failsInCourseCode() {
     return red.stream()
         .anyMatch(
             test -> test.contains(NullFailures.MESSAGE) || BARE_EXCEPTION.matcher(test).find());

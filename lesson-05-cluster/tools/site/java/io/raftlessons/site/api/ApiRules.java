@@ -73,7 +73,7 @@ final class ApiRules {
     return annotations;
   }
 
-  /** Returns whether no line excludes a member of a class, which is given by its internal name. */
+  /** Returns whether the rules allow a member. The owner is an internal name. */
   boolean allows(String owner, String name, String descriptor) {
     String type = owner.replace('/', '.');
     return filters.stream().noneMatch(filter -> filter.refuses(type, name, descriptor));

@@ -106,7 +106,7 @@ public final class Completions {
 
   /**
    * Returns whether an offered ancestor has the same method. The ancestor's Javadoc says what the
-   * method must do, whereas that of a reference would give the solution away.
+   * method must do, whereas the Javadoc of a reference class would give the solution away.
    */
   private static boolean isRepeated(Member member, List<Member> all) {
     if (!member.descriptor().startsWith("(") || member.name().equals("<init>")) {
@@ -170,7 +170,7 @@ public final class Completions {
     return json;
   }
 
-  /** Returns the nearest offered ancestors. {@code Object} is the last one, if it is among them. */
+  /** Returns the nearest offered ancestors. {@code Object} comes last if it is one of them. */
   private List<TypeMirror> parents(TypeMirror type) {
     Map<String, TypeMirror> parents = new LinkedHashMap<>();
     for (TypeMirror parent : types.directSupertypes(type)) {

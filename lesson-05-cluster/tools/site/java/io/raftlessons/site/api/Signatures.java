@@ -29,11 +29,11 @@ import org.objectweb.asm.tree.ClassNode;
  * are marked in the same way, and have no members unless an offered class inherits them.
  *
  * <p>The file begins with the names of further packages that only {@code ./lab} has, as one string
- * with blanks between them. For each class follow its name, whether it is offered, the length of
- * its class file, and the class file. {@link DataOutputStream} defines the encoding.
+ * with blanks between them. One record per class follows: its name, whether it is offered, the
+ * length of its class file, and the class file. {@link DataOutputStream} defines the encoding.
  */
 final class Signatures {
-  /** The libraries of the lessons, of which the browser has little or nothing. */
+  /** The packages of the lessons' libraries, which a student cannot use in the browser. */
   private static final List<String> LIBRARIES = List.of("com.google.protobuf", "org.slf4j");
 
   private final Set<String> offered = new HashSet<>();
@@ -57,7 +57,7 @@ final class Signatures {
         runnable.add(key(parent, member));
       }
     }
-    // The compiler derives the method of arrays from this one.
+    // The compiler derives clone() of arrays from Object.clone.
     runnable.add("java/lang/Object.clone()");
     offered.forEach(this::add);
     existing.forEach(this::add);
@@ -102,7 +102,7 @@ final class Signatures {
     for (Declaration each : Declaration.allOf(type.name)) {
       Member member = each.member();
       boolean runs = annotation || runnable.contains(key(type.name, member));
-      // Without the override, a call finds the method of Object, which runs.
+      // If the override is left out, a call links to Object's method, which is offered.
       if ((!whole && !each.is(ACC_PUBLIC | ACC_PROTECTED)) || (!runs && each.isMethodOfObject())) {
         continue;
       }

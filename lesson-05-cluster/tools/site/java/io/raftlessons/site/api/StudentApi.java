@@ -48,7 +48,7 @@ public final class StudentApi {
           "io/raftlessons/(core|election|replication|emptypage|membership|snapshots|wire)/[^/]+"
               + "|com/google/protobuf/ByteString");
 
-  /** Matches the classes that create the reference's parts, and helpers of generated code. */
+  /** Matches the factories of the reference classes, and the helpers of generated code. */
   private static final Pattern INTERNAL =
       Pattern.compile(".*(\\$Setup|\\$Factory|OrBuilder|\\$\\d+)");
 
@@ -118,7 +118,7 @@ public final class StudentApi {
     return new StudentApi(List.of("io/raftlessons/emptypage/RaftServer"), List.of(), List.of());
   }
 
-  /** Returns only the part of the JDK. */
+  /** Returns the offered classes of the JDK, without any class of the course. */
   public static StudentApi ofJdk() {
     return new StudentApi(List.of(), List.of(), List.of());
   }

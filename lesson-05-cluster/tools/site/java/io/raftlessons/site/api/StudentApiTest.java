@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests what is offered. {@code StudentCompilerTest} tests the signatures. */
+/**
+ * Tests which classes and members are offered. {@code StudentCompilerTest} tests the signatures.
+ */
 class StudentApiTest {
   private static final StudentApi JDK = StudentApi.ofJdk();
 
@@ -32,7 +34,7 @@ class StudentApiTest {
   }
 
   @Test
-  void offersNoMemberThatOnlyLaterJdksOrOnlyTheJdkHave() {
+  void offersNoMemberThatJava17OrTeaVmLacks() {
     assertThat(names(JDK)).contains("List.get").doesNotContain("List.getFirst", "Math.fma");
   }
 

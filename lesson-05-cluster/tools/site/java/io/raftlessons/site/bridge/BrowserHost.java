@@ -16,7 +16,8 @@ import org.teavm.jso.JSObject;
 import org.teavm.jso.impl.JSWrapper;
 
 /**
- * The host in a browser. {@link HostWriter} generates its subclass.
+ * Connects the interpreter with the library in a browser. {@link HostWriter} generates the subclass
+ * that contains the calls.
  *
  * <p>This class depends on how TeaVM represents classes. A class is a JavaScript function with
  * metadata, an object names its class in the property {@code constructor}, and an array names the
@@ -29,7 +30,7 @@ abstract class BrowserHost implements Host {
 
   private static @Nullable Library library;
 
-  /** Returns a Java array. */
+  /** Supplies the constants of an enum, as a Java array, to JavaScript. */
   @JSFunctor
   private interface Constants extends JSObject {
     JSObject get();
@@ -71,7 +72,11 @@ abstract class BrowserHost implements Host {
     setClass(JSWrapper.directJavaToJs(shell), JSWrapper.directJavaToJs(fields.type().emptyArray()));
   }
 
-  /** Takes each class as an array of it, and writes the new {@link Class} into {@code result}. */
+  /**
+   * Creates a {@link Class}, and stores it in {@code result[0]}. The caller passes each parent as
+   * an empty array of that type, because TeaVM's arrays expose the JavaScript class of their
+   * elements.
+   */
   @JSBody(
       params = {"name", "simpleName", "modifiers", "parent", "interfaces", "constants", "result"},
       script =

@@ -6,7 +6,7 @@ import org.objectweb.asm.commons.GeneratorAdapter;
 import org.objectweb.asm.commons.Method;
 import org.objectweb.asm.tree.ClassNode;
 
-/** Steps that the writers of this package share. */
+/** Generates the pieces of bytecode that several writers of this package need. */
 final class Bytecode {
   private Bytecode() {}
 
@@ -15,7 +15,7 @@ final class Bytecode {
         type.visitMethod(access, name, descriptor, null, null), access, name, descriptor);
   }
 
-  /** Converts the content of a slot for references, which is on the stack, to its type. */
+  /** Casts or unboxes the reference on the stack, which was read from a slot, to its type. */
   static void fromRef(GeneratorAdapter code, Type type) {
     switch (type.getSort()) {
       case Type.LONG -> unbox(code, Long.class, type);
@@ -25,7 +25,7 @@ final class Bytecode {
     }
   }
 
-  /** Names the final wrapper class and not {@code Number}, so that TeaVM can inline the call. */
+  /** Unboxes through the final wrapper class, not {@code Number}, so that TeaVM can inline it. */
   private static void unbox(GeneratorAdapter code, Class<?> wrapper, Type primitive) {
     code.checkCast(Type.getType(wrapper));
     code.invokeVirtual(

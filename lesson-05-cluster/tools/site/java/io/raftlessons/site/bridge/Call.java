@@ -7,10 +7,10 @@ import java.util.List;
 import org.objectweb.asm.Type;
 
 /**
- * Something that the student's code may do with the library.
+ * One use of the library by the student's code: a call, a field access or a class literal.
  *
  * @param owner the internal name of the class
- * @param descriptor that of the method or of the field, or empty for a class literal
+ * @param descriptor the descriptor of the method or the field; empty for a class literal
  */
 record Call(Kind kind, String owner, String name, String descriptor) {
   enum Kind {

@@ -23,7 +23,8 @@ import org.objectweb.asm.Type;
 final class CallTable {
   /**
    * The classes whose subclasses may implement any offered interface. Their shells have the methods
-   * of all these interfaces, and the class of each object says which of them count.
+   * of all offered interfaces. The student's class decides which of these interfaces an object
+   * implements.
    */
   private static final Set<Class<?>> OPEN_TO_INTERFACES =
       Set.of(Object.class, Record.class, Enum.class);
@@ -111,7 +112,7 @@ final class CallTable {
       interfacesFor(type).forEach(each -> line(Library.INTERFACE, Type.getInternalName(each)));
     }
     for (String key : ShellWriter.overridable(type, List.of()).keySet()) {
-      // The library never calls these two.
+      // The library never calls clone or finalize, so a student may override them.
       if (!offers(type, key) && !key.startsWith("clone()") && !key.equals("finalize()V")) {
         line(Library.NOT_FORWARDED, key);
       }
@@ -134,7 +135,7 @@ final class CallTable {
         switch (kind) {
           case CONSTRUCTOR ->
               Modifier.isAbstract(type.getModifiers()) || (ofJdk && !isPublic(member));
-          // The call of the overridden method does the same. This halves the generated code.
+          // A virtual call of the overridden method reaches this one too, which halves the code.
           // The methods of a final class stay, because a direct call is faster.
           case VIRTUAL ->
               ofJdk

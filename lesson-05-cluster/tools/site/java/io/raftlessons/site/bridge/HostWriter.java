@@ -32,10 +32,13 @@ final class HostWriter {
   private static final int REFS = 2;
   private static final int AT = 3;
 
-  /** A method has 2 to this power of calls. Browsers do not optimize a very long function. */
+  /**
+   * The base-2 logarithm of the number of calls in one generated method. Browsers do not optimize a
+   * very long function.
+   */
   private static final int GROUP_BITS = 5;
 
-  /** The characters in one constant. A class file allows 65,535 bytes. */
+  /** The number of characters in one string constant. A class file allows 65,535 bytes. */
   private static final int CONSTANT_LENGTH = 60_000;
 
   private HostWriter() {}
@@ -154,7 +157,10 @@ final class HostWriter {
     }
   }
 
-  /** Pushes a new shell twice. It has its class before the constructor of its base class runs. */
+  /**
+   * Allocates a shell, and leaves two references to it on the stack. The shell receives the
+   * student's class first, because the constructor of its base class may ask for that class.
+   */
   private static void newShell(GeneratorAdapter code, String base) {
     Type fields = Type.getType(StudentObject.class);
     code.visitTypeInsn(NEW, shellOf(base));

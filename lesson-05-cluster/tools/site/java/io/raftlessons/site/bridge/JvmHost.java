@@ -21,9 +21,10 @@ import org.objectweb.asm.commons.Method;
 import org.objectweb.asm.tree.ClassNode;
 
 /**
- * The host on a JVM, on which tests find the interpreter's bugs without a build of TeaVM. It calls
- * the library through method handles, and defines a shell of its own for each student's class.
- * Unlike in a browser, such a shell cannot override a package-private method.
+ * Connects the interpreter with the library on a JVM, so that tests can find the interpreter's bugs
+ * without a build of TeaVM. This host calls the library through method handles, and defines a shell
+ * of its own for each student's class. Unlike in a browser, such a shell cannot override a
+ * package-private method.
  */
 final class JvmHost extends ClassLoader implements Host {
   /** Creates hosts that share the calls of one API. */
@@ -154,7 +155,7 @@ final class JvmHost extends ClassLoader implements Host {
             ? emptyInterface(name, type)
             : shared.shells.write(name, type.superclass(), type.interfaces());
     if (name.contains("$")) {
-      // As a local class, it has a simple name without needing its enclosing class.
+      // The JVM finds the simple name of a local class without loading the enclosing class.
       node.visitOuterClass("java/lang/Object", null, null);
       String simpleName = type.simpleName();
       node.visitInnerClass(name, null, simpleName.isEmpty() ? null : simpleName, node.access);

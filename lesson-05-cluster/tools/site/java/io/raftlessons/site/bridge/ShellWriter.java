@@ -43,13 +43,13 @@ final class ShellWriter {
     this.table = table;
   }
 
-  /** Returns the descriptor of a shell's constructor for that of its base class. */
+  /** Returns the descriptor of the shell's constructor that calls a base constructor. */
   static String constructorFor(String descriptor) {
     return "(" + FIELDS + descriptor.substring(1);
   }
 
   /**
-   * Returns a shell.
+   * Returns the bytecode of a shell that extends a class and implements some interfaces.
    *
    * @param parent a class of the library, or another shell
    */
@@ -76,7 +76,7 @@ final class ShellWriter {
     return shell;
   }
 
-  /** Returns the interfaces and their ancestors, each before those that it extends. */
+  /** Returns the interfaces and their ancestors. An interface precedes its ancestors. */
   private static List<Class<?>> withSuperinterfaces(List<Class<?>> interfaces) {
     return interfaces.stream()
         .flatMap(each -> CallTable.withAncestors(each).stream())
@@ -129,7 +129,7 @@ final class ShellWriter {
   }
 
   /**
-   * Adds a constructor that calls one of the superclass.
+   * Adds a constructor that passes its arguments to a constructor of the superclass.
    *
    * @param ownsFields whether the superclass belongs to the library
    */
@@ -137,7 +137,7 @@ final class ShellWriter {
     String descriptor = ownsFields ? constructorFor(inherited) : inherited;
     GeneratorAdapter code = Bytecode.addMethod(shell, ACC_PUBLIC, "<init>", descriptor);
     if (ownsFields) {
-      // This comes first, because the constructor of the superclass may call a student's method.
+      // The field is set first, because the superclass's constructor may call a student's method.
       code.loadThis();
       code.loadArg(0);
       code.putField(Type.getObjectType(shell.name), GETTER, FIELDS);

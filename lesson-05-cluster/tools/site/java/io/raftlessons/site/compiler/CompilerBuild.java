@@ -10,7 +10,7 @@ import java.util.List;
 public final class CompilerBuild {
   private static final String ECJ = "org.eclipse.jdt.internal.compiler.";
 
-  /** Methods that never run here. All except the first need something that TeaVM lacks. */
+  /** The methods of ecj that never run in the browser, and that the build replaces by a throw. */
   private static final List<String> OMITTED =
       List.of(
           // Only ecj's own tests make it sleep. With this method, TeaVM would turn each method that

@@ -56,8 +56,9 @@ final class ErrorMessages {
   }
 
   /**
-   * Returns the name of the Java that exists but that the browser cannot run, or null if a problem
-   * is about something else. The signatures mark such classes and members as deprecated.
+   * Returns the name of the package, class or member that a problem is about, if only {@code ./lab}
+   * can run it. Returns null for any other problem. The signatures mark such classes and members as
+   * deprecated.
    */
   private @Nullable String onlyForLab(IProblem problem) {
     String[] arguments = problem.getArguments();
@@ -66,7 +67,7 @@ final class ErrorMessages {
       String name = known.otherPackageAt(text, problem.getSourceStart());
       return name == null ? null : "the package " + name;
     }
-    // A student may also mark own code as deprecated.
+    // A student's own deprecated code is not an error.
     if (arguments == null || arguments.length == 0 || !known.has(arguments[0])) {
       return null;
     }

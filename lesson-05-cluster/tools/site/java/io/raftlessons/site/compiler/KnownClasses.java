@@ -59,7 +59,7 @@ final class KnownClasses implements INameEnvironment {
     return internalName(sourceName) != null;
   }
 
-  /** Returns whether there is such a class, but the browser cannot run it. */
+  /** Returns whether a class with this source name exists, but only {@code ./lab} can run it. */
   boolean hasOnlyForLab(String sourceName) {
     String name = internalName(sourceName);
     return name != null && !offered.contains(name);
@@ -78,7 +78,7 @@ final class KnownClasses implements INameEnvironment {
     return name;
   }
 
-  /** Returns the longest name of a package that only {@code ./lab} has and that begins a text. */
+  /** Returns the longest of {@link #otherPackages} at an offset of a text, or null. */
   @Nullable String otherPackageAt(String text, int offset) {
     String found = null;
     for (String name : otherPackages) {

@@ -67,7 +67,7 @@ public final class StudentCompiler {
     return new Result(errors, errors.isEmpty() ? classes : Map.of());
   }
 
-  /** Java 17, with no warning except for those that {@link ErrorMessages} turns into errors. */
+  /** Selects Java 17, and only the warnings that {@link ErrorMessages} turns into errors. */
   private static final class Options extends CompilerOptions {
     Options() {
       complianceLevel = ClassFileConstants.JDK17;
@@ -76,7 +76,7 @@ public final class StudentCompiler {
       originalSourceLevel = ClassFileConstants.JDK17;
       targetJDK = ClassFileConstants.JDK17;
       useStringConcatFactory = false;
-      // Without this, ecj compiles "finally" to an instruction that Java 17 does not have.
+      // By default, ecj compiles "finally" to the instruction jsr, which Java 17 forbids.
       inlineJsrBytecode = true;
       // The message of a NullPointerException names the variable.
       produceDebugAttributes |= ClassFileConstants.ATTR_VARS;

@@ -110,7 +110,7 @@ class StudentCompilerTest {
         .endsWith("download your file and run it with ./lab.");
   }
 
-  /** Without this overload in the signatures, ecj would call {@code append(Object)}. */
+  /** If the signatures left out the missing overload, ecj would call {@code append(Object)}. */
   @Test
   void missingOverloadIsReportedAndNotReplacedByAnother() {
     assertThat(onlyError("new StringBuilder().append((StringBuffer) null);").message())

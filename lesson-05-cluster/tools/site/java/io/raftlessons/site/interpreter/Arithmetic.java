@@ -5,8 +5,9 @@ import static org.objectweb.asm.Opcodes.*;
 import org.objectweb.asm.Type;
 
 /**
- * The JVM's instructions from IADD to DCMPG. TeaVM's own arithmetic differs from the JVM's: it
- * divides by zero, calculates a {@code float} as a {@code double}, and does not saturate casts.
+ * Runs the JVM's instructions from IADD to DCMPG. TeaVM's own arithmetic differs from the JVM's: it
+ * does not throw on a division by zero, calculates a {@code float} as a {@code double}, and does
+ * not saturate casts.
  */
 public final class Arithmetic {
   /** The results of the conversions from I2L to I2S, as descriptors. */

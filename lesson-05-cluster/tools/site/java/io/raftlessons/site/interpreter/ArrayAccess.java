@@ -5,9 +5,9 @@ import static org.objectweb.asm.Opcodes.*;
 import java.lang.reflect.Array;
 import java.util.Objects;
 
-/** The JVM's instructions for arrays, with the checks that compiled JavaScript leaves out. */
+/** Runs the JVM's array instructions, with the checks that compiled JavaScript leaves out. */
 final class ArrayAccess {
-  /** Stands for {@code array.clone()} among the JVM's opcodes. */
+  /** The pseudo opcode for {@code array.clone()}. */
   static final int CLONE = -1;
 
   private ArrayAccess() {}

@@ -8,7 +8,7 @@ import org.objectweb.asm.tree.MethodNode;
 /** A method of the student. It is decoded when it first runs. */
 final class Code {
   /**
-   * A {@code catch} or {@code finally} for the positions from {@code from} to before {@code to}.
+   * A {@code catch} or {@code finally} that covers the positions {@code from <= position < to}.
    *
    * @param type the class of the exceptions that it catches
    */
@@ -25,7 +25,7 @@ final class Code {
 
   final List<Handler> handlers = new ArrayList<>();
 
-  /** The things in this method that the browser cannot run. The decoder adds them. */
+  /** The places in this method that the browser cannot run; empty until the method is decoded. */
   final List<Problem> problems = new ArrayList<>();
 
   private @Nullable Instruction first;

@@ -29,8 +29,9 @@ import org.objectweb.asm.tree.TryCatchBlockNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * Turns the bytecode of one method into {@link Instruction}s, block by block. It decides which
- * slots they use. The {@link Linker} completes those that name a class or a member.
+ * Turns the bytecode of one method into {@link Instruction}s, block by block. The decoder assigns
+ * the slots of the operands. The {@link Linker} completes the instructions that name a class or a
+ * member.
  */
 final class Decoder {
   private static final Type OBJECT = Type.getObjectType("java/lang/Object");
@@ -40,7 +41,7 @@ final class Decoder {
     Type.INT_TYPE, Type.LONG_TYPE, Type.FLOAT_TYPE, Type.DOUBLE_TYPE, OBJECT
   };
 
-  /** A block that a jump reaches, and that has not been decoded. */
+  /** A reachable block that waits to be decoded, with the operand stack at its start. */
   private record Block(Instruction head, List<Operand> stack) {}
 
   private final Code method;
@@ -50,7 +51,7 @@ final class Decoder {
   private final OperandStack stack;
   private final Set<LabelNode> jumpTargets = new HashSet<>();
 
-  /** The first instruction of each block, by position. It does nothing. */
+  /** The first instruction of each block, by position. Each is an {@link Op#NOTHING}. */
   private final Map<Integer, Instruction> heads = new HashMap<>();
 
   private final Deque<Block> open = new ArrayDeque<>();
@@ -59,7 +60,7 @@ final class Decoder {
   /** The index of the node that is being decoded. */
   private int position;
 
-  /** The instruction that the next one follows, or null after the end of a block. */
+  /** The latest instruction of the current block; null after the block has ended. */
   private @Nullable Instruction last;
 
   Decoder(Code method) {
@@ -111,7 +112,10 @@ final class Decoder {
     return skipIdle(first);
   }
 
-  /** Skips instructions that do nothing. Each loop contains a {@link Op#TURN}, so this ends. */
+  /**
+   * Returns the first instruction that is not a {@link Op#NOTHING}. The search ends, because each
+   * loop contains a {@link Op#TURN}.
+   */
   private static Instruction skipIdle(Instruction from) {
     Instruction instruction = from;
     while (instruction != null && instruction.op == Op.NOTHING) {

@@ -2,7 +2,7 @@ package io.raftlessons.site.interpreter;
 
 /** Makes the exceptions in the student's code look like those of a JVM. */
 final class Failures {
-  /** TeaVM reports an error of JavaScript as a RuntimeException whose message begins with this. */
+  /** The prefix of the message of a RuntimeException in which TeaVM wraps a JavaScript error. */
   private static final String JAVASCRIPT = "(JavaScript) ";
 
   private Failures() {}

@@ -2,7 +2,7 @@ package io.raftlessons.site.interpreter;
 
 /** Connects one {@link Interpreter} with the library, in a browser or on a JVM. */
 public interface Host {
-  /** Returns the numbers of the calls. */
+  /** Returns the table of the classes and calls that this host offers. */
   Library library();
 
   /**

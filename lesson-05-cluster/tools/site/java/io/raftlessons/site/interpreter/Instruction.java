@@ -26,7 +26,10 @@ final class Instruction {
   /** The class that declares the member. For a virtual call, the class of the last receiver. */
   StudentClass owner;
 
-  /** The method to call. For a virtual call, that of the last receiver, or null for the library. */
+  /**
+   * The method to call. A virtual call caches the method of its last receiver here, or null if that
+   * receiver inherits the method from the library.
+   */
   @Nullable Code callee;
 
   /** The sorted keys of a switch, and the first instruction of each case. */
@@ -34,9 +37,10 @@ final class Instruction {
 
   Instruction[] targets;
 
-  /** The class for which a type check last ran, and the result. */
+  /** The class of the last object that {@link #accepts} has checked; null before the first. */
   @Nullable Class<?> checked;
 
+  /** Whether {@link #checked} is a subtype of {@link #type}. */
   boolean matches;
 
   /** The first operand, for the message of a {@link NullPointerException}. */
@@ -44,10 +48,12 @@ final class Instruction {
 
   final Code method;
 
-  /** The JVM's instruction from which this one stems, with its index and its line. */
+  /** The bytecode instruction from which this instruction was decoded. */
   final AbstractInsnNode node;
 
+  /** The index of {@link #node} in its method. */
   final int position;
+
   final int line;
 
   Instruction(int op, Code method, AbstractInsnNode node, int position, int line) {

@@ -40,7 +40,7 @@ public final class Interpreter {
     linker = new Linker(classesByBinaryName.values(), host, machine);
   }
 
-  /** Returns all that the browser cannot run in the classes, sorted by file and line. */
+  /** Returns the places that the browser cannot run, sorted by file and line. */
   public List<Problem> problems() {
     Set<Problem> found = new LinkedHashSet<>();
     for (StudentClass type : linker.studentClasses()) {
@@ -82,7 +82,7 @@ public final class Interpreter {
   }
 
   /**
-   * Returns a new object of a student's class. It throws whatever the constructor throws.
+   * Returns a new object of a student's class. An exception of the constructor passes unchanged.
    *
    * @param arguments the arguments, with each primitive value in its own wrapper class
    * @throws NoSuchMethodException if the class is missing or abstract, or lacks the constructor
@@ -133,12 +133,12 @@ public final class Interpreter {
     return values;
   }
 
-  /** Returns the running frames of the student's code, from the innermost on. */
+  /** Returns the running frames of the student's code. The innermost frame comes first. */
   public StackTraceElement[] stack() {
     return machine.stack();
   }
 
-  /** Returns how often compiled code has called the student's code while none of it was running. */
+  /** Returns the number of outermost calls from compiled code into the student's code. */
   public int entries() {
     return machine.entries;
   }

@@ -76,7 +76,8 @@ class InterpreterTest {
   }
 
   @Test
-  void eachTurnEndsAnEndlessLoopAndLeavesNoFrames() throws NoSuchMethodException {
+  void exceptionFromTheLoopCallbackEndsAnEndlessLoopAndLeavesNoFrames()
+      throws NoSuchMethodException {
     List<Integer> turns = new ArrayList<>();
     Interpreter interpreter =
         new Interpreter(
@@ -135,7 +136,7 @@ class InterpreterTest {
   }
 
   @Test
-  void classThatNoShellFitsIsAProblemAtItsLine() {
+  void exceptionClassThatImplementsRunnableIsReportedAtItsLine() {
     Interpreter interpreter =
         load(
             """
@@ -156,7 +157,7 @@ class InterpreterTest {
   }
 
   @Test
-  void overrideThatTheLibraryWouldIgnoreIsAProblem() {
+  void overrideThatTheLibraryWouldIgnoreIsReported() {
     Interpreter interpreter =
         load(
             "class Task extends Exception { public Throwable fillInStackTrace() { return this; } }");
@@ -168,7 +169,7 @@ class InterpreterTest {
   }
 
   @Test
-  void missingMethodIsAProblemEvenInAMethodReferenceThatNeverRuns() {
+  void missingMethodIsReportedEvenInAMethodReferenceThatNeverRuns() {
     Map<String, byte[]> classes =
         new HashMap<>(
             compile(

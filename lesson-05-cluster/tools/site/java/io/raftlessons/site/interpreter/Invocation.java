@@ -42,7 +42,7 @@ public final class Invocation {
     return machine.ints[first];
   }
 
-  /** Runs a constructor, or a method with any other result. */
+  /** Runs a constructor, or a method that returns a reference or a boxed number. */
   public Object runForRef() {
     machine.run(code, first);
     return machine.refs[first];

@@ -17,30 +17,34 @@ public final class Library {
   /** The result of {@link #find} for a call that the browser lacks. */
   static final int MISSING = -1;
 
-  /** Begins a class. The following lines belong to it. */
+  /** The first character of a line that begins a class. The following lines describe that class. */
   public static final char CLASS = '=';
 
-  /** Names a parent of the class. The superclass is the first. */
+  /** The first character of a line that names a parent. The superclass comes first. */
   public static final char PARENT = '^';
 
-  /** Gives the key of a call. Calls are numbered in the order of the table, from 0. */
+  /** The first character of a line with the key of a call. Calls are numbered in order, from 0. */
   public static final char CALL = '+';
 
-  /** Names an interface that a student's subclass of the class may implement. */
+  /** The first character of a line with an interface that a student's subclass may implement. */
   public static final char INTERFACE = ':';
 
-  /** Gives the key of a method that the library would call although a student has overridden it. */
+  /**
+   * The first character of a line with the key of a method that the shell does not forward. The
+   * library would ignore a student's override of that method.
+   */
   public static final char NOT_FORWARDED = '!';
 
   /** The key of the call that returns the {@link Class}. */
   public static final String LITERAL = "class";
 
-  /** The keys of the calls that read and write a field begin with these, and end with its name. */
+  /** The prefix of the key of a call that reads a field. The field's name follows. */
   public static final String GET = "get ";
 
+  /** The prefix of the key of a call that writes a field. The field's name follows. */
   public static final String PUT = "put ";
 
-  /** The key of the call that creates a {@link Shell} is this and a constructor's descriptor. */
+  /** The prefix of the key of a call that creates a {@link Shell}. A descriptor follows. */
   public static final String SHELL = "shell ";
 
   private static final class Entry {

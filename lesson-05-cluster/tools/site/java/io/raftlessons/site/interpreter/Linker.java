@@ -136,7 +136,7 @@ final class Linker {
   /**
    * Completes an instruction that names a class, a field or a method.
    *
-   * @throws Unsupported if the library lacks it
+   * @throws Unsupported if the library lacks the class or the member
    */
   void link(Instruction instruction) {
     if (instruction.node instanceof FieldInsnNode field) {

@@ -29,7 +29,10 @@ final class Machine {
   private final Host host;
   private final Runnable eachTurn;
 
-  /** The instruction at which each frame below the running one waits. The lowest entry is null. */
+  /**
+   * The call instruction of each suspended frame, outermost first. Entry 0 is null, because
+   * compiled code has called the outermost frame.
+   */
   private final Instruction[] callers = new Instruction[MAX_DEPTH];
 
   /** The number of entries in {@link #callers}. */
@@ -41,10 +44,10 @@ final class Machine {
   /** The first slot of the running frame. */
   private int frame;
 
-  /** The exception that received a stack trace last, or null. */
+  /** The latest exception that {@link #traced} has handled; null before the first one. */
   private @Nullable Throwable lastFailure;
 
-  /** The number of calls of {@link #run} that found no frame. */
+  /** The number of calls of {@link #run} that began while no frame was running. */
   int entries;
 
   Machine(Host host, Runnable eachTurn) {
@@ -79,7 +82,7 @@ final class Machine {
     }
   }
 
-  /** Returns the running frames, from the innermost on. */
+  /** Returns the running frames. The innermost frame comes first. */
   StackTraceElement[] stack() {
     List<StackTraceElement> trace = new ArrayList<>();
     for (int level = depth; level >= 0 && trace.size() < MAX_TRACE; level--) {
@@ -133,7 +136,8 @@ final class Machine {
   }
 
   /**
-   * Returns the handler of an exception, or throws it if no frame from {@code floor} on has one.
+   * Pops frames until one has a handler for an exception, and returns that handler. Throws the
+   * exception if the frame at the depth {@code floor} has no handler either.
    */
   private Instruction unwind(Throwable failure, int floor) {
     for (Instruction at = Objects.requireNonNull(current); ; at = leave()) {
@@ -159,7 +163,8 @@ final class Machine {
     int[] ints = this.ints;
     Object[] refs = this.refs;
     int base = frame;
-    // Most accesses are to the fields of one object. The machine itself is never that object.
+    // Caches the fields of the last object, because most accesses are to the same one. The cache
+    // starts with the machine as its key, which matches neither null nor a student's object.
     Object recent = this;
     StudentObject fields = first.method.owner.statics;
     Instruction next = first;

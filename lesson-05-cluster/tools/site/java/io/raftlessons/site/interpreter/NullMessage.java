@@ -13,9 +13,9 @@ import org.objectweb.asm.tree.LocalVariableNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
-/** Words the message of a {@link NullPointerException} as the JVM does (JEP 358). */
+/** Builds the message of a {@link NullPointerException} as the JVM does (JEP 358). */
 final class NullMessage {
-  /** The arrays of the instructions from IALOAD to SALOAD, and from IASTORE to SASTORE. */
+  /** The element types of the instructions IALOAD to SALOAD, and IASTORE to SASTORE. */
   private static final List<String> ARRAYS =
       List.of("int", "long", "float", "double", "object", "byte/boolean", "char", "short");
 

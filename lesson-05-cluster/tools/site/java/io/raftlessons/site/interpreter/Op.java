@@ -15,7 +15,7 @@ final class Op {
   static final int SUBTRACT = 7;
   static final int ARITHMETIC = 8; // to = the JVM's operation "number" of a and b
 
-  // Each of these continues at "target" if its condition holds for a and b, or for a alone.
+  // A branch continues at "target" if its condition holds for a and b, or for a alone.
   static final int IF_ZERO = 9;
   static final int IF_NEGATIVE = 10;
   static final int IF_POSITIVE = 11;

@@ -10,7 +10,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
  * An entry of the JVM's operand stack, as the decoder knows it before the method runs.
  *
  * @param slot the slot that holds the value at run time
- * @param source the instruction that produced the value, or null if several may have
+ * @param source the instruction that produced the value, or null if branches have joined since
  * @param inputs the operands of the source
  */
 record Operand(Kind kind, int slot, @Nullable AbstractInsnNode source, List<Operand> inputs) {

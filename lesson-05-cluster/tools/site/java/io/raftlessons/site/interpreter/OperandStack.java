@@ -10,7 +10,8 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 /**
  * Follows the JVM's operand stack while a method is decoded. Each depth has a <em>home</em> slot in
  * the frame. A value that is loaded from a variable, or duplicated, stays where it is for as long
- * as possible, which saves about half of all instructions. To <em>settle</em> it moves it home.
+ * as possible, which saves about half of all instructions. To <em>settle</em> a value means to copy
+ * it to its home slot.
  */
 final class OperandStack {
   /** Emits an instruction that copies a slot. */
@@ -27,7 +28,7 @@ final class OperandStack {
     this.mover = mover;
   }
 
-  /** Returns the home of the next value that is pushed. */
+  /** Returns the home slot of the next value that is pushed. */
   int top() {
     return firstHome + entries.size();
   }
@@ -61,7 +62,7 @@ final class OperandStack {
     return values;
   }
 
-  /** Pops some values after moving them home, where they form the start of a callee's frame. */
+  /** Settles and pops the arguments of a call. Their home slots begin the callee's frame. */
   List<Operand> popArguments(int count) {
     int depth = entries.size();
     for (int left = count; left > 0; ) {
@@ -115,7 +116,7 @@ final class OperandStack {
     }
   }
 
-  /** Moves all values home, so that all jumps to one target leave the same state. */
+  /** Settles all values, so that all jumps to one target leave them in the same slots. */
   void settleAll() {
     for (int depth = 0; depth < entries.size(); depth++) {
       settle(depth);

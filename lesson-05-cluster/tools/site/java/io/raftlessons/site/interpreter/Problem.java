@@ -1,7 +1,7 @@
 package io.raftlessons.site.interpreter;
 
 /**
- * Something in the student's code that the browser cannot run.
+ * A place in the student's code that the browser cannot run.
  *
  * @param file the path below the source root, such as {@code io/raftlessons/emptypage/MyRaft.java}
  */

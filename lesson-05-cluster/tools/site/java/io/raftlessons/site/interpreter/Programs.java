@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Runs whole programs, so that tests can compare the interpreter in a browser with a JVM. */
 public final class Programs {
-  /** The class of a program. It implements {@code Consumer<StringBuilder>} to write its output. */
+  /** The name of a program's main class, which implements {@code Consumer<StringBuilder>}. */
   static final String MAIN = "Main";
 
   private Programs() {}

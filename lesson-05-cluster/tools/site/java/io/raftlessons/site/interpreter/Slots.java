@@ -3,9 +3,10 @@ package io.raftlessons.site.interpreter;
 import org.objectweb.asm.Type;
 
 /**
- * Says how a slot holds a value. A slot is an index into two arrays. An {@code int} and the smaller
- * types are in the array {@code ints}. All else is in {@code refs}, where {@code long}, {@code
- * float} and {@code double} are boxed: JavaScript allocates each {@code long} anyway.
+ * Reads and converts the values in slots. A slot is an index into two arrays. An {@code int} and
+ * the smaller types are in the array {@code ints}. All other values are in {@code refs}, where
+ * {@code long}, {@code float} and {@code double} are boxed: JavaScript allocates each {@code long}
+ * anyway.
  */
 public final class Slots {
   private Slots() {}
@@ -26,7 +27,7 @@ public final class Slots {
     };
   }
 
-  /** Returns the {@code int} that stands for a boxed value of a type that {@link #holdsInt}. */
+  /** Returns a boxed {@code int}, or a boxed value of a smaller type, as an {@code int}. */
   public static int toInt(Object boxed) {
     if (boxed instanceof Boolean truth) {
       return truth ? 1 : 0;

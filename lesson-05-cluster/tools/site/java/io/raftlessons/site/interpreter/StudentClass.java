@@ -55,7 +55,7 @@ public final class StudentClass {
   private @Nullable Object emptyArray;
   private final Map<String, @Nullable Code> selectedByKey = new HashMap<>();
 
-  /** The results of {@link #select} by selector. An entry counts only if it is marked as known. */
+  /** The results of {@link #select} by selector. An entry is valid if {@link #known} marks it. */
   private Code[] selected = {};
 
   private boolean[] known = {};
@@ -125,7 +125,7 @@ public final class StudentClass {
     return (node.access & ACC_INTERFACE) != 0;
   }
 
-  /** Returns whether this is an enum. The class of a constant with a body is none. */
+  /** Returns whether this class is an enum, and not the subclass for a constant with a body. */
   public boolean isEnum() {
     return (node.access & ACC_ENUM) != 0 && parent == null;
   }
@@ -157,7 +157,7 @@ public final class StudentClass {
     return hostClass;
   }
 
-  /** Returns an array of this class without elements. It is always the same one. */
+  /** Returns a shared empty array whose element type is this class. */
   public Object emptyArray() {
     if (emptyArray == null) {
       emptyArray = Array.newInstance(hostClass(), 0);
@@ -234,7 +234,7 @@ public final class StudentClass {
     return code != null && code.has(ACC_STATIC) && code.owner.isInterface();
   }
 
-  /** Does the same as {@link #select(String)}, without hashing the key for each call. */
+  /** Returns the result of {@link #select(String)} from an array, to avoid hashing the key. */
   @SuppressWarnings("NullAway") // the array holds null for a method of the library
   @Nullable Code select(int selector, String key) {
     if (selector >= known.length) {

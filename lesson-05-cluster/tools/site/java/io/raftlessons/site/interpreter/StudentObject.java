@@ -13,7 +13,7 @@ public final class StudentObject {
   final int[] ints;
   final Object[] refs;
 
-  /** The key of the method that a call of {@code super} is about to reach, or else null. */
+  /** The key of the method in a pending {@code super.method()} call; null if none is pending. */
   @Nullable String inherited;
 
   StudentObject(StudentClass type, FieldLayout layout) {

@@ -73,7 +73,7 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
     }
   }
 
-  /** Fails at the first line in which an output differs from that on the JVM. */
+  /** Fails at the first line in which an output differs from the JVM's output. */
   void assertSameAsOnJvm(String output) throws ReflectiveOperationException {
     List<String> actual = output.lines().toList();
     List<String> expected = outputOnJvm().lines().toList();

@@ -1,6 +1,6 @@
 package io.raftlessons.site.interpreter;
 
-/** Says that the browser cannot run a part of the student's code. */
+/** Thrown when the browser cannot run a part of the student's code. */
 final class Unsupported extends LinkageError {
   private static final long serialVersionUID = 1;
 

@@ -24,7 +24,7 @@ public final class BrowserLesson {
 
   private static GradeJson json = new GradeJson(List.of());
 
-  /** Whether {@link #load} has accepted the last files. */
+  /** Whether the latest call of {@link #load} found no error in the files. */
   private static boolean loaded;
 
   /** The last grading of the loaded files; null if there is none. */

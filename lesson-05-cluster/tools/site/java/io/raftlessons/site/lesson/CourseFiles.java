@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.teavm.runtime.fs.VirtualFileSystemProvider;
 import org.teavm.runtime.fs.memory.InMemoryVirtualFileSystem;
 
-/** The few files of a clone that a grading reads, in the file system that TeaVM keeps in memory. */
+/** Provides the files of a clone that a grading reads, in TeaVM's in-memory file system. */
 public final class CourseFiles {
   /**
    * The resource with the files. It holds the name of the lesson, and then the path, the length and
@@ -43,7 +43,7 @@ public final class CourseFiles {
     }
   }
 
-  /** Makes these files the only ones below a directory. */
+  /** Replaces the content of a directory by these files. */
   static void replace(Path root, String[] names, String[] texts) throws IOException {
     Files.createDirectories(root);
     for (String name : below(root).keySet()) {

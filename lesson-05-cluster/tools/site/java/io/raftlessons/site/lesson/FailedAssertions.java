@@ -4,7 +4,7 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 
 /**
- * Knows the expressions that failed assertions have checked. A JVM finds them through the stack
+ * Records the expression that each failed assertion has checked. A JVM finds them through the stack
  * trace, which compiled JavaScript lacks. So the build makes each assertion call {@link #note}.
  */
 public final class FailedAssertions {
@@ -13,7 +13,7 @@ public final class FailedAssertions {
 
   private FailedAssertions() {}
 
-  /** Returns a failure, after noting its expression unless an inner assertion has done so. */
+  /** Records a failure's expression unless an inner assertion has done so. Returns the failure. */
   public static AssertionError note(AssertionError failure, String expression) {
     EXPRESSIONS.putIfAbsent(failure, expression);
     return failure;

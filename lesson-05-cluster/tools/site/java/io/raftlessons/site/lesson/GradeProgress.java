@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the page how far a grading is. Outside of a grading, the static methods do nothing. */
+/**
+ * Reports the progress of a grading to the page. Outside of a grading, the static methods do
+ * nothing.
+ */
 public final class GradeProgress {
   /** The share of a long test in the progress bar. A short test has a share of 1. */
   private static final int LONG_TEST = 100;
@@ -25,7 +28,7 @@ public final class GradeProgress {
   private String title;
   private long reportedAt;
 
-  /** The shares of the tests that have ended. */
+  /** The sum of the shares of the finished tests in the progress bar. */
   private int done;
 
   /** The share of the running test; 0 if this test is a repetition. */
@@ -85,7 +88,7 @@ public final class GradeProgress {
     }
   }
 
-  /** Notes how many runs the test will make, unless the test has already said so. */
+  /** Sets the expected number of runs of the current test, unless that number is already known. */
   public static void runsPlanned(int count) {
     if (current != null && current.plannedRuns == 0) {
       current.plannedRuns = count;
@@ -99,7 +102,7 @@ public final class GradeProgress {
     stillWorking();
   }
 
-  /** Reports from time to time, so that the page does not give up a long test. */
+  /** Reports the progress at intervals, so that the page's watchdog does not stop a long test. */
   static void stillWorking() {
     if (current != null && System.nanoTime() - current.reportedAt > PAUSE_NANOS) {
       current.report();

@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 
 /** One command line of {@code ./lab} that grades, and the search for its story. */
 final class Grading {
-  /** The time after which no walk starts. A JVM makes about as many walks in its 2 seconds. */
+  /**
+   * The time limit of the search for a story. In this time, a browser makes about as many random
+   * walks as {@code ./lab} makes in 2 seconds.
+   */
   private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   private interface Work<T> {
@@ -32,7 +35,10 @@ final class Grading {
 
   private final GradeJson json;
 
-  /** Whether a test has failed, and none was stopped. A search would meet the same loop again. */
+  /**
+   * Whether a test has failed, and none had an endless loop. The search for a story would run into
+   * that loop again.
+   */
   private boolean needsStory;
 
   /**
@@ -124,7 +130,7 @@ final class Grading {
     return Optional.of(story);
   }
 
-  /** Does some work with the settings, and discards what the student's code prints meanwhile. */
+  /** Runs a task with the system properties of the arguments, and discards the student's output. */
   private <T> T run(String title, Work<T> work) {
     StudentPrints prints = new StudentPrints();
     StudentServers.restart();

@@ -3,8 +3,8 @@ package io.raftlessons.site.lesson;
 import io.raftlessons.course.grading.Grade;
 
 /**
- * Words the failure of the course's compiled code on a null that comes from the student. That code
- * checks no reference, so the browser reports a TypeError with shortened names.
+ * Explains a failure of the course's compiled code on a null from the student's code. Compiled code
+ * has no null checks, so the browser reports a TypeError with shortened names.
  */
 public final class NullFailures {
   /** Replaces the browser's message. A JVM names the variable instead. */

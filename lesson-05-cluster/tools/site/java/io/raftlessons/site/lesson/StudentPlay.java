@@ -63,8 +63,8 @@ final class StudentPlay {
   }
 
   /**
-   * Returns the data with which the play page opens a script; empty if the student's code does not
-   * end in this script.
+   * Returns the data with which the play page opens a script; empty if the script leads the
+   * student's code into an endless loop.
    */
   static Optional<Map<String, Object>> start(String script) {
     LessonPlay lesson = LessonCode.play();

@@ -15,24 +15,25 @@ import org.jspecify.annotations.Nullable;
  * to a single call of the student's code, so that a slow browser does not fail a long test.
  */
 public final class StudentServers {
-  /** The time for one call, which is the time that {@code ./lab} gives to a short test. */
+  /** The time limit of one call, which equals the limit of a short test in {@code ./lab}. */
   private static final long SECONDS = 3;
 
-  /** After how many turns of loops the clock is read. */
+  /** The number of loop iterations between two readings of the clock. */
   private static final int TURNS_PER_CHECK = 256;
 
   /** The classes as the compiler has written them. */
   private static Map<String, byte[]> compiled = Map.of();
 
-  /** The student's classes as they run now; null until a server needs them. */
+  /** The interpreter with the student's classes; null until a server needs it. */
   private static @Nullable StudentServers current;
 
   private final Interpreter interpreter;
   private int turns;
 
-  /** The number of the call that ran at the last check, and when a check first saw that call. */
+  /** The value of {@link Interpreter#entries} at the last check, which identifies the call. */
   private int call = -1;
 
+  /** The time in nanoseconds at which a check first saw {@link #call}. */
   private long callSeenAt;
 
   /** The failure that has stopped an endless loop; null if there was none. */

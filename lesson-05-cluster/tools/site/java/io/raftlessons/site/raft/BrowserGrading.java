@@ -114,7 +114,7 @@ final class BrowserGrading implements Grading.Solution {
         "state", verdict.map(found -> found.passed() ? "passed" : "failed").orElse("not run"));
   }
 
-  /** Returns a story for the page. Afterwards, the prints are those of this story alone. */
+  /** Returns a story for the page. Afterwards, the captured output belongs to this story only. */
   private Map<String, Object> story(Verdict verdict) {
     Story story = verdict.story().orElseThrow();
     if (story.moves().isEmpty()) {

@@ -84,7 +84,7 @@ public final class BrowserRaft {
     return answer;
   }
 
-  /** Runs a main method, so that the tests of the interpreter need no program of their own. */
+  /** Runs a test program, so that the interpreter's tests need no JavaScript build of their own. */
   @JSExport
   public static String runProgram(String[] types, String[] base64) {
     try {

@@ -38,7 +38,7 @@ final class StagePlays {
     return data(goal, new PlayStart(StoryPlay.title(goal), script, -1));
   }
 
-  /** Returns the data with which the page opens a group that has done nothing yet. */
+  /** Returns the data with which the page opens a new group of servers, without a story. */
   Map<String, Object> free() {
     return data(Goal.REPLICATION, PlayStart.free(new StoryPlay(factory, Goal.REPLICATION)));
   }

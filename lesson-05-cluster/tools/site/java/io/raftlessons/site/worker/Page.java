@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.teavm.jso.JSBody;
 
-/** The page, as a program in a Web Worker sees it. */
+/** Sends progress and output from a Web Worker to the page, and converts the page's data. */
 public final class Page {
   private Page() {}
 
-  /** Tells the page how far a grading is. The page's watchdog also waits for these calls. */
+  /** Reports the progress of a grading to the page. Each report resets the page's watchdog. */
   public static void progress(Map<String, Object> progress) {
     callProgress(Json.text(progress));
   }

@@ -1,4 +1,4 @@
-/** What all programs that grade in a Web Worker have in common. */
+/** Connects the grading programs, which run in Web Workers, with the page. */
 @NullMarked
 package io.raftlessons.site.worker;
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Methods of {@link Stream} that differ in TeaVM. */
 interface StreamMethods {
-  /** Returns a list that accepts null, so it must not be of the class that {@code List.of} uses. */
+  /** Returns an unmodifiable list that, unlike a list from {@code List.of}, accepts null. */
   default List<Object> toList() {
     Object[] elements = ((Stream<?>) this).toArray();
     return Collections.unmodifiableList(new ArrayList<>(Arrays.asList(elements)));

@@ -4,7 +4,7 @@ import io.raftlessons.site.lesson.GradeProgress;
 import io.raftlessons.site.lesson.StudentServers;
 import java.util.function.IntConsumer;
 
-/** Makes the runs one after the other, and counts them for the progress bar. */
+/** Runs the simulations sequentially, and counts them for the progress bar. */
 public final class ParallelRuns {
   private ParallelRuns() {}
 

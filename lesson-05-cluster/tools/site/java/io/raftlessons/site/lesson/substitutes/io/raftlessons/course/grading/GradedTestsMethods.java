@@ -5,7 +5,7 @@ import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.site.lesson.BrowserTests;
 import java.util.List;
 
-/** Takes the graded tests from the list of the build. */
+/** Takes the graded tests from the list that the build has written. */
 final class GradedTestsMethods {
   private GradedTestsMethods() {}
 
