@@ -98,6 +98,7 @@ class StudentCompilerTest {
           @SuppressWarnings("all") long t = System.nanoTime(); | System.nanoTime()
           Object in = System.in;                               | System.in
           new Random();                                        | new Random()
+          Math.rint(2.5);                                      | Math.rint(double)
           Collections.shuffle(new ArrayList<String>());        | Collections.shuffle(List<?>)
           List.of(1).parallelStream();                         | Collection.parallelStream()
           getClass().getDeclaredMethods();                     | Class.getDeclaredMethods()
