@@ -75,7 +75,7 @@ abstract class BrowserHost implements Host {
   /**
    * Creates a {@link Class}, and stores it in {@code result[0]}. The caller passes each parent as
    * an empty array of that type, because TeaVM's arrays expose the JavaScript class of their
-   * elements.
+   * elements in a property.
    */
   @JSBody(
       params = {"name", "simpleName", "modifiers", "parent", "interfaces", "constants", "result"},

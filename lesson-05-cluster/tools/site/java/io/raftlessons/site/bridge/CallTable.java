@@ -23,8 +23,8 @@ import org.objectweb.asm.Type;
 final class CallTable {
   /**
    * The classes whose subclasses may implement any offered interface. Their shells have the methods
-   * of all offered interfaces. The student's class decides which of these interfaces an object
-   * implements.
+   * of all offered interfaces. The student's class decides which of these interfaces each of its
+   * objects implements.
    */
   private static final Set<Class<?>> OPEN_TO_INTERFACES =
       Set.of(Object.class, Record.class, Enum.class);

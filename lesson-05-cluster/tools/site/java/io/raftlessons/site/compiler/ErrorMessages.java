@@ -57,8 +57,8 @@ final class ErrorMessages {
 
   /**
    * Returns the name of the package, class or member that a problem is about, if only {@code ./lab}
-   * can run it. Returns null for any other problem. The signatures mark such classes and members as
-   * deprecated.
+   * can run it. Returns null for any other problem. The signatures mark the classes and members
+   * that only {@code ./lab} can run as deprecated.
    */
   private @Nullable String onlyForLab(IProblem problem) {
     String[] arguments = problem.getArguments();

@@ -30,8 +30,8 @@ import org.objectweb.asm.tree.VarInsnNode;
 
 /**
  * Turns the bytecode of one method into {@link Instruction}s, block by block. The decoder assigns
- * the slots of the operands. The {@link Linker} completes the instructions that name a class or a
- * member.
+ * the slots of the operands. The {@link Linker} completes the instructions that name a class, a
+ * field or a method.
  */
 final class Decoder {
   private static final Type OBJECT = Type.getObjectType("java/lang/Object");

@@ -13,8 +13,7 @@ public interface Host {
 
   /**
    * Returns a new class with the name and the parents of a student's class. The shells of its
-   * objects are instances of this class, so casts, arrays and {@code getClass} need no special
-   * case.
+   * objects are instances of this class, so casts, arrays and {@code getClass} work as usual.
    */
   Class<?> define(StudentClass type);
 }

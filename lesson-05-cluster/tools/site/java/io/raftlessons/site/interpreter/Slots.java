@@ -5,8 +5,8 @@ import org.objectweb.asm.Type;
 /**
  * Reads and converts the values in slots. A slot is an index into two arrays. An {@code int} and
  * the smaller types are in the array {@code ints}. All other values are in {@code refs}, where
- * {@code long}, {@code float} and {@code double} are boxed: JavaScript allocates each {@code long}
- * anyway.
+ * {@code long}, {@code float} and {@code double} are boxed. Boxing costs little, because JavaScript
+ * allocates each {@code long} anyway.
  */
 public final class Slots {
   private Slots() {}

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the progress of a grading to the page. Outside of a grading, the static methods do
- * nothing.
+ * Reports the progress of a grading to the page. The static methods do nothing while no grading is
+ * running.
  */
 public final class GradeProgress {
   /** The share of a long test in the progress bar. A short test has a share of 1. */
