@@ -10,13 +10,16 @@ import java.util.function.Consumer;
  * <p>All times are in nanoseconds of the raft loop.
  */
 public interface Step {
+  /** Returns the time of this step, in nanoseconds of the raft loop. */
   long now();
 
-  /** This server's id. */
+  /** Returns this server's id. */
   String self();
 
+  /** Returns whether this server is a follower, a candidate or the leader. */
   Role role();
 
+  /** Returns the latest term that this server has seen (Figure 2). */
   long currentTerm();
 
   /** Returns the server that got this server's vote in the current term; "" if none did. */
@@ -51,6 +54,7 @@ public interface Step {
   /** Starts a new term as a candidate that has voted for itself (§5.2). */
   void becomeCandidate();
 
+  /** Makes this candidate the leader of the current term. */
   void becomeLeader();
 
   /**
