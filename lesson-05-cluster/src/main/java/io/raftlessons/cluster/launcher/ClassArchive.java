@@ -73,8 +73,8 @@ final class ClassArchive implements AutoCloseable {
   /**
    * Opens the archive that the script has named. Other callers of the program use no archive.
    *
-   * @param mine whether the nodes run a student's classes. Such nodes list no classes, so an
-   *     archive of their cluster would lack most of them
+   * @param mine whether the nodes run a student's classes. Such nodes list no classes, so a class
+   *     archive of their cluster would lack most classes that a node loads
    */
   static ClassArchive ofThisProgram(boolean mine) {
     String named = System.getProperty(PROPERTY);

@@ -31,10 +31,10 @@ public final class Submissions {
 
   private static final String NO_LONG_RUNS = " -Dgrade.short=true";
 
-  /** The number of known bugs for each one on which a quick comparison grades the whole lesson. */
+  /** A quick comparison grades the whole lesson for one in this many known bugs. */
   private static final int BUGS_PER_LONG_RUN = 13;
 
-  /** The number of designs for the empty page for each one that a quick comparison takes. */
+  /** A quick comparison takes one in this many designs for the empty page. */
   private static final int DESIGNS_PER_SAMPLE = 6;
 
   /** Whether to take all submissions with all tests, and not a sample that is graded quickly. */

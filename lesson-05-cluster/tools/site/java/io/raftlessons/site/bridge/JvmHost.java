@@ -155,7 +155,7 @@ final class JvmHost extends ClassLoader implements Host {
             ? emptyInterface(name, type)
             : shared.shells.write(name, type.superclass(), type.interfaces());
     if (name.contains("$")) {
-      // The JVM finds the simple name of a local class without loading the enclosing class.
+      // The class is declared local, so that getSimpleName need not load its enclosing class.
       node.visitOuterClass("java/lang/Object", null, null);
       String simpleName = type.simpleName();
       node.visitInnerClass(name, null, simpleName.isEmpty() ? null : simpleName, node.access);

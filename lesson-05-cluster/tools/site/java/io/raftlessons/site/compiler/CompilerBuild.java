@@ -10,7 +10,7 @@ import java.util.List;
 public final class CompilerBuild {
   private static final String ECJ = "org.eclipse.jdt.internal.compiler.";
 
-  /** The methods of ecj that never run in the browser, and that the build replaces by a throw. */
+  /** Methods of Eclipse's compiler that the browser never calls. The build omits their code. */
   private static final List<String> OMITTED =
       List.of(
           // Only ecj's own tests make it sleep. With this method, TeaVM would turn each method that

@@ -91,7 +91,7 @@ public final class FormatString {
     throw new UnknownFormatConversionException(format.substring(wrong, wrong + 1));
   }
 
-  /** Skips the next character if it is one of these. */
+  /** Skips the next character if {@code characters} contains it, and returns whether it did. */
   private boolean skip(String characters) {
     boolean found = position < format.length() && characters.indexOf(format.charAt(position)) >= 0;
     position += found ? 1 : 0;
