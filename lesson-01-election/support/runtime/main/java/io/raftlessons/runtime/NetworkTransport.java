@@ -94,10 +94,16 @@ public abstract class NetworkTransport implements Transport {
   private final AtomicLong unhandled = new AtomicLong();
   private final AtomicLong undeliverable = new AtomicLong();
   private final RareEvent tooLarge = new RareEvent();
+
+  /** Orders start, close and changes of the peers. Its holder never waits for another thread. */
   private final Object lifecycle = new Object();
+
   private volatile @Nullable Consumer<Envelope> handler;
   private volatile Consumer<Throwable> whenBroken =
       cause -> log.error("the transport broke, and no server has registered to be informed", cause);
+
+  /** Whether a call of {@link #start} is running. */
+  private volatile boolean starting;
 
   private volatile boolean started;
 
@@ -123,18 +129,41 @@ public abstract class NetworkTransport implements Transport {
   /**
    * Starts to listen, and connects to the peers that were added.
    *
-   * @throws IOException if the port cannot be bound; then the transport can only be closed
+   * @throws IOException if the port cannot be bound, or if the transport is closed during this
+   *     call; then the transport can only be closed
    * @throws IllegalStateException if the transport was already started or closed
    */
   public void start() throws IOException {
     synchronized (lifecycle) {
-      if (started || closed) {
+      if (starting || started || closed || !thread.retain()) {
         throw new IllegalStateException("a transport can be started only once");
       }
-      port = layer.listen(service);
+      starting = true;
+    }
+    try {
+      // gRPC waits here for the network thread, whose tasks may need the lock to add a peer.
+      if (!finishStart(layer.listen(service))) {
+        stopListening(List.of());
+        throw new IOException(
+            "the transport of " + options.localId() + " was closed while it started");
+      }
+    } finally {
+      starting = false;
+      thread.release(CLOSE_WAIT_SECONDS);
+    }
+  }
+
+  /** Begins to send. Returns false if the transport was closed while it bound its port. */
+  private boolean finishStart(int boundPort) {
+    synchronized (lifecycle) {
+      if (closed) {
+        return false;
+      }
+      port = boundPort;
       started = true;
       service.start(thread);
       peers.values().forEach(peer -> peer.messages().start());
+      return true;
     }
   }
 
@@ -232,7 +261,7 @@ public abstract class NetworkTransport implements Transport {
   @Override
   public void send(Envelope envelope) {
     String to = envelope.getTo();
-    if (closed) {
+    if (closed || (starting && !started)) {
       undeliverable.incrementAndGet();
       return;
     }
@@ -396,15 +425,22 @@ public abstract class NetworkTransport implements Transport {
       port = -1;
     }
     links.forEach(PeerLink::close);
+    stopListening(links);
+    thread.release(CLOSE_WAIT_SECONDS);
+  }
+
+  /** Closes the port, and waits until the port and some closed links have no connection. */
+  private void stopListening(List<PeerLink> closing) {
+    // The network thread closes the connections, so it would wait for itself.
+    long seconds = thread.isCurrent() ? 0 : CLOSE_WAIT_SECONDS;
     try {
-      layer.stopListening(CLOSE_WAIT_SECONDS);
-      for (PeerLink link : links) {
-        link.awaitClosed(CLOSE_WAIT_SECONDS);
+      layer.stopListening(seconds);
+      for (PeerLink link : closing) {
+        link.awaitClosed(seconds);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    thread.release(CLOSE_WAIT_SECONDS);
   }
 
   private StreamHeader hello(String to, Lane lane) {
