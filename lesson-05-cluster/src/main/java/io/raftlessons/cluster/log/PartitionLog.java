@@ -70,6 +70,12 @@ public final class PartitionLog {
     /** Called when this node no longer leads. Its uncommitted records may still be committed. */
     default void deposed() {}
 
+    /**
+     * Called when this node begins or ends to lead, with the reason for operators. A leader that
+     * only replaces its own segment continues to lead.
+     */
+    default void leadershipChanged(boolean leads, String reason) {}
+
     /** Called when this node learns of a newer chain, and thus perhaps of another leader. */
     default void chainChanged(Chain chain) {}
 
@@ -133,6 +139,12 @@ public final class PartitionLog {
   private boolean declines;
 
   private long openingSince;
+
+  /** Why this node has begun its latest attempt to open a segment. */
+  private String openingReason = "";
+
+  /** The value that {@link Listener#leadershipChanged} has received last. */
+  private boolean isReportedAsLeader;
 
   /** The version of the chain for which this node has opened a segment without waiting. */
   private long triedAtOnce = -1;
@@ -208,7 +220,7 @@ public final class PartitionLog {
   public void onMessage(LogStep step, String from, long disk, SegmentMessage message) {
     if (message.hasTakeOver()) {
       if (sequencer == null && opener == null && nodes.get().contains(self)) {
-        open(step); // SW-5
+        open(step, from + " has handed it over"); // SW-5
       }
     } else if (message.hasStored() && sequencer != null && chain.isLast(message.getSegment())) {
       if (message.getStored().getLacksOlderRecords()) {
@@ -264,15 +276,17 @@ public final class PartitionLog {
       endAttemptIfDone(step, opener);
     }
     if (sequencer != null && !isWriter()) {
-      endLeadership(); // another node was faster to open the next segment
+      endLeadership();
+      report(false, leader().orElseThrow() + " has opened a newer segment");
     }
     if (sequencer != null) {
       sequencer.send(step);
       if (!sequencer.leads()) {
         endLeadership();
+        report(false, "too few copies have confirmed in time that its segment is open");
         watch.restart(step.now());
       } else if (!nodes.get().contains(self)) {
-        successor().ifPresent(node -> handOver(step, node)); // SW-5
+        successor().ifPresent(node -> handOver(step, node, "this node has lost its vote")); // SW-5
       } else if (!replacing && sequencer.mustBeReplaced(step.now())) {
         replacing = true; // SW-4: this node continues to lead until Raft answers
         step.readChain(partition);
@@ -280,7 +294,7 @@ public final class PartitionLog {
         returnToHome(step, sequencer);
       }
     } else if (opener == null && mustOpen(step.now())) {
-      open(step);
+      open(step, reasonToOpen());
     }
     reader.read(step);
     if (sequencer != null) {
@@ -309,7 +323,7 @@ public final class PartitionLog {
       returningTo = null;
       listener.handOverAbandoned();
     } else if (listener.prepareHandOver()) {
-      handOver(step, home);
+      handOver(step, home, "that is its home node");
     }
   }
 
@@ -360,7 +374,24 @@ public final class PartitionLog {
     return chain.last().filter(last -> last.writer().equals(self)).isPresent();
   }
 
-  private void open(LogStep step) {
+  private String reasonToOpen() {
+    if (isWriter()) {
+      return "this node was its last leader";
+    }
+    return leader()
+        .map(last -> "its leader " + last + " was silent")
+        .orElse(home().equals(self) ? "this is its home node" : home() + " has not opened its log");
+  }
+
+  private void report(boolean leads, String reason) {
+    if (leads != isReportedAsLeader) {
+      isReportedAsLeader = leads;
+      listener.leadershipChanged(leads, reason);
+    }
+  }
+
+  private void open(LogStep step, String reason) {
+    openingReason = reason;
     begin(step);
     step.readChain(partition);
   }
@@ -391,6 +422,13 @@ public final class PartitionLog {
       sequencer = attempt.sequencer();
       listener.appendsAt(sequencer.tail());
       listener.leads(chain);
+      report(true, openingReason);
+    } else {
+      report(
+          false,
+          isWriter()
+              ? "this node could not open its next segment"
+              : leader().orElse("another node") + " has opened a newer segment");
     }
   }
 
@@ -405,13 +443,19 @@ public final class PartitionLog {
     }
   }
 
+  /** Hands the partition over because an operator has asked for it. */
+  public void handOver(LogStep step, String to) {
+    handOver(step, to, "a handover was requested");
+  }
+
   /**
    * Ends this node's leadership and asks another node to lead. The copies are sealed first, because
    * they refuse to be sealed by a node other than their writer as long as they hear it.
    */
-  public void handOver(LogStep step, String to) {
+  public void handOver(LogStep step, String to, String reason) {
     Segment last = chain.last().orElseThrow();
     endLeadership();
+    report(false, "it is handed over to " + to + ", because " + reason);
     watch.restart(step.now());
     triedAtOnce = chain.version();
     SegmentMessage.Builder message =

@@ -95,7 +95,11 @@ final class Handover {
           if (!isWriter.getAsBoolean() || successor.isEmpty()) {
             end(request);
           } else if (!request.isDone() && call.log().leads()) {
-            call.log().handOver(call.step(), successor.get());
+            call.log()
+                .handOver(
+                    call.step(),
+                    successor.get(),
+                    stopping ? "this node stops" : "an operator has asked for it");
           }
         });
   }

@@ -275,6 +275,11 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   }
 
   @Override
+  public void leadershipChanged(boolean leads, String reason) {
+    log.info("this node {} partition {}: {}", leads ? "leads" : "no longer leads", number, reason);
+  }
+
+  @Override
   public boolean prepareHandOver() {
     return handover.drain().isDone();
   }

@@ -41,6 +41,7 @@ class PartitionLogTest {
   private boolean drained = true;
 
   private int abandonedHandOvers;
+  private final List<String> leaderships = new ArrayList<>();
 
   private PartitionLog create(int partition) {
     return create(CONFIG, partition);
@@ -76,6 +77,11 @@ class PartitionLogTest {
           @Override
           public void handOverAbandoned() {
             abandonedHandOvers++;
+          }
+
+          @Override
+          public void leadershipChanged(boolean leads, String reason) {
+            leaderships.add((leads ? "begins: " : "ends: ") + reason);
           }
 
           @Override
@@ -435,6 +441,19 @@ class PartitionLogTest {
         .extracting(RecordingStep.Sent::to)
         .isEqualTo("n1");
     assertThat(log.leads()).isFalse();
+  }
+
+  @Test
+  void beginAndEndOfALeadershipAreReportedOnceWithTheirReasons() {
+    lead();
+    voters.remove("n2");
+    at(1);
+    log.chainChanged(step, chain(3, segment("c", 1, "n1", "n1", "n3")));
+    at(2);
+    assertThat(leaderships)
+        .containsExactly(
+            "begins: this node was its last leader",
+            "ends: it is handed over to n1, because this node has lost its vote");
   }
 
   @Test

@@ -197,7 +197,7 @@ public final class LogNode {
       Optional<String> successor = led.successor();
       if (successor.isPresent()) {
         watch.resigns(step.now(), "partition " + partition);
-        led.handOver(step, successor.get());
+        led.handOver(step, successor.get(), "the disk of this node hangs");
       }
     }
   }
