@@ -50,7 +50,7 @@ public abstract class AbstractMembership implements Membership {
   private final HardState stored;
   private final GroupIdentityCheck groups;
   private final DiskIdentityCheck disks;
-  private final DiskRefusals refusals = new DiskRefusals();
+  private final DiskRefusals refusals;
   private final DiskRecorder recorder;
   private final FollowerContactMonitor silence;
 
@@ -70,6 +70,7 @@ public abstract class AbstractMembership implements Membership {
     this.election = election;
     this.replication = replication;
     disks = new DiskIdentityCheck(stored.getLife());
+    refusals = new DiskRefusals(config);
     recorder = new DiskRecorder(config, stored, disks);
     silence = new FollowerContactMonitor(config);
     changes = new ConfigurationChanges(log, history, transfer, replication, disks, this);
@@ -234,6 +235,7 @@ public abstract class AbstractMembership implements Membership {
         handOver(step);
       }
       silence.look(step, history.members());
+      refusals.endOfStep(step);
     }
   }
 
@@ -389,7 +391,7 @@ public abstract class AbstractMembership implements Membership {
 
   /** Lets operators and the caller who has added this member know that it cannot join. */
   private void memberOfOtherGroup(Step step, String member) {
-    refusals.noted(step, member, Optional.of("it belongs to another group"));
+    refusals.ofAnotherGroup(step, member);
     changes.ofAnotherGroup(step, member);
   }
 

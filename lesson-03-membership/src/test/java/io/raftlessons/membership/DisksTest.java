@@ -236,6 +236,61 @@ class DisksTest {
     assertThat(f.replication.commitIndex()).isEqualTo(2);
   }
 
+  /** Lets election timeouts pass, while s2 keeps the leader in office. */
+  private static void passTimeouts(MembershipFixture f, int timeouts) {
+    for (int i = 0; i < timeouts; i++) {
+      f.pass(T);
+      f.hasAll("s2");
+    }
+    assertThat(f.core.role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test
+  void lateAnswerFromBeforeRestartIsNotReportedEvenIfServerStopsAgain() {
+    MembershipFixture f = group(3).start().leadSettled();
+    f.receive(from(f.success("s3", 2), 3, 2));
+    f.receive(from(f.success("s3", 2), 3, 1));
+    passTimeouts(f, 20);
+    assertThat(f.reports()).isEmpty();
+  }
+
+  @Test
+  void lateAnswerFromUnknownStartOrFormerDiskIsNotReportedWhileServerAnswers() {
+    MembershipFixture f = group(3).start().leadSettled();
+    f.receive(from(f.success("s3", 2), 3, 5));
+    f.receive(from(f.success("s3", 2), 3, 4));
+    f.receive(from(f.success("s3", 2), 7, 1));
+    passTimeouts(f, 1);
+    f.receive(from(f.success("s3", 2), 3, 5));
+    passTimeouts(f, 20);
+    assertThat(f.reports()).isEmpty();
+  }
+
+  /** The server stops when it receives the refusal, so the leader gets only one message. */
+  @Test
+  void restoredDiskIsReportedOnceAlthoughItsServerStops() {
+    MembershipFixture f = group(3).start().leadSettled();
+    f.receive(from(f.success("s3", 2), 3, 5));
+    f.receive(from(f.success("s3", 2), 3, 4));
+    passTimeouts(f, 4);
+    assertThat(f.reports()).hasSize(1);
+    passTimeouts(f, 20);
+    assertThat(f.reports()).hasSize(1);
+    assertThat(f.reports().get(0).get("s3")).contains("restored to an older state");
+  }
+
+  /** A virtual machine that is restored with its memory continues an earlier start. */
+  @Test
+  void earlierStartThatKeepsAnsweringIsReported() {
+    MembershipFixture f = group(3).start().leadSettled();
+    f.receive(from(f.success("s3", 2), 3, 2));
+    f.receive(from(f.success("s3", 2), 3, 1));
+    passTimeouts(f, 4);
+    f.receive(from(f.success("s3", 2), 3, 1));
+    assertThat(f.reports()).hasSize(1);
+    assertThat(f.reports().get(0)).containsOnlyKeys("s3");
+  }
+
   @Test
   void removedServerCanJoinAgainWithNewDisk() {
     MembershipFixture f = group(3).start().leadSettled();

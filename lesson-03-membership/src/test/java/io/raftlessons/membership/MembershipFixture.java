@@ -121,6 +121,7 @@ final class MembershipFixture {
   final Membership membership;
   final InmemLogStore store = new InmemLogStore();
   final ArrayDeque<LogWrite.WriteLog> unsynced = new ArrayDeque<>();
+  private final List<Map<String, String>> reports = new ArrayList<>();
 
   /**
    * The configurations that were reported, oldest first, each as "latest index/committed index".
@@ -460,6 +461,11 @@ final class MembershipFixture {
     return refused;
   }
 
+  /** Returns all reports about refused members that the operator has got, oldest first. */
+  List<Map<String, String>> reports() {
+    return reports;
+  }
+
   /** Returns the newest hard state. */
   HardState hardState() {
     return hardState;
@@ -471,6 +477,7 @@ final class MembershipFixture {
   }
 
   private Effects keep(Effects next) {
+    next.of(MembershipEffect.DisksRefused.class).forEach(now -> reports.add(now.byMember()));
     next.of(SaveHardState.class).forEach(save -> hardState = save.state());
     unsynced.addAll(next.of(LogWrite.WriteLog.class));
     next.of(ConfigurationChanged.class)
