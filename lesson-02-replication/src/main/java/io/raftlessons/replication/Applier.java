@@ -9,12 +9,14 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the state machine on the apply loop. Unless the host is in direct mode, that loop has its
  * own thread, so a slow state machine cannot keep the server from processing the leader's messages.
+ * In the direct mode, commands and queries pause whenever they have used up a {@link TimeSlice}.
  */
 final class Applier {
   /**
@@ -37,6 +39,10 @@ final class Applier {
   private final StateMachine machine;
   private final Consumer<Batch> done;
   private final Consumer<Throwable> failed;
+  private final BooleanSupplier onRaftLoop;
+  private final TimeSlice commandTime;
+  private final TimeSlice queryTime;
+  private final BatchLimit batchLimit;
 
   /**
    * Waiting reads, ordered by index, so that a read of an old index never waits for one of a newer
@@ -57,11 +63,12 @@ final class Applier {
 
   /**
    * The part that is being stored, or null. While it is being stored, everything else waits in
-   * {@link #behindPart}.
+   * {@link #waiting}.
    */
   private @Nullable Entry part;
 
-  private final ArrayDeque<Runnable> behindPart = new ArrayDeque<>();
+  /** The tasks that wait for a part to be stored, or for the next time slice. */
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
   /**
    * Whether some parts of a restore are still missing. A view must wait for them, because it would
@@ -72,15 +79,27 @@ final class Applier {
   private final List<ViewRequest> views = new ArrayList<>();
 
   /**
+   * @param onRaftLoop returns whether the caller runs on the thread of the raft loop
+   * @param sliceNanos how long commands, and how long queries, may hold that thread at a time
    * @param done is called on the apply loop after each batch
    * @param failed is called on the apply loop if the state machine throws an exception. The machine
    *     is not called again after that
    */
-  Applier(EventLoop loop, StateMachine machine, Consumer<Batch> done, Consumer<Throwable> failed) {
+  Applier(
+      EventLoop loop,
+      BooleanSupplier onRaftLoop,
+      long sliceNanos,
+      StateMachine machine,
+      Consumer<Batch> done,
+      Consumer<Throwable> failed) {
     this.loop = loop;
     this.machine = machine;
     this.done = done;
     this.failed = failed;
+    this.onRaftLoop = onRaftLoop;
+    commandTime = new TimeSlice(loop, sliceNanos, this::runWaiting);
+    queryTime = new TimeSlice(loop, sliceNanos, this::serveReads);
+    batchLimit = new BatchLimit(sliceNanos, machine);
   }
 
   /** Applies the next entries. May be called on any thread. */
@@ -89,20 +108,31 @@ final class Applier {
   }
 
   private void inOrder(Runnable task) {
-    loop.execute(() -> runBehindPart(task));
+    loop.execute(() -> runInOrder(task));
   }
 
   /** Works like {@link #inOrder} for a task that reads a snapshot. */
   private void inOrderBlocking(Runnable task) {
-    loop.executeBlocking(() -> runBehindPart(task));
+    loop.executeBlocking(() -> runInOrder(task));
   }
 
-  private void runBehindPart(Runnable task) {
-    if (part == null) {
-      task.run();
-    } else {
-      behindPart.add(task);
+  private void runInOrder(Runnable task) {
+    waiting.add(task);
+    runWaiting();
+  }
+
+  private void runWaiting() {
+    while (part == null && !waiting.isEmpty() && !mustPause(commandTime)) {
+      waiting.remove().run();
     }
+  }
+
+  /**
+   * Returns whether work must wait for its next time slice. Work on another thread never waits, so
+   * a task that may block is never left over for the raft loop.
+   */
+  private boolean mustPause(TimeSlice slice) {
+    return slice.isUsedUp() && onRaftLoop.getAsBoolean();
   }
 
   private void applyNow(List<Entry> entries) {
@@ -110,10 +140,10 @@ final class Applier {
     while (first < entries.size() && entries.get(first).getType() != Entry.Type.RESTORE) {
       first++;
     }
-    if (first > 0) {
-      applyUpToPart(entries.subList(0, first));
-    }
-    if (first < entries.size() && !ended) {
+    int applied = first == 0 ? 0 : applyUpToPart(entries.subList(0, first));
+    if (applied < first && !ended) {
+      waiting.addFirst(() -> applyNow(entries.subList(applied, entries.size())));
+    } else if (first < entries.size() && !ended) {
       applyPart(entries.get(first), entries.subList(first + 1, entries.size()));
     }
   }
@@ -125,24 +155,30 @@ final class Applier {
     }
     part = entry;
     if (!behind.isEmpty()) {
-      behindPart.addFirst(() -> applyNow(behind));
+      waiting.addFirst(() -> applyNow(behind));
     }
     parts.accept(entry);
   }
 
-  private void applyUpToPart(List<Entry> entries) {
+  /** Applies entries that are not parts of a restore, and returns how many it has applied. */
+  private int applyUpToPart(List<Entry> entries) {
     if (ended) {
-      return; // the entries after a failed one must not be applied without it
+      return 0; // the entries after a failed one must not be applied without it
     }
+    int applied = 0;
     try {
-      Batch batch = new Batch(entries, results(entries));
-      noteLast(entries);
+      List<byte[]> results =
+          onRaftLoop.getAsBoolean() ? resultsWithinSlice(entries) : results(entries);
+      applied = results.size();
+      Batch batch = new Batch(entries.subList(0, applied), results);
+      noteLast(batch.entries());
       done.accept(batch);
       allPartsAreThere(); // the restore is complete, or a new leader has not continued it
     } catch (RuntimeException | Error e) {
       fail(e);
     }
     serveReads();
+    return applied;
   }
 
   /**
@@ -187,18 +223,16 @@ final class Applier {
             fail(e);
           }
           part = null;
-          while (part == null && !behindPart.isEmpty()) {
-            behindPart.remove().run();
-          }
+          runWaiting();
           serveReads();
         });
   }
 
   private void allPartsAreThere() {
     partsMissing = false;
-    List<ViewRequest> waiting = List.copyOf(views);
+    List<ViewRequest> requests = List.copyOf(views);
     views.clear();
-    waiting.forEach(this::viewNow);
+    requests.forEach(this::viewNow);
   }
 
   private void noteLast(List<Entry> entries) {
@@ -285,8 +319,18 @@ final class Applier {
   }
 
   private void serveReads() {
-    while (!ended && !reads.isEmpty() && reads.element().index() <= lastApplied.index()) {
-      reads.remove().query().run();
+    while (!ended
+        && !reads.isEmpty()
+        && reads.element().index() <= lastApplied.index()
+        && !mustPause(queryTime)) {
+      Runnable query = reads.remove().query();
+      if (onRaftLoop.getAsBoolean()) {
+        long start = loop.now();
+        query.run();
+        queryTime.use(loop.now() - start);
+      } else {
+        query.run();
+      }
     }
     if (ended) {
       reads.clear();
@@ -300,6 +344,21 @@ final class Applier {
           ended = true;
           serveReads();
         });
+  }
+
+  /** Applies entries until the time slice is used up. Returns the results of the applied ones. */
+  private List<byte[]> resultsWithinSlice(List<Entry> entries) {
+    List<byte[]> results = new ArrayList<>();
+    while (results.size() < entries.size() && !commandTime.isUsedUp()) {
+      int from = results.size();
+      int count = Math.min(entries.size() - from, batchLimit.entries());
+      long start = loop.now();
+      results.addAll(results(entries.subList(from, from + count)));
+      long nanos = loop.now() - start;
+      batchLimit.measured(count, nanos);
+      commandTime.use(nanos);
+    }
+    return results;
   }
 
   private List<byte[]> results(List<Entry> entries) {

@@ -122,8 +122,16 @@ public final class Replica extends AbstractReplicationNode {
     io = driver.failStop(host.loop("io"));
     apply = driver.failStop(host.loop("apply"));
     stopped = new ServerFuture<>(host.callbacks(), () -> raft.inLoop() || io.inLoop());
+    long slice = TimeSlice.nanos(setup.config());
+    host.limitCallbacks(slice);
     applier =
-        new Applier(apply, machine, batch -> raft.execute(() -> applied(batch)), driver::failSoon);
+        new Applier(
+            apply,
+            raft::inLoop,
+            slice,
+            machine,
+            batch -> raft.execute(() -> applied(batch)),
+            driver::failSoon);
     proposals =
         new ProposalCalls(
             raft, host.callbacks(), replication, this::stoppedException, this::onOwnLoop);

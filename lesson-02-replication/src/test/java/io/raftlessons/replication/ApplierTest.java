@@ -20,7 +20,8 @@ class ApplierTest {
   private Function<List<StateMachine.Command>, List<byte[]>> answers =
       batch -> batch.stream().map(StateMachine.Command::data).toList();
   private boolean snapshots;
-  private final Applier applier = new Applier(loop, new EchoMachine(), done::add, failures::add);
+  private final Applier applier =
+      new Applier(loop, () -> false, 1, new EchoMachine(), done::add, failures::add);
 
   private final class EchoMachine extends TestMachine {
     @Override

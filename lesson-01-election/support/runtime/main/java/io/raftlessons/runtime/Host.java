@@ -37,6 +37,12 @@ public interface Host {
   Executor callbacks();
 
   /**
+   * Sets how long callbacks may hold the raft loop before it handles messages and timers again. A
+   * host whose callbacks do not run on the raft loop ignores the limit.
+   */
+  default void limitCallbacks(long nanos) {}
+
+  /**
    * Called on the raft loop when a server of this host has stopped by itself. {@link RealHost} logs
    * the cause.
    */

@@ -226,6 +226,13 @@ public final class RealHost implements Host, AutoCloseable {
   }
 
   @Override
+  public void limitCallbacks(long nanos) {
+    if (callbacks instanceof DirectCallbacks direct) {
+      direct.limit(nanos);
+    }
+  }
+
+  @Override
   public void serverFailed(String id, Throwable cause) {
     LOG.error(
         "server {} has stopped by itself: {}. Fix the cause, shut the server down, and start it"

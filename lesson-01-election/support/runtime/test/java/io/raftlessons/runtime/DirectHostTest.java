@@ -56,6 +56,21 @@ class DirectHostTest {
   }
 
   @Test
+  void timerRunsBetweenCallbacksOfABatchThatExceedsTheLimit() {
+    host.limitCallbacks(0);
+    Runnable first =
+        () -> {
+          ran.add("first");
+          raft.schedule(0, () -> ran.add("timer"));
+          host.callbacks().execute(() -> ran.add("later"));
+        };
+    host.callbacks()
+        .execute(new CallbackBatch(List.of(first, DirectHostTest::bug, () -> ran.add("third"))));
+    await().atMost(SOON).until(() -> ran.size() == 4);
+    assertThat(ran).containsExactly("first", "timer", "third", "later");
+  }
+
+  @Test
   void callbacksThatWaitAtTheCloseStillRun() {
     raft.execute(
         () -> {
