@@ -166,14 +166,14 @@ public final class MemberAdmin implements AdminRoutes {
                 name + (votes ? " is already a voter" : " is already a nonvoter"));
       }
       case "demote" -> {
-        handOverPartitions(name, leader, time);
+        handOverPartitions(name, index, true, leader, time);
         Changed changed = leader.demoteVoter(name, index, time);
         return changed.getStanding() == Standing.NO_MEMBER
             ? problem(name + " does not belong to the cluster")
             : done(changed, name + " is now a nonvoter", name + " is already a nonvoter");
       }
       case "remove" -> {
-        handOverPartitions(name, leader, time);
+        handOverPartitions(name, index, false, leader, time);
         return done(
             leader.removeServer(name, index, time),
             name + " is removed",
@@ -196,18 +196,33 @@ public final class MemberAdmin implements AdminRoutes {
 
   /**
    * Lets a node hand over its partitions while it still votes. Without its vote, the node could not
-   * store the results of its running closures, and the next leader would repeat them.
+   * store the results of its running closures, and the next leader would repeat them. Does nothing
+   * if the leader is going to refuse the change; the leader's answer then says why.
+   *
+   * @param ifIndex the index that the configuration must have; 0 for any
+   * @throws OperatorException if there is no leader that could make the change
    */
-  private void handOverPartitions(String name, OperatorClient client, Duration time) {
+  private void handOverPartitions(
+      String name, long ifIndex, boolean isDemotion, OperatorClient client, Duration time)
+      throws InterruptedException {
     ClusterView view = node.cluster();
     if (view.partitions().stream().noneMatch(one -> one.leader().equals(Optional.of(name)))) {
       return;
     }
-    for (ClusterView.Member member : view.latestConfiguration().members()) {
-      if (member.name().equals(name)) {
+    // This node's own configuration may be stale.
+    var list = client.members(time);
+    boolean isStale = ifIndex != 0 && ifIndex != list.getConfigurationIndex();
+    boolean leavesNoVoter =
+        list.getMembersList().stream()
+            .noneMatch(one -> one.getVoter() && !one.getId().equals(name));
+    if (isStale || leavesNoVoter) {
+      return;
+    }
+    for (var member : list.getMembersList()) {
+      if (member.getId().equals(name) && (member.getVoter() || !isDemotion)) {
         try {
           client.handOverPartitions(
-              member.address(), Collections.min(List.of(time, HAND_OVER_LIMIT)));
+              member.getAddress(), Collections.min(List.of(time, HAND_OVER_LIMIT)));
         } catch (StatusRuntimeException e) {
           // A node that is down must be removable, too.
           log.warn(

@@ -110,8 +110,9 @@ final class MemberCommands extends BaseCommand {
       throw new CommandException("--seconds must be from 1 to " + MAX_SECONDS);
     }
     RunningCluster cluster = cluster();
-    if (address.isEmpty()) {
-      cluster.launcher().ifPresent(launcher -> report(launcher.call("add", target.node)));
+    if (address.isEmpty() && cluster.launcher().isPresent()) {
+      target.index.ifPresent(index -> requireIndex(cluster, index));
+      report(cluster.requireLauncher("add").call("add", target.node));
     }
     String to = address.orElseGet(() -> address(cluster.status(), name));
     Duration limit = Duration.ofSeconds(seconds);
@@ -131,6 +132,16 @@ final class MemberCommands extends BaseCommand {
                   nonvoter ? " --nonvoter" : "",
                   target.node),
           e);
+    }
+  }
+
+  /** Refuses a stale index before a node is started in vain. The leader checks the index again. */
+  private static void requireIndex(RunningCluster cluster, long index) {
+    long latest = cluster.members(READ_LIMIT).configurationIndex();
+    if (latest != index) {
+      throw new CommandException(
+          "the configuration is that of index %d and no longer that of index %d"
+              .formatted(latest, index));
     }
   }
 

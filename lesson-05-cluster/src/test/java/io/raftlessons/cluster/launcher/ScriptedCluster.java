@@ -18,6 +18,7 @@ import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
 import io.raftlessons.cluster.operator.wire.Changed;
 import io.raftlessons.cluster.operator.wire.Failed;
+import io.raftlessons.cluster.operator.wire.HandedOver;
 import io.raftlessons.cluster.operator.wire.Member;
 import io.raftlessons.cluster.operator.wire.MemberList;
 import io.raftlessons.cluster.operator.wire.NotLeader;
@@ -36,6 +37,7 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -54,6 +56,9 @@ final class ScriptedCluster implements AutoCloseable {
 
   /** All requests for changes, including repeated ones. */
   final List<Message> asked = new CopyOnWriteArrayList<>();
+
+  /** Number of requests to hand over the partitions. */
+  final AtomicInteger handovers = new AtomicInteger();
 
   volatile Answer members = NOBODY_LEADS;
 
@@ -85,13 +90,25 @@ final class ScriptedCluster implements AutoCloseable {
     view.members =
         List.of(
             new ClusterView.Member("node-4", "127.0.0.1:" + node.getPort(), "nonvoter", Map.of()));
+    setPartitionLeader(Optional.empty());
+    admin =
+        AdminServer.start(
+            "127.0.0.1",
+            0,
+            HttpSecurity.NONE,
+            view,
+            metrics,
+            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), view, calls));
+  }
+
+  private void setPartitionLeader(Optional<String> leader) {
     view.partitions =
         List.of(
             new PartitionStatus(
                 0,
                 Mode.LEADER,
                 "active",
-                Optional.empty(),
+                leader,
                 1,
                 0,
                 0,
@@ -102,14 +119,20 @@ final class ScriptedCluster implements AutoCloseable {
                 0,
                 0,
                 0));
-    admin =
-        AdminServer.start(
-            "127.0.0.1",
-            0,
-            HttpSecurity.NONE,
-            view,
-            metrics,
-            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), view, calls));
+  }
+
+  /** Lets node 4 lead the partition, in configuration 8 with these voters. */
+  void letNode4Lead(String... voters) {
+    setPartitionLeader(Optional.of("node-4"));
+    MemberList.Builder list = MemberList.newBuilder().setConfigurationIndex(8);
+    for (String voter : voters) {
+      list.addMembers(
+          Member.newBuilder()
+              .setId(voter)
+              .setVoter(true)
+              .setAddress("127.0.0.1:" + node.getPort()));
+    }
+    members = Answer.newBuilder().setMembers(list).build();
   }
 
   private ObjectNode launch(String command, int number) {
@@ -135,6 +158,13 @@ final class ScriptedCluster implements AutoCloseable {
     @Override
     public void members(Question question, StreamObserver<Answer> caller) {
       answer(caller, members);
+    }
+
+    @Override
+    public void handOverPartitions(Question question, StreamObserver<HandedOver> caller) {
+      handovers.incrementAndGet();
+      caller.onNext(HandedOver.getDefaultInstance());
+      caller.onCompleted();
     }
 
     @Override
