@@ -75,7 +75,7 @@ public final class NodeHistory implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           new ThreadFactoryBuilder().setNameFormat("history").setDaemon(true).build());
 
-  private Sample last;
+  private volatile Sample last;
   private long count;
 
   /** The state of the node at one moment. */
@@ -118,7 +118,8 @@ public final class NodeHistory implements AutoCloseable {
   }
 
   /** Compares the node's state with that of the previous call, and remembers what has changed. */
-  synchronized void sample() {
+  void sample() {
+    Sample before = last;
     ClusterView cluster = node.cluster();
     Health health = node.health();
     Sample now =
@@ -129,7 +130,14 @@ public final class NodeHistory implements AutoCloseable {
             cluster.latestConfiguration().members().stream().map(Member::name).toList(),
             health.archive(),
             health.problems());
-    Sample before = last;
+    compare(before, now);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Two samples may be equal although the state has changed.
+  private synchronized void compare(Sample before, Sample now) {
+    if (last != before) {
+      return; // Another thread has stored a sample meanwhile, which may be the newer one.
+    }
     last = now;
     if (now.leads && (!before.leads || before.term != now.term)) {
       String elected = "%s was elected leader of the Raft group in term %d";

@@ -49,22 +49,35 @@ public final class S3ObjectStore implements ObjectStore {
     this.config = config;
   }
 
-  private synchronized S3Client client() throws ObjectStoreException {
-    if (closed) {
-      throw new ObjectStoreException("the connection to " + this + " is closed", null);
-    }
-    if (client == null) {
-      try {
-        client = config.connect();
-      } catch (IllegalArgumentException | SdkClientException e) {
-        // The SDK reads the user's files even if all of their settings are overridden.
-        throw new ObjectStoreException(
-            "cannot create the AWS client for %s: %s. Check ~/.aws/config and ~/.aws/credentials"
-                .formatted(this, e.getMessage()),
-            e);
+  /**
+   * Returns the client. Creates it without the lock, because that takes seconds and reads files.
+   */
+  private S3Client client() throws ObjectStoreException {
+    synchronized (this) {
+      if (closed) {
+        throw new ObjectStoreException("the connection to " + this + " is closed", null);
+      } else if (client != null) {
+        return client;
       }
     }
-    return client;
+    S3Client created;
+    try {
+      created = config.connect();
+    } catch (IllegalArgumentException | SdkClientException e) {
+      // The SDK reads the user's files even if all of their settings are overridden.
+      throw new ObjectStoreException(
+          "cannot create the AWS client for %s: %s. Check ~/.aws/config and ~/.aws/credentials"
+              .formatted(this, e.getMessage()),
+          e);
+    }
+    synchronized (this) {
+      if (!closed && client == null) {
+        client = created;
+        return created;
+      }
+    }
+    created.close(); // Another thread has created a client or closed this store meanwhile.
+    return client();
   }
 
   @Override
@@ -301,11 +314,15 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (client != null) {
-      client.close();
+  public void close() {
+    S3Client open;
+    synchronized (this) {
+      closed = true;
+      open = client;
       client = null;
+    }
+    if (open != null) {
+      open.close();
     }
   }
 
