@@ -49,6 +49,8 @@ public final class BackupFile implements SnapshotSource {
     Path file = name.toAbsolutePath();
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     Files.deleteIfExists(temporary);
+    // Find out now whether the directory is writable, before the cluster takes a snapshot in vain.
+    Files.delete(Files.createFile(temporary));
     try {
       content.writeTo(temporary);
       try (BackupFile backup = open(temporary);
@@ -83,6 +85,7 @@ public final class BackupFile implements SnapshotSource {
   public static BackupFile open(Path file) throws IOException {
     ZipFile zip;
     try {
+      Files.newInputStream(file).close(); // Its exceptions have types, unlike those of ZipFile.
       zip = new ZipFile(file.toFile());
     } catch (NoSuchFileException e) {
       throw new IOException("there is no file " + file, e);

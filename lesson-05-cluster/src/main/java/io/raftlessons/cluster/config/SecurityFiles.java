@@ -30,7 +30,7 @@ public final class SecurityFiles {
     } catch (NoSuchFileException e) {
       throw new ConfigException("there is no file " + file);
     } catch (IOException e) {
-      throw new ConfigException("cannot read " + file + ": " + e);
+      throw new ConfigException("cannot read " + file + ": " + LocalFiles.reason(e));
     }
   }
 
@@ -45,7 +45,8 @@ public final class SecurityFiles {
         LOG.warn("every user of this machine can read {}: run 'chmod o= {}'", file, file);
       }
     } catch (IOException e) {
-      throw new ConfigException("cannot read the permissions of " + file + ": " + e);
+      throw new ConfigException(
+          "cannot read the permissions of " + file + ": " + LocalFiles.reason(e));
     }
     return content;
   }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.control;
 
+import io.raftlessons.cluster.config.LocalFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,7 +54,7 @@ public final class ControlClient {
     try {
       file = ControlFile.read(path);
     } catch (IOException e) {
-      throw new ControlException("cannot read " + path + ": " + e, e);
+      throw new ControlException("cannot read " + path + ": " + LocalFiles.reason(e), e);
     }
     // If a launcher was killed, its control file still exists.
     if (file.isEmpty() || ProcessHandle.of(file.get().pid()).isEmpty()) {

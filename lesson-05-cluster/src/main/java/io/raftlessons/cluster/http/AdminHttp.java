@@ -11,8 +11,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -128,7 +131,8 @@ public final class AdminHttp {
   /**
    * Sends a POST request and writes the answer to a file, which replaces an existing one. The
    * future fails as that of {@link #send}, and also if no data arrives for a while: a machine that
-   * loses its power closes no connections.
+   * loses its power closes no connections. It fails with a {@link FileSystemException} if the file
+   * cannot be written.
    *
    * @param limit maximum time until the answer begins
    * @param silence maximum time without new data, once the answer has begun
@@ -140,24 +144,45 @@ public final class AdminHttp {
       return CompletableFuture.failedFuture(e);
     }
     CompletableFuture<?> begun = new CompletableFuture<>();
-    CompletableFuture<HttpResponse<Path>> request =
+    CompletableFuture<Path> answer = new CompletableFuture<>();
+    CompletableFuture<HttpResponse<Void>> request =
         client.sendAsync(
             request("POST", uri, limit),
             head -> {
               begun.complete(null);
-              return BodyHandlers.ofFile(file).apply(head);
+              return BodySubscribers.ofByteArrayConsumer(
+                  piece -> append(file, piece.orElse(new byte[0]), answer));
             });
-    CompletableFuture<Path> answer =
-        request.thenApply(
+    request
+        .thenAccept(
             response -> {
               if (response.statusCode() != 200) {
                 throw error(response, read(file));
               }
-              return file;
+              answer.complete(file);
+            })
+        .exceptionally(
+            failure -> {
+              answer.completeExceptionally(failure);
+              return null;
             });
     answer.whenComplete((done, failure) -> request.cancel(true));
     begun.thenRun(() -> watch(answer, file, 0, silence));
     return answer;
+  }
+
+  /** Appends a piece of a download, or fails the download with an error that names the file. */
+  private static void append(Path file, byte[] piece, CompletableFuture<?> download) {
+    try {
+      if (!download.isDone()) {
+        Files.write(file, piece, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      }
+    } catch (FileSystemException e) {
+      download.completeExceptionally(e);
+    } catch (IOException e) {
+      download.completeExceptionally(
+          new FileSystemException(file.toString(), null, e.getMessage()));
+    }
   }
 
   private static String read(Path file) {

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.CertificateAuthority;
 import io.raftlessons.cluster.security.CertificateDirectory;
@@ -83,7 +84,7 @@ final class CertsCommand extends BaseCommand {
     try {
       create(root, cluster, missing, days, given);
     } catch (IOException e) {
-      throw new CommandException("cannot write to %s: %s".formatted(root, e), e);
+      throw new CommandException("cannot write to %s: %s".formatted(root, LocalFiles.reason(e)), e);
     }
     explain(root, root.resolve(missing.get(0)));
   }

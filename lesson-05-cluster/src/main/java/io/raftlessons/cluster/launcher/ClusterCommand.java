@@ -1,13 +1,16 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ConfigException;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlException;
 import io.raftlessons.cluster.text.TerminalText;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +147,11 @@ public final class ClusterCommand {
         || e instanceof ControlException
         || e instanceof ConfigException) {
       command.getErr().println("error: " + e.getMessage());
+      return CommandLine.ExitCode.SOFTWARE;
+    }
+    Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
+    if (cause instanceof IOException failure) {
+      command.getErr().println("error: " + LocalFiles.reason(failure));
       return CommandLine.ExitCode.SOFTWARE;
     }
     throw e;

@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlFile;
 import java.io.Closeable;
@@ -82,13 +83,14 @@ final class ClusterDirectory {
       Path probe = Files.createTempFile(root, "probe", null);
       Files.delete(probe);
     } catch (IOException e) {
-      throw new CommandException("cannot write in the data directory " + root + ": " + e, e);
+      throw new CommandException(
+          "cannot write in the data directory " + root + ": " + LocalFiles.reason(e), e);
     }
   }
 
   /** Returns whether the directory contains a cluster, running or not. */
   boolean hasCluster() {
-    return Files.exists(root.resolve(ClusterIdentity.FILE));
+    return LocalFiles.exists(root.resolve(ClusterIdentity.FILE));
   }
 
   /** Checks that the directory contains a cluster, running or not. */
@@ -100,7 +102,7 @@ final class ClusterDirectory {
 
   /** Returns whether the directory contains the data of the launcher's S3 store. */
   boolean hasS3Store() {
-    return Files.isDirectory(root.resolve(S3));
+    return LocalFiles.exists(root.resolve(S3));
   }
 
   /**
@@ -143,7 +145,8 @@ final class ClusterDirectory {
     try {
       Files.deleteIfExists(root.resolve(JOINING));
     } catch (IOException e) {
-      throw new CommandException("cannot delete " + root.resolve(JOINING) + ": " + e, e);
+      throw new CommandException(
+          "cannot delete " + root.resolve(JOINING) + ": " + LocalFiles.reason(e), e);
     }
   }
 
@@ -248,7 +251,7 @@ final class ClusterDirectory {
   /** Returns the numbers of the nodes that have a directory here. */
   List<Integer> nodes() {
     return IntStream.rangeClosed(1, Settings.MAX_NODES)
-        .filter(node -> Files.exists(node(node)))
+        .filter(node -> LocalFiles.exists(node(node)))
         .boxed()
         .toList();
   }
@@ -262,7 +265,7 @@ final class ClusterDirectory {
     try {
       deleteTree(node(node));
     } catch (IOException e) {
-      throw new CommandException("cannot delete " + node(node) + ": " + e, e);
+      throw new CommandException("cannot delete " + node(node) + ": " + LocalFiles.reason(e), e);
     }
   }
 
@@ -285,7 +288,8 @@ final class ClusterDirectory {
       channel.close();
       throw new CommandException("a cluster is already running in " + root);
     } catch (IOException e) {
-      throw new CommandException("cannot lock the data directory " + root + ": " + e, e);
+      throw new CommandException(
+          "cannot lock the data directory " + root + ": " + LocalFiles.reason(e), e);
     }
   }
 
@@ -332,7 +336,8 @@ final class ClusterDirectory {
         directory.force(true);
       }
     } catch (IOException e) {
-      throw new CommandException("cannot write " + root.resolve(name) + ": " + e, e);
+      throw new CommandException(
+          "cannot write " + root.resolve(name) + ": " + LocalFiles.reason(e), e);
     }
   }
 }

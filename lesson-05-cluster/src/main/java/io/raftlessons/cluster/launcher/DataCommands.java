@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftlessons.cluster.backup.BackupFile;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
@@ -358,7 +359,7 @@ final class DataCommands extends BaseCommand {
     try {
       BucketAccess.during(config, directory(), () -> list(config));
     } catch (IOException e) {
-      throw new CommandException("cannot list the snapshots: " + e.getMessage(), e);
+      throw new CommandException("cannot list the snapshots: " + LocalFiles.reason(e), e);
     }
   }
 
@@ -388,7 +389,8 @@ final class DataCommands extends BaseCommand {
           () -> S3SnapshotStore.test(config, passed -> out().println("ok: " + passed)));
       out().printf("%s can store the snapshots%n", destination);
     } catch (IOException e) {
-      throw new CommandException(destination + " cannot store snapshots: " + e.getMessage(), e);
+      throw new CommandException(
+          destination + " cannot store snapshots: " + LocalFiles.reason(e), e);
     }
   }
 
@@ -400,7 +402,7 @@ final class DataCommands extends BaseCommand {
   void backup(
       @Parameters(paramLabel = "FILE", description = "The file to write. It must not exist yet.")
           Path file) {
-    if (Files.exists(file)) {
+    if (LocalFiles.exists(file)) {
       throw new CommandException(file + " already exists: choose another name");
     }
     Path parent = file.toAbsolutePath().getParent();
@@ -414,7 +416,7 @@ final class DataCommands extends BaseCommand {
               "%s is a backup of the cluster up to index %d: %d bytes of state%n",
               file, meta.getIndex(), meta.getSize());
     } catch (IOException e) {
-      throw new CommandException("no backup was made: " + e.getMessage(), e);
+      throw new CommandException("no backup was made: " + LocalFiles.reason(e), e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.control.ControlClient;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -72,9 +73,10 @@ final class NodeCommands extends BaseCommand {
     if (lines < 0 || lines > 100_000) {
       throw new CommandException("--lines must be from 0 to 100000, not " + lines);
     }
-    if (!Files.exists(file)) {
+    if (!LocalFiles.exists(file)) {
       throw new CommandException("there is no log at " + file);
     }
+    Files.newInputStream(file).close(); // Fails with the reason if 'tail' could not read the file.
     // With -F, 'tail' continues with the new file when the launcher has renamed the old one.
     Process tail =
         new ProcessBuilder("tail", follow ? "-Fn" : "-n", "" + lines, file.toString())

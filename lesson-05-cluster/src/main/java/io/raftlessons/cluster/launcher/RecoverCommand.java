@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.node.StoppedNode;
 import io.raftlessons.cluster.node.StoppedNode.LogEnd;
 import io.raftlessons.cluster.operator.NodeCalls;
@@ -71,11 +72,18 @@ final class RecoverCommand extends BaseCommand {
           logs.put(number, end);
         }
       } catch (IOException e) {
+        if (LocalFiles.isDenied(e)) {
+          // The data may be intact, and the recovery would delete it.
+          throw new CommandException(
+              "nothing was changed: %s. Run the command as the owner of the data"
+                  .formatted(LocalFiles.reason(e)),
+              e);
+        }
         out()
             .println(
                 ClusterConfig.nodeName(number)
                     + " has data that cannot be read: "
-                    + e.getMessage());
+                    + LocalFiles.reason(e));
       }
     }
     return logs;

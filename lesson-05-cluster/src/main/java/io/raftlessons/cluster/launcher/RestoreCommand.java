@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.backup.BackupFile;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import java.io.Closeable;
@@ -48,7 +49,7 @@ final class RestoreCommand extends BaseCommand {
         fromFile(directory, file);
       }
     } catch (IOException e) {
-      throw new CommandException("nothing was restored: " + e.getMessage(), e);
+      throw new CommandException("nothing was restored: " + LocalFiles.reason(e), e);
     }
   }
 

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.control.ControlClient;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
@@ -15,6 +16,7 @@ import io.raftlessons.cluster.text.TerminalText;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,6 +207,9 @@ final class RunningCluster {
         try {
           return request.apply(node.getValue()).join();
         } catch (CompletionException e) {
+          if (e.getCause() instanceof FileSystemException local) {
+            throw new CommandException("cannot write " + LocalFiles.reason(local), e);
+          }
           last = TerminalText.line(AdminHttp.reason(e));
           Throwable cause = e.getCause();
           if (last.endsWith(OperatorClient.PERHAPS_MADE)) {

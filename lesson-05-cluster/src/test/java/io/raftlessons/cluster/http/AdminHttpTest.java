@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,6 +116,16 @@ class AdminHttpTest {
     assertThat(file).hasSize(100);
     stalled.set(true);
     assertThat(cancelled.await(10, TimeUnit.SECONDS)).as("the request is cancelled").isTrue();
+  }
+
+  @Test
+  void downloadThatCannotBeWrittenFailsWithAnErrorOfTheFile(@TempDir Path directory) {
+    answer(200, "a backup");
+    Path file = directory.resolve("missing/part");
+    assertThatThrownBy(() -> http.download(uri("/"), file, LIMIT, LIMIT).join())
+        .cause()
+        .isInstanceOf(FileSystemException.class)
+        .hasMessageContaining(file.toString());
   }
 
   private void answer(int status, String body) {

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output of the commands that change the membership, for all answers of the cluster. */
 class ChangeCommandsTest {
@@ -153,13 +155,14 @@ class ChangeCommandsTest {
 
   @Test
   void nonvoterFlagAddsANodeWithoutAVote() {
+    cluster.members = membersWith(false, 1, 0);
     cluster.thenSays(changed(12, true, Standing.NONVOTER));
     assertDone(
-        commands.run("add", "4", "--nonvoter", "--if-index", "7"),
+        commands.run("add", "4", "--nonvoter", "--if-index", "8"),
         "node-4 is a nonvoter (configuration 12)");
     AddServerRequest request = (AddServerRequest) cluster.asked.get(0);
     assertThat(request.getId()).isEqualTo("node-4");
-    assertThat(request.getPrevIndex()).isEqualTo(7);
+    assertThat(request.getPrevIndex()).isEqualTo(8);
     cluster.thenSays(changed(12, false, Standing.NONVOTER));
     assertDone(commands.run("add", "4", "--nonvoter"), "node-4 is already a nonvoter");
     assertThat(((AddServerRequest) cluster.asked.get(1)).getPrevIndex()).isZero();
@@ -237,5 +240,38 @@ class ChangeCommandsTest {
         commands.run("demote", "4", "--if-index=7"),
         CONFLICT
             + ". An earlier attempt may have succeeded or may still be running: check 'cluster members'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"demote", "remove"})
+  void partitionsAreHandedOverOnlyIfTheLeaderWillAcceptTheChange(String command) {
+    cluster.letNode4Lead("node-1", "node-4");
+    cluster.thenSays(failed(CONFLICT));
+    assertFails(commands.run(command, "4", "--if-index=7"), CONFLICT);
+    assertThat(cluster.handovers).hasValue(0);
+
+    cluster.letNode4Lead("node-4");
+    cluster.thenSays(failed("at least one voter is needed"));
+    assertFails(commands.run(command, "4"), "at least one voter is needed");
+    assertThat(cluster.handovers).hasValue(0);
+
+    cluster.letNode4Lead("node-1", "node-4");
+    cluster.thenSays(changed(12, true, Standing.NONVOTER));
+    assertDone(commands.run(command, "4", "--if-index=8"), "(configuration 12)");
+    assertThat(cluster.handovers).hasValue(1);
+  }
+
+  @Test
+  void addWithAStaleIndexStartsNoProcess() {
+    cluster.members = membersWith(false, 1, 0);
+    assertFails(commands.run("add", "4", "--if-index=7"), "index 8 and no longer that of index 7");
+    assertThat(cluster.launched).isEmpty();
+  }
+
+  /** The name is too long for the temporary file. Permissions would not stop the user root. */
+  @Test
+  void backupThatCannotBeWrittenBlamesThisMachine() {
+    Result result = commands.run("backup", data.resolve("x".repeat(254)).toString());
+    assertFails(result, "no backup was made: " + data, " on this machine: ");
   }
 }
