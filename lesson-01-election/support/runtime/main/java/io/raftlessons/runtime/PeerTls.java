@@ -59,7 +59,7 @@ public final class PeerTls {
         .build();
   }
 
-  SslContext server() {
+  public SslContext server() {
     return server;
   }
 

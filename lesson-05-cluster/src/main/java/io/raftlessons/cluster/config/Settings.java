@@ -248,7 +248,9 @@ public final class Settings {
           "ready-timeout",
           "60s",
           ValueType.time("1s", "10m"),
-          "How long `cluster up` waits until every node knows a leader. Then it gives up.");
+          "How long `cluster up` waits until every node knows a leader. Then it gives up."
+              + " A node that is not ready by then logs its step and the stacks of its threads;"
+              + " `cluster node` then goes on waiting.");
 
   public static final Setting<Duration> STOP_TIMEOUT =
       add(
@@ -464,7 +466,7 @@ public final class Settings {
 
   /** The settings of {@code cluster node}: all except those for the launcher. */
   public static final List<Setting<?>> OF_NODE =
-      without(ALL, READY_TIMEOUT, STOP_TIMEOUT, LOG_FILE_SIZE, LOG_FILES);
+      without(ALL, STOP_TIMEOUT, LOG_FILE_SIZE, LOG_FILES);
 
   /** The settings of {@code cluster restore}, which can create the data of all nodes or of one. */
   public static final List<Setting<?>> OF_RESTORE =

@@ -1,27 +1,50 @@
 package io.raftlessons.cluster.launcher;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.operator.OperatorException;
 import io.raftlessons.cluster.operator.wire.Identity;
+import io.raftlessons.runtime.Address;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the running cluster that a node without data belongs to. */
+/**
+ * Finds the running cluster that a node without data belongs to, or decides to create one.
+ *
+ * <p>Several nodes may be allowed to create the cluster. Each announces a {@link CreationClaim}
+ * first, and creates the cluster only if it sees no other claim afterwards. Of two nodes that reach
+ * each other, the later one therefore sees the earlier one. If both see each other, the one with
+ * the higher id withdraws its claim.
+ */
 final class ClusterSearch {
-  /** Number of times that a node looks for a cluster before it creates one. */
+  /** Number of rounds in a row in which a node must find nobody before it creates a cluster. */
   private static final int ROUNDS_BEFORE_CREATION = 3;
 
-  private static final long PAUSE_MILLIS = 1_000;
+  /**
+   * The same number after this node has withdrawn for another one. The other node does not answer
+   * between the end of its claim and the start of its own server.
+   */
+  private static final int ROUNDS_AFTER_WITHDRAWAL = 15;
+
+  /** Time between two rounds. It only limits the load, because each round waits for its answers. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** Number of rounds after which the log says again that the node is waiting. */
   private static final int ROUNDS_PER_MESSAGE = 30;
@@ -31,9 +54,34 @@ final class ClusterSearch {
   private final ClusterConfig config;
   private final NodeCalls calls;
 
-  ClusterSearch(ClusterConfig config, NodeCalls calls) {
+  private final CreationClaim claim;
+  private final Duration pause;
+
+  /** What the addresses that have no cluster have answered in one round. */
+  private static final class Round {
+    /** Why each address has no cluster that this node can join. */
+    final List<String> reasons = new ArrayList<>();
+
+    /** The ids of the claims of other nodes. */
+    final Set<String> rivals = new TreeSet<>();
+
+    /** Whether a process accepts connections, but has not answered in time. */
+    boolean hasSlowNode;
+  }
+
+  /**
+   * @param claim remains announced if this node creates the cluster. The caller must close it just
+   *     before the node binds its port
+   */
+  ClusterSearch(ClusterConfig config, NodeCalls calls, CreationClaim claim) {
+    this(config, calls, claim, PAUSE);
+  }
+
+  ClusterSearch(ClusterConfig config, NodeCalls calls, CreationClaim claim, Duration pause) {
     this.config = config;
     this.calls = calls;
+    this.claim = claim;
+    this.pause = pause;
   }
 
   /**
@@ -41,33 +89,53 @@ final class ClusterSearch {
    * create it. Waits for a cluster if this node may not.
    *
    * @throws CommandException if this node cannot join the cluster
+   * @throws IOException if the node's port cannot be bound
    */
-  ClusterIdentity findOrCreate() throws InterruptedException {
-    if (config.metadataAddresses().isEmpty() && !config.autoProvision()) {
-      throw new CommandException(
-          "there is no data in %s: set RAFT_AUTO_PROVISION=true to create a new cluster, or RAFT_METADATA_CLIENT__ADDRESSES to join one"
-              .formatted(config.dataDirectory()));
+  ClusterIdentity findOrCreate() throws IOException, InterruptedException {
+    if (config.metadataAddresses().isEmpty()) {
+      if (!config.autoProvision()) {
+        throw new CommandException(
+            "there is no data in %s: set RAFT_AUTO_PROVISION=true to create a new cluster, or RAFT_METADATA_CLIENT__ADDRESSES to join one"
+                .formatted(config.dataDirectory()));
+      }
+      claim.announce(); // Other nodes may have the address of this one.
+      return ClusterIdentity.create(config.clusterName());
     }
-    for (int round = 0; ; round++) {
-      List<String> reasons = new ArrayList<>();
-      Optional<ClusterIdentity> found = find(reasons);
-      if (found.isPresent() && hasNoSuchMember(found.get(), reasons)) {
-        return found.get();
+    boolean mayCreate = config.autoProvision();
+    int roundsNeeded = ROUNDS_BEFORE_CREATION;
+    int roundsAlone = 0;
+    int pauses = 0;
+    while (true) {
+      Round round = new Round();
+      Optional<ClusterIdentity> found = find(round);
+      if (found.isPresent()) {
+        mayCreate = false; // A cluster that stops answering still exists.
+        claim.close();
+        if (hasNoSuchMember(found.get(), round.reasons)) {
+          return found.get();
+        }
+      } else if (round.rivals.stream().anyMatch(rival -> rival.compareTo(claim.id()) < 0)) {
+        claim.close();
+        roundsNeeded = ROUNDS_AFTER_WITHDRAWAL;
+      } else if (mayCreate && !claim.isAnnounced()) {
+        claim.announce();
+        roundsAlone = 0; // Only rounds that begin after the announcement count.
+        continue;
+      } else if (mayCreate) {
+        roundsAlone = round.rivals.isEmpty() && !round.hasSlowNode ? roundsAlone + 1 : 0;
+        if (roundsAlone >= roundsNeeded) {
+          return ClusterIdentity.create(config.clusterName());
+        }
       }
-      boolean maySearchOn = !config.metadataAddresses().isEmpty();
-      if (found.isEmpty()
-          && config.autoProvision()
-          && (!maySearchOn || round + 1 >= ROUNDS_BEFORE_CREATION)) {
-        return ClusterIdentity.create(config.clusterName());
+      if (pauses++ % ROUNDS_PER_MESSAGE == 0) {
+        log.info(
+            "waiting for a cluster that this node can join: {}", String.join("; ", round.reasons));
       }
-      if (round % ROUNDS_PER_MESSAGE == 0) {
-        log.info("waiting for a cluster that this node can join: {}", String.join("; ", reasons));
-      }
-      Thread.sleep(PAUSE_MILLIS);
+      Thread.sleep(pause.toMillis());
     }
   }
 
-  private Optional<ClusterIdentity> find(List<String> reasons) {
+  private Optional<ClusterIdentity> find(Round round) {
     Map<Long, String> found = new LinkedHashMap<>();
     ClusterIdentity cluster = null;
     for (String address : config.metadataAddresses()) {
@@ -87,7 +155,7 @@ final class ClusterSearch {
             new ClusterIdentity(
                 identity.getClusterName(), identity.getCluster(), true, identity.getPartitions());
       } catch (StatusRuntimeException e) {
-        reasons.add("no answer from %s (%s)".formatted(address, e.getStatus().getDescription()));
+        noteFailure(round, address, e);
       }
     }
     if (found.size() > 1) {
@@ -96,6 +164,27 @@ final class ClusterSearch {
               .formatted(config.clusterName(), String.join(" and ", found.values())));
     }
     return Optional.ofNullable(cluster);
+  }
+
+  private void noteFailure(Round round, String address, StatusRuntimeException failure) {
+    String why = failure.getStatus().getDescription();
+    Optional<String> id = CreationClaim.idIn(failure);
+    if (id.isPresent()) {
+      if (!id.get().equals(claim.id())) {
+        round.rivals.add(id.get());
+        round.reasons.add("%s at %s".formatted(why, address));
+      }
+    } else if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && listens(address)) {
+      round.hasSlowNode = true;
+      round.reasons.add(address + " accepts connections, but has not answered yet");
+    } else {
+      round.reasons.add("no answer from %s (%s)".formatted(address, why));
+    }
+  }
+
+  private static boolean listens(String address) {
+    Address at = Address.parse(address);
+    return PortCheck.accepts(new Socket(), new InetSocketAddress(at.host(), at.port()));
   }
 
   /**
@@ -115,7 +204,7 @@ final class ClusterSearch {
       if (client.members(OperatorClient.LEADER_LIMIT).getMembersList().stream()
           .anyMatch(m -> m.getId().equals(name))) {
         throw new CommandException(
-            "%s is a member of cluster '%s', but %s is empty. If its data is lost, remove the old member with 'cluster remove %d --admin URL' and start the node again"
+            "%s is a member of cluster '%s', but %s is empty. Check the directory, and that no other machine uses this name. If its data is lost, remove the old member with 'cluster remove %d --admin URL' and start the node again"
                 .formatted(name, cluster.name(), config.dataDirectory(), number));
       }
       return true;

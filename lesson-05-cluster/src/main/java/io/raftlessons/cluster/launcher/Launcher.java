@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminHttp;
@@ -37,6 +38,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -104,7 +106,9 @@ final class Launcher implements AutoCloseable {
   private volatile @Nullable EmbeddedS3 s3;
   private volatile boolean ready;
   private volatile boolean closing;
-  private boolean closed;
+
+  private final RunOnce drain = new RunOnce(this::drainAll);
+  private final RunOnce shutDown = new RunOnce(this::shutDown);
 
   /**
    * Locks the data directory and checks everything that can be checked before the start. Starts no
@@ -147,7 +151,8 @@ final class Launcher implements AutoCloseable {
       control.file().write(directory.controlFile());
     } catch (IOException e) {
       release();
-      throw new CommandException("cannot prepare " + directory.root() + ": " + e, e);
+      throw new CommandException(
+          "cannot prepare " + directory.root() + ": " + LocalFiles.reason(e), e);
     } catch (RuntimeException e) {
       release();
       throw e;
@@ -212,7 +217,8 @@ final class Launcher implements AutoCloseable {
               config.get(Settings.LOG_FILES));
       return new LocalNode(config, number, log, console);
     } catch (IOException e) {
-      throw new CommandException("cannot write the log of node " + number + ": " + e, e);
+      throw new CommandException(
+          "cannot write the log of node " + number + ": " + LocalFiles.reason(e), e);
     }
   }
 
@@ -239,11 +245,7 @@ final class Launcher implements AutoCloseable {
               this::views,
               views -> ClusterViews.settled(config, nodes.keySet(), views),
               nodes.values(),
-              "the nodes did not elect a leader within %d s (see %s). On a slow machine, set a longer %s"
-                  .formatted(
-                      config.get(Settings.READY_TIMEOUT).toSeconds(),
-                      directory.logs(),
-                      Settings.READY_TIMEOUT.flag()));
+              "the cluster was not ready");
       directory.bootstrapped(identity);
       if (count.isPresent()) {
         addMembers(settled);
@@ -275,7 +277,7 @@ final class Launcher implements AutoCloseable {
           this::views,
           PartitionCopies::areComplete,
           nodes.values(),
-          "the new nodes did not copy all data in time. Start the cluster again, and they continue");
+          "the new nodes, which continue at the next start, did not copy all data");
     }
   }
 
@@ -308,7 +310,8 @@ final class Launcher implements AutoCloseable {
     try {
       s3 = EmbeddedS3.start(config);
     } catch (IOException e) {
-      throw new CommandException("cannot start the S3 store for snapshots: " + e.getMessage(), e);
+      throw new CommandException(
+          "cannot start the S3 store for snapshots: " + LocalFiles.reason(e), e);
     }
     console.event(
         "snapshots go to "
@@ -322,7 +325,7 @@ final class Launcher implements AutoCloseable {
    *
    * @param ask returns the present answer of the nodes
    * @param isReady whether an answer shows that they are ready
-   * @param late the error if this takes too long
+   * @param late the beginning of the error if this takes too long
    * @return the answer that shows it
    * @throws CommandException also if one of the nodes ends
    */
@@ -334,7 +337,7 @@ final class Launcher implements AutoCloseable {
       while (!isReady.test(answer)) {
         started.forEach(this::requireAlive);
         if (System.nanoTime() > deadline) {
-          throw new CommandException(late);
+          throw new CommandException(explainDelay(late, started));
         }
         statusChanged.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
         answer = ask.get();
@@ -344,6 +347,18 @@ final class Launcher implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new CommandException("interrupted while the nodes were starting", e);
     }
+  }
+
+  /** Returns an error that names the step of each node, and lets the nodes log their stacks. */
+  private String explainDelay(String late, Collection<LocalNode> started) {
+    List<CompletableFuture<String>> steps = started.stream().map(LocalNode::explainStart).toList();
+    return "%s within %d s: %s. A node that is not ready writes the stacks of its threads to its log in %s. On a slow machine, set a longer %s"
+        .formatted(
+            late,
+            config.get(Settings.READY_TIMEOUT).toSeconds(),
+            steps.stream().map(CompletableFuture::join).collect(Collectors.joining("; ")),
+            directory.logs(),
+            Settings.READY_TIMEOUT.flag());
   }
 
   /** Returns each node's view of the cluster by name. Nodes that do not answer are left out. */
@@ -555,7 +570,7 @@ final class Launcher implements AutoCloseable {
         () -> ask(node).join(),
         Optional::isPresent,
         List.of(node),
-        node.name() + " was started but does not answer");
+        node.name() + " was started but did not answer");
     return event("%s is running (pid %d)".formatted(node.name(), node.pid()));
   }
 
@@ -576,13 +591,13 @@ final class Launcher implements AutoCloseable {
     classes.close();
     drills.close();
     statusChanged.release();
-    drainAll();
+    drain.run();
     CompletableFuture<?>[] stopping =
         nodes.values().stream()
             .filter(LocalNode::running)
             .map(node -> stop(node, timeout))
             .toArray(CompletableFuture<?>[]::new);
-    // Limit the wait, because another request may hold the node's lock for a longer time.
+    // Limit the wait, because a process that hangs in the kernel survives SIGKILL.
     CompletableFuture.allOf(stopping)
         .completeOnTimeout(null, timeout.toMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS)
         .join();
@@ -593,7 +608,7 @@ final class Launcher implements AutoCloseable {
    * Lets running handlers finish their steps, which the next start would repeat. No node stops
    * earlier, because the leaders need a majority to store the results.
    */
-  private synchronized void drainAll() {
+  private void drainAll() {
     CompletableFuture<?>[] draining =
         nodes.values().stream()
             .filter(node -> ready && node.running())
@@ -618,11 +633,11 @@ final class Launcher implements AutoCloseable {
    * the data directory. Idempotent.
    */
   @Override
-  public synchronized void close() {
-    if (closed) {
-      return; // A new launcher may already have written its own control file.
-    }
-    closed = true;
+  public void close() {
+    shutDown.run(); // Only once: a new launcher may already have written its own control file.
+  }
+
+  private void shutDown() {
     stopAll(SIGNAL_STOP_LIMIT);
     try {
       control.close();

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.node.NodeMain;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,8 +27,10 @@ final class LocalNode {
   private static final int MAX_LINE_CHARS = 8192;
   private static final int LAST_LINES = 20;
 
-  /** Time after which a node counts as hung if it has not begun to drain. */
-  private static final long CONFIRM_MILLIS = 1_000;
+  /**
+   * How long the output of an ended process may stay open. It only delays the report of the end.
+   */
+  private static final long OUTPUT_SECONDS = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalNode.class);
 
@@ -52,8 +55,11 @@ final class LocalNode {
   /** Completes when the node has finished the last {@link #drain}, or has ended. */
   private volatile CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
+  /** Completes with the node's answer to {@link #explainStart}. */
+  private volatile CompletableFuture<String> step = new CompletableFuture<>();
+
   /** Completes when the end of the last process was reported. */
-  private CompletableFuture<?> reported = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<?> reported = CompletableFuture.completedFuture(null);
 
   LocalNode(ClusterConfig config, int number, RotatingLog log, Launcher.Console console) {
     this.config = config;
@@ -109,21 +115,35 @@ final class LocalNode {
    * @param classes the archive that the node uses or helps to create
    * @param ended called when the process has ended, for any reason
    */
-  synchronized void start(
+  void start(
       boolean bootstrap, StudentParts parts, ClassArchive classes, Consumer<LocalNode> ended) {
+    CompletableFuture<?> before = lastReport();
+    before.join(); // Otherwise, the report would describe the new process.
+    PortCheck.requireFree(config, number);
+    spawn(before, NodeCommand.node(config, number, bootstrap, parts, classes), ended);
+  }
+
+  /** Returns {@link #reported} of a node that is not running. */
+  private synchronized CompletableFuture<?> lastReport() {
     if (running()) {
       throw new CommandException(name() + " is already running (pid " + pid() + ")");
     }
-    reported.join(); // Otherwise, the report would describe the new process.
+    return reported;
+  }
+
+  /**
+   * @param before the value of {@link #reported} for which the caller has waited
+   */
+  private synchronized void spawn(
+      CompletableFuture<?> before, ProcessBuilder command, Consumer<LocalNode> ended) {
+    if (!lastReport().equals(before)) {
+      throw new CommandException("another command has just started " + name());
+    }
     synchronized (lastLines) {
       lastLines.clear();
     }
-    PortCheck.requireFree(config, number);
     try {
-      Process started =
-          NodeCommand.node(config, number, bootstrap, parts, classes)
-              .redirectErrorStream(true)
-              .start();
+      Process started = command.redirectErrorStream(true).start();
       endReason = "";
       isolated = false;
       process = started;
@@ -133,8 +153,8 @@ final class LocalNode {
           started
               .onExit()
               // Do not wait longer: a child process of the node could keep the pipe open.
-              .thenCompose(end -> output.completeOnTimeout(null, 1, TimeUnit.SECONDS))
-              .thenRun(() -> ended.accept(this));
+              .thenCompose(end -> output.completeOnTimeout(null, OUTPUT_SECONDS, TimeUnit.SECONDS))
+              .thenRunAsync(() -> ended.accept(this));
     } catch (IOException e) {
       throw new CommandException("cannot start " + name() + ": " + e.getMessage(), e);
     }
@@ -153,7 +173,13 @@ final class LocalNode {
         switch (line) {
           case NodeMain.DRAINING -> draining.complete(true);
           case NodeMain.DRAINED -> drained.complete(true);
-          default -> write(line);
+          default -> {
+            if (line.startsWith(NodeMain.STEP)) {
+              step.complete(line.substring(NodeMain.STEP.length()));
+            } else {
+              write(line);
+            }
+          }
         }
       }
     } catch (IOException e) {
@@ -179,6 +205,34 @@ final class LocalNode {
   }
 
   /**
+   * Returns the time after which a node counts as hung if it has not answered a line on its
+   * standard input. A node on a busy machine may need seconds.
+   */
+  private Duration answerLimit() {
+    return config.get(Settings.STOP_TIMEOUT).dividedBy(4);
+  }
+
+  /**
+   * Makes a node that is not ready log the stacks of its threads.
+   *
+   * @return a future of a sentence that names the node and the step of its start
+   */
+  CompletableFuture<String> explainStart() {
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    step = answer;
+    Process current = process;
+    if (current != null) {
+      writeTo(current, NodeMain.EXPLAIN);
+    }
+    return answer
+        .completeOnTimeout(
+            "not answering its launcher, so its JVM is still starting or is paused",
+            answerLimit().toMillis(),
+            TimeUnit.MILLISECONDS)
+        .thenApply(now -> name() + " is " + now);
+  }
+
+  /**
    * Lets the node's running handlers finish their steps, and begins no others until its restart.
    *
    * @return a future that completes when no handler runs, or when the node seems to hang
@@ -190,11 +244,10 @@ final class LocalNode {
     drained = done;
     Process current = process;
     if (current != null) {
-      // Without the lock, because another command may hold it while it waits for this node.
       writeTo(current, NodeMain.DRAIN);
     }
     return confirmed
-        .completeOnTimeout(false, CONFIRM_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, answerLimit().toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(answers -> answers ? done : confirmed);
   }
 
@@ -203,8 +256,9 @@ final class LocalNode {
    *
    * @param command {@link NodeMain#STOP} or {@link NodeMain#STOP_WITH_ALL}
    */
-  synchronized String stop(String command, Duration timeout) {
-    Process current = send(command, "stopped");
+  String stop(String command, Duration timeout) {
+    Process current = endsBecause("stopped");
+    writeTo(current, command);
     boolean stopped =
         current
             .onExit()
@@ -212,17 +266,29 @@ final class LocalNode {
             .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (!stopped) {
-      endReason = "did not stop within " + timeout.toMillis() + " ms and was killed";
+      noteEnd(current, "did not stop within " + timeout.toMillis() + " ms and was killed");
       current.destroyForcibly().onExit().join();
     }
-    return end();
+    String reason = endReason;
+    return reason.isEmpty() ? "stopped" : reason; // Another command may have started it again.
   }
 
-  /** Kills the node with SIGKILL. */
-  synchronized void kill() {
+  /** Kills the node with SIGKILL, also while another command waits for it to stop. */
+  void kill() {
+    endsBecause("killed").destroyForcibly().onExit().join();
+  }
+
+  /** Notes why the running process is about to end, and returns that process. */
+  private synchronized Process endsBecause(String reason) {
     Process current = required();
-    endReason = "killed";
-    current.destroyForcibly().onExit().join();
+    endReason = reason;
+    return current;
+  }
+
+  private synchronized void noteEnd(Process ending, String reason) {
+    if (ending.equals(process)) {
+      endReason = reason;
+    }
   }
 
   /** Kills the node with SIGKILL at once. Waits neither for its end nor for other calls. */
@@ -234,8 +300,8 @@ final class LocalNode {
   }
 
   /** Cuts the node off from the other nodes, or ends that. Returns a message for the user. */
-  synchronized String isolate(boolean cutOff) {
-    send(cutOff ? NodeMain.ISOLATE : NodeMain.HEAL, "");
+  String isolate(boolean cutOff) {
+    writeTo(required(), cutOff ? NodeMain.ISOLATE : NodeMain.HEAL);
     isolated = cutOff;
     return cutOff
         ? "%s is cut off from the other nodes until 'cluster heal %d'".formatted(name(), number)
@@ -248,23 +314,12 @@ final class LocalNode {
   }
 
   /** Makes other nodes lead what this node leads. Returns a message for the user. */
-  synchronized String handOver() {
-    send(NodeMain.HAND_OVER, "");
+  String handOver() {
+    writeTo(required(), NodeMain.HAND_OVER);
     return name() + " hands over its leaderships";
   }
 
-  /**
-   * Writes a line to the standard input of the node.
-   *
-   * @param end why the node ends after that; "" if it goes on
-   */
-  private Process send(String line, String end) {
-    Process current = required();
-    endReason = end;
-    writeTo(current, line);
-    return current;
-  }
-
+  /** Writes a line to the standard input of the node. */
   private void writeTo(Process current, String line) {
     try {
       OutputStream in = current.getOutputStream();

@@ -2,14 +2,21 @@ package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.node.StandaloneNode;
+import io.raftlessons.cluster.node.StartProgress;
+import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
+import io.raftlessons.runtime.PeerTls;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -58,26 +65,39 @@ final class RunNodeCommand extends BaseCommand {
               Settings.S3_ENDPOINT_URL.variable());
       config = config.withoutSnapshotsInS3();
     }
+    StartProgress progress = new StartProgress();
+    progress.explainAfter(config.get(Settings.READY_TIMEOUT));
+    progress.begin("checking its ports and its data directory");
     // Check these before the node joins. Otherwise the cluster would have a member that cannot run.
     ReachablePorts.warning(config);
     PortCheck.requireFree(config, config.thisNode());
     ClusterDirectory directory = directory();
     directory.create();
+    Optional<PeerTls> tls = ClusterTls.of(config, config.clusterName()).map(ClusterTls::peers);
+    InetSocketAddress port =
+        new InetSocketAddress(config.bindAddress(), config.port(config.thisNode(), Listener.NODE));
     Closeable lock = directory.lock();
-    try (NodeCalls calls =
-        new NodeCalls(ClusterTls.of(config, config.clusterName()).map(ClusterTls::peers))) {
-      return run(config, directory, calls);
+    try (NodeCalls calls = new NodeCalls(tls);
+        CreationClaim claim =
+            new CreationClaim(ClusterConfig.nodeName(config.thisNode()), port, tls)) {
+      return run(config, directory, calls, claim, progress);
     } catch (IOException e) {
-      throw new CommandException(String.valueOf(e.getMessage()), e);
+      throw new CommandException(LocalFiles.reason(e), e);
     } finally {
       release(lock);
     }
   }
 
-  private static int run(ClusterConfig config, ClusterDirectory directory, NodeCalls calls)
+  private static int run(
+      ClusterConfig config,
+      ClusterDirectory directory,
+      NodeCalls calls,
+      CreationClaim claim,
+      StartProgress progress)
       throws IOException, InterruptedException {
     if (!directory.hasCluster()) {
-      ClusterIdentity found = new ClusterSearch(config, calls).findOrCreate();
+      progress.begin("looking for its cluster at " + String.join(", ", config.metadataAddresses()));
+      ClusterIdentity found = new ClusterSearch(config, calls, claim).findOrCreate();
       log().info("{} cluster {}", found.bootstrapped() ? "joining" : "creating", found.name());
       directory.adopt(found);
     }
@@ -89,7 +109,7 @@ final class RunNodeCommand extends BaseCommand {
     if (directory.isJoining()) {
       node.join(calls, directory::joined);
     }
-    return node.run(() -> directory.bootstrapped(identity));
+    return node.run(() -> directory.bootstrapped(identity), progress, claim::close);
   }
 
   /** Refuses to start a node that would wait forever. */

@@ -9,7 +9,8 @@ import java.util.TreeSet;
 
 /**
  * Keeps nodes of earlier versions out of a cluster whose log they would apply in another way. The
- * state of such a node would differ from that of the other nodes. Thread-safe.
+ * state of such a node would differ from that of the other nodes. Only the apply loop may call the
+ * methods that refuse versions; the other methods are thread-safe.
  */
 final class MemberVersions {
   /** The content version of the first program that runs registered services in the partitions. */
@@ -22,6 +23,7 @@ final class MemberVersions {
   private final String self;
   private final GrpcTransport transport;
   private boolean refusing;
+  private volatile boolean hasSeenEarlierVersion;
 
   MemberVersions(String self, GrpcTransport transport) {
     this.self = self;
@@ -29,7 +31,7 @@ final class MemberVersions {
   }
 
   /** Disconnects nodes before version 0.4, because a service was registered. Idempotent. */
-  synchronized void refuseEarlierVersions() {
+  void refuseEarlierVersions() {
     if (!refusing) {
       refusing = true;
       transport.refuseVersionsBelow(WITH_SERVICES, REFUSAL);
@@ -37,7 +39,7 @@ final class MemberVersions {
   }
 
   /** Disconnects the nodes of all earlier versions, because each member has had this one. */
-  synchronized void refuseAllEarlierVersions() {
+  void refuseAllEarlierVersions() {
     refusing = true;
     transport.refuseEarlierVersions(REFUSAL);
   }
@@ -55,7 +57,16 @@ final class MemberVersions {
   Optional<String> otherVersion(Collection<String> members) {
     Set<String> current = new TreeSet<>(transport.currentPeers());
     current.add(self);
-    return otherVersion(members, current, transport.earlierPeers());
+    Set<String> earlier = transport.earlierPeers();
+    if (!earlier.isEmpty()) {
+      hasSeenEarlierVersion = true;
+    }
+    return otherVersion(members, current, earlier);
+  }
+
+  /** Returns whether {@link #otherVersion} has found an earlier version since this node started. */
+  boolean hasSeenEarlierVersion() {
+    return hasSeenEarlierVersion;
   }
 
   static Optional<String> otherVersion(

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.ConfigLoader;
+import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
 import java.io.BufferedReader;
@@ -53,6 +54,14 @@ public final class NodeMain implements Callable<Integer> {
   /** The line on standard input that makes other nodes lead what this node leads. */
   public static final String HAND_OVER = "hand over";
 
+  /**
+   * The line on standard input that asks why the node is not ready. The node logs the stacks of its
+   * threads, and prints {@link #STEP} followed by the step of its start.
+   */
+  public static final String EXPLAIN = "explain";
+
+  public static final String STEP = "step of the start: ";
+
   /** The flag that lets a node write the first configuration of a new cluster. */
   public static final String BOOTSTRAP = "--bootstrap";
 
@@ -93,6 +102,7 @@ public final class NodeMain implements Callable<Integer> {
   @CommandLine.Spec private CommandSpec spec = CommandSpec.create();
   private final Map<String, String> environment;
   private final CountDownLatch stopAsked = new CountDownLatch(1);
+  private final StartProgress progress = new StartProgress();
 
   /** The running node; null until it has started. */
   private volatile @Nullable NodeProcess running;
@@ -113,7 +123,7 @@ public final class NodeMain implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (supervised) {
-      daemon(this::obeyStandardInput, "supervisor");
+      Daemons.start(this::obeyStandardInput, "supervisor");
     }
     NodeProcess node;
     try {
@@ -122,9 +132,12 @@ public final class NodeMain implements Callable<Integer> {
               ConfigLoader.load(SettingFlags.given(spec), environment),
               bootstrap ? FirstMembers.together() : List.of(),
               together,
-              mine);
+              mine,
+              progress,
+              () -> {});
     } catch (ConfigException | IOException e) {
-      log.error("cannot start: {}", e.getMessage());
+      log.error(
+          "cannot start: {}", e instanceof IOException io ? LocalFiles.reason(io) : e.getMessage());
       return CommandLine.ExitCode.SOFTWARE;
     }
     running = node;
@@ -153,9 +166,11 @@ public final class NodeMain implements Callable<Integer> {
           log.warn("{} from the other nodes", line.equals(HEAL) ? "no longer cut off" : "cut off");
           node.isolate(line.equals(ISOLATE));
         } else if (node != null && line.equals(HAND_OVER)) {
-          daemon(node::handOver, "hand-over");
+          Daemons.start(node::handOver, "hand-over");
+        } else if (line.equals(EXPLAIN)) {
+          Daemons.start(this::explain, "explain");
         } else if (line.equals(DRAIN)) {
-          daemon(this::drain, "drain");
+          Daemons.start(this::drain, "drain");
         }
       }
     } catch (IOException e) {
@@ -177,9 +192,8 @@ public final class NodeMain implements Callable<Integer> {
     System.out.println(DRAINED);
   }
 
-  private static void daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
+  /** Answers {@link #EXPLAIN} without the logger, as {@link #drain} does. */
+  private void explain() {
+    System.out.println(STEP + progress.explain().orElse("ready"));
   }
 }

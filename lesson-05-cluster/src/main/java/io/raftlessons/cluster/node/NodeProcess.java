@@ -73,6 +73,12 @@ final class NodeProcess implements AutoCloseable {
   /** Whether this node hands its leaderships over when it stops. */
   private volatile boolean handsOver = true;
 
+  /** Starts a node whose port is free, and whose progress nobody watches. */
+  NodeProcess(ClusterConfig config, List<Integer> first, boolean together, List<Integer> students)
+      throws IOException {
+    this(config, first, together, students, new StartProgress(), () -> {});
+  }
+
   /**
    * Starts the node that the configuration names.
    *
@@ -82,15 +88,24 @@ final class NodeProcess implements AutoCloseable {
    *     have moved: the nodes find each other by the settings, and the leader updates the
    *     configuration
    * @param students numbers of the lessons whose parts are a student's
+   * @param progress receives the steps of the start
+   * @param freePort called just before the node binds its port for other nodes
    * @throws IOException if the node's directory cannot be used or a port cannot be bound; the
    *     message says which
    */
-  NodeProcess(ClusterConfig config, List<Integer> first, boolean together, List<Integer> students)
+  NodeProcess(
+      ClusterConfig config,
+      List<Integer> first,
+      boolean together,
+      List<Integer> students,
+      StartProgress progress,
+      Runnable freePort)
       throws IOException {
     this.config = config;
     this.together = together;
     name = ClusterConfig.nodeName(config.thisNode());
     directory = config.dataDirectory().resolve(name);
+    progress.begin("opening its data directory");
     cluster = readIdentity(config.dataDirectory());
     ReachablePorts.warning(config).ifPresent(log::warn);
     tls = ClusterTls.of(config, cluster.name());
@@ -98,21 +113,27 @@ final class NodeProcess implements AutoCloseable {
     try {
       RealDisk disk = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
       DataDirectory data = open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
+      progress.begin("starting its threads");
       network = new NodeNetwork(config, cluster, tls, together, open);
       host = startThreads(disk);
       archive = openArchive();
       serviceClient = open.add(new JettyServiceClient());
 
+      progress.begin("reading its logs and snapshots");
       Node.Setup setup = options.node(new RaftParts(students), first, cluster.partitions());
       NodeBuilder builder = new NodeBuilder(setup, host, network.transport, archive, open);
       logRoles(builder.raft());
+      progress.begin("checking its address");
       Optional<String> movedFrom = checkAddresses(builder.raft());
       watchRegistrations(builder.machine());
-      connect(builder.raft());
+      progress.begin("opening its port for other nodes");
+      connect(builder.raft(), freePort);
 
+      progress.begin("starting its partitions");
       node = startPartitions(builder);
       watchVersions(data);
-      openHttpPorts(options, movedFrom);
+      progress.begin("opening its HTTP ports");
+      progress.awaitCluster(openHttpPorts(options, movedFrom)::notReady);
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -185,12 +206,13 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Connects the Raft server with operators, the archive and the other nodes. */
-  private void connect(Raft raft) throws IOException {
+  private void connect(Raft raft, Runnable freePort) throws IOException {
     network.operators.serve(raft, archive);
     if (archive.isPresent()) {
       open.add(archive.get()::close);
       archive.get().begin(raft);
     }
+    freePort.run();
     network.start();
   }
 
@@ -213,7 +235,7 @@ final class NodeProcess implements AutoCloseable {
 
   /** Raises the version of the cluster as soon as all members run this version. */
   private void watchVersions(DataDirectory data) {
-    node.version().whenRaised(() -> refuseEarlierVersions(data));
+    host.loop("apply").execute(() -> node.version().whenRaised(() -> refuseEarlierVersions(data)));
     node.version().raiseUnless(() -> network.versions.otherVersion(node.members()));
   }
 
@@ -221,14 +243,21 @@ final class NodeProcess implements AutoCloseable {
     network.versions.refuseAllEarlierVersions();
     try {
       data.refuseEarlierVersions();
-      log.info("all members have version 0.5 or later, so earlier versions are refused");
+      if (network.versions.hasSeenEarlierVersion()) {
+        log.info("all members have version 0.5 or later, so earlier versions are refused");
+      }
     } catch (IOException e) {
       failure = e;
     }
   }
 
   /** Opens the admin port for operators, and then the ingress for clients. */
-  private void openHttpPorts(NodeOptions options, Optional<String> movedFrom) throws IOException {
+  private RaftView openHttpPorts(NodeOptions options, Optional<String> movedFrom)
+      throws IOException {
+    OtherClusters others =
+        open.add(
+            new OtherClusters(cluster.fingerprint(), config.metadataAddresses(), network.calls));
+    others.start();
     RaftView view =
         new RaftView(
             config,
@@ -240,6 +269,7 @@ final class NodeProcess implements AutoCloseable {
             movedFrom,
             network.grpc,
             network.versions,
+            others,
             DiskSpace.of(host.loop("space"), config.dataDirectory()),
             this::ingressNotReady);
     node.monitor().start();
@@ -276,6 +306,7 @@ final class NodeProcess implements AutoCloseable {
                 host.loop("router"),
                 metrics.registry(),
                 Optional.of(node.services())));
+    return view;
   }
 
   private Optional<String> ingressNotReady() {

@@ -51,6 +51,7 @@ record RaftView(
     Optional<String> movedFrom,
     GrpcTransport transport,
     MemberVersions versions,
+    OtherClusters otherClusters,
     DiskSpace space,
     Supplier<Optional<String>> ingressNotReady)
     implements NodeView {
@@ -148,6 +149,7 @@ record RaftView(
         new ArrayList<>(
             problems(raft().refusedMembers(), transport.copies(), transport.refusals()));
     hungDisk(pendingSync()).ifPresent(problems::add);
+    problems.addAll(otherClusters.problems());
     problems.addAll(versions.problems());
     if (!config.get(Settings.LOG_FSYNC)) {
       problems.add(ReachablePorts.NO_FSYNC);

@@ -35,13 +35,16 @@ public final class StandaloneNode {
    *
    * @param created called when a new cluster exists whose only member is this node. Not called if
    *     the cluster already has members
+   * @param progress receives the steps of the start
+   * @param freePort called just before the node binds its port for other nodes
    * @return the exit code of the process
    * @throws IOException if the node cannot start; the message says why
    */
-  public int run(Runnable created) throws IOException, InterruptedException {
+  public int run(Runnable created, StartProgress progress, Runnable freePort)
+      throws IOException, InterruptedException {
     boolean isFirst = !cluster.bootstrapped();
     List<Integer> first = isFirst ? List.of(config.thisNode()) : List.of();
-    NodeProcess node = new NodeProcess(config, first, false, List.of());
+    NodeProcess node = new NodeProcess(config, first, false, List.of(), progress, freePort);
     if (isFirst) {
       created.run(); // The first configuration is on the disk.
     }
@@ -56,21 +59,18 @@ public final class StandaloneNode {
    * @param joined called when the node is a voter
    */
   public void join(NodeCalls calls, Runnable joined) {
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                while (!isAdded(calls)) {
-                  Thread.sleep(PAUSE_MILLIS);
-                }
-                joined.run();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            },
-            "join");
-    thread.setDaemon(true);
-    thread.start();
+    Daemons.start(
+        () -> {
+          try {
+            while (!isAdded(calls)) {
+              Thread.sleep(PAUSE_MILLIS);
+            }
+            joined.run();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        },
+        "join");
   }
 
   private boolean isAdded(NodeCalls calls) throws InterruptedException {

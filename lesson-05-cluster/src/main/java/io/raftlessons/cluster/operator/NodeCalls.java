@@ -68,6 +68,10 @@ public class NodeCalls implements AutoCloseable {
       }
       return answers;
     } catch (StatusRuntimeException e) {
+      if (e.getCause() instanceof ConnectException && channels.remove(address, channel)) {
+        // The channel would fail the next call with this error, even if the node is up by then.
+        channel.shutdown();
+      }
       String reason =
           e.getCause() instanceof ConnectException
               ? e.getCause().getMessage()

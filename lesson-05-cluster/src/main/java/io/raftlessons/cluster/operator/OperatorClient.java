@@ -53,7 +53,13 @@ public final class OperatorClient {
   private static final Duration READ_LIMIT = Duration.ofHours(1);
 
   private static final long PAUSE_MILLIS = 100;
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+  /**
+   * Limit for a node that is asked whether it runs. A node that is down fails sooner, at the
+   * connection, so this limit is generous: a slow node must not count as stopped.
+   */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
   private static final long MARGIN_MILLIS = 5_000;
 
   private final long cluster;

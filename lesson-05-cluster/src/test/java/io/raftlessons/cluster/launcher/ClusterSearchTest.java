@@ -1,19 +1,42 @@
 package io.raftlessons.cluster.launcher;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
+import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.Identity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSearchTest {
   /** Answers as a node whose cluster's fingerprint is the port. */
@@ -39,8 +62,97 @@ class ClusterSearchTest {
         ConfigLoader.load(
             Map.of("node-name", "node-3", "metadata-client.addresses", "raft-1:1,raft-2:2"),
             Map.of());
-    assertThatThrownBy(() -> new ClusterSearch(config, new Nodes()).findOrCreate())
+    assertThatThrownBy(() -> new ClusterSearch(config, new Nodes(), claim(3, 0)).findOrCreate())
         .isInstanceOf(CommandException.class)
         .hasMessageContaining("different ones answer at raft-1:1 and raft-2:2");
+  }
+
+  private static CreationClaim claim(int node, int port) {
+    return new CreationClaim(
+        "node-" + node, new InetSocketAddress("127.0.0.1", port), Optional.empty());
+  }
+
+  private static ClusterSearch search(
+      int node, String addresses, NodeCalls calls, CreationClaim claim) {
+    Map<String, String> flags =
+        Map.of(
+            "node-name",
+            "node-" + node,
+            "auto-provision",
+            "true",
+            "metadata-client.addresses",
+            addresses);
+    return new ClusterSearch(
+        ConfigLoader.load(flags, Map.of()), calls, claim, Duration.ofMillis(5));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void onlyOneOfThreeNodesCreatesTheCluster(boolean lastIsAhead, @TempDir Path data)
+      throws Exception {
+    Commands ports = new Commands(data);
+    String addresses =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(node -> "127.0.0.1:" + ports.port(node, Listener.NODE))
+            .collect(Collectors.joining(","));
+    ExecutorService threads = Executors.newCachedThreadPool();
+    List<Future<ClusterIdentity>> searches = new ArrayList<>();
+    List<AutoCloseable> open = new ArrayList<>();
+    AtomicIntegerArray asked = new AtomicIntegerArray(4);
+    try {
+      for (int node : List.of(3, 2, 1)) {
+        NodeCalls calls =
+            new NodeCalls(Optional.empty()) {
+              @Override
+              public <Q extends Message, A extends Message> Iterator<A> call(
+                  String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+                asked.incrementAndGet(node);
+                return super.call(address, method, request, limit);
+              }
+            };
+        CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
+        open.addAll(List.of(calls, claim));
+        searches.add(threads.submit(search(node, addresses, calls, claim)::findOrCreate));
+        if (lastIsAhead && node == 3) {
+          assertThat(searches.get(0).get().bootstrapped()).as("alone, it creates one").isFalse();
+        }
+      }
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  searches.stream().anyMatch(Future::isDone)
+                      && IntStream.rangeClosed(1, 3)
+                          .allMatch(
+                              node -> searches.get(3 - node).isDone() || asked.get(node) > 150));
+      assertThat(searches).filteredOn(Future::isDone).singleElement().satisfies(Future::get);
+    } finally {
+      threads.shutdownNow();
+      assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+      for (AutoCloseable resource : open) {
+        resource.close();
+      }
+    }
+  }
+
+  @Test
+  void nodeCreatesNoClusterWhileAnotherOneIsOnlySlow() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    try (ServerSocket slow = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        CreationClaim claim = claim(1, 0);
+        NodeCalls calls =
+            new NodeCalls(Optional.empty()) {
+              @Override
+              public <Q extends Message, A extends Message> Iterator<A> call(
+                  String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+                boolean runs = asked.incrementAndGet() <= 10;
+                throw (runs ? Status.DEADLINE_EXCEEDED : Status.FAILED_PRECONDITION)
+                    .asRuntimeException();
+              }
+            }) {
+      search(1, "127.0.0.1:" + slow.getLocalPort(), calls, claim).findOrCreate();
+      assertThat(asked).hasValue(13);
+    }
   }
 }
