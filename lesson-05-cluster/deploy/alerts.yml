@@ -104,7 +104,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} calls of {{ $labels.service }}/{{ $labels.handler }} are paused, and nothing retries them."
+          summary: "{{ $value }} calls of {{ $labels.service }}/{{ $labels.handler }} are paused after failures, and nothing retries them."
           action: "'cluster invocations --status paused' shows their errors. Repair the service, then add --resume to that command."
 
   - name: raft-data

@@ -20,6 +20,9 @@ public final class DataDirectory implements Closeable {
   /** The format after {@link #refuseEarlierVersions}. It differs only in its number. */
   private static final int FORMAT_FROM_0_5 = 2;
 
+  /** The format after {@link #refuseVersionsBefore06}. It also differs only in its number. */
+  private static final int FORMAT_FROM_0_6 = 3;
+
   private static final int MAGIC = 0x52414644;
   private static final int VERSION = 1;
   private static final String LOCK = "lock";
@@ -108,8 +111,8 @@ public final class DataDirectory implements Closeable {
 
   private static void refuseOther(String name, DirectoryIdentity found, DirectoryIdentity wanted)
       throws IOException {
-    if (found.getFormat() != FORMAT && found.getFormat() != FORMAT_FROM_0_5) {
-      throw new UnknownFormatException(name, found.getFormat(), FORMAT_FROM_0_5);
+    if (found.getFormat() < FORMAT || found.getFormat() > FORMAT_FROM_0_6) {
+      throw new UnknownFormatException(name, found.getFormat(), FORMAT_FROM_0_6);
     }
     if (found.getCluster() != wanted.getCluster()) {
       throw new IOException(
@@ -132,8 +135,20 @@ public final class DataDirectory implements Closeable {
    * before the log gets entries that such a version would interpret in another way.
    */
   public void refuseEarlierVersions() throws IOException {
-    new CheckedFile(disk, name, IDENTITY, MAGIC, VERSION)
-        .write(identity.toBuilder().setFormat(FORMAT_FROM_0_5).build().toByteArray());
+    raiseFormat(FORMAT_FROM_0_5);
+  }
+
+  /** Does the same as {@link #refuseEarlierVersions}, but also for version 0.5. */
+  public void refuseVersionsBefore06() throws IOException {
+    raiseFormat(FORMAT_FROM_0_6);
+  }
+
+  private void raiseFormat(int format) throws IOException {
+    CheckedFile file = new CheckedFile(disk, name, IDENTITY, MAGIC, VERSION);
+    byte[] stored = file.read();
+    if (stored == null || parse(file.name(), stored).getFormat() < format) {
+      file.write(identity.toBuilder().setFormat(format).build().toByteArray());
+    }
   }
 
   /** Returns the disk that contains the directory. */

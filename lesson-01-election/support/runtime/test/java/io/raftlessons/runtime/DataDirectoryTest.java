@@ -81,7 +81,7 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfAnotherFormatIsRefused() throws IOException {
-    for (int format : new int[] {0, 3}) {
+    for (int format : new int[] {0, 4}) {
       DirectoryIdentity other =
           DirectoryIdentity.newBuilder()
               .setFormat(format)
@@ -92,7 +92,7 @@ class DataDirectoryTest {
       assertThatIOException()
           .isThrownBy(this::open)
           .withMessageContaining("data/n1/identity has format " + format)
-          .withMessageContaining(format == 3 ? "newer release" : "older");
+          .withMessageContaining(format == 4 ? "newer release" : "older");
     }
   }
 
@@ -104,6 +104,18 @@ class DataDirectoryTest {
     byte[] stored = new CheckedFile(test.disk, "data/n1", "identity", 0x52414644, 1).read();
     assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(2);
     open().close();
+  }
+
+  @Test
+  void formatOfADirectoryNeverGoesBack() throws IOException {
+    try (DataDirectory opened = open()) {
+      opened.refuseVersionsBefore06();
+    }
+    try (DataDirectory opened = open()) {
+      opened.refuseEarlierVersions();
+    }
+    byte[] stored = new CheckedFile(test.disk, "data/n1", "identity", 0x52414644, 1).read();
+    assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(3);
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.raftlessons.cluster.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.raftlessons.cluster.archive.ArchiveStatus;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param archive state of the archive to which snapshots are uploaded; empty if none is configured
  * @param problems one sentence for each problem that an operator should fix. The node keeps working
  *     despite these problems
+ * @param notes one sentence for each fact that an operator should know, but need not fix
  */
 public record Health(
     String status,
@@ -26,7 +29,8 @@ public record Health(
     String version,
     @JsonInclude(Include.NON_ABSENT) Optional<Disk> disk,
     @JsonInclude(Include.NON_ABSENT) Optional<ArchiveStatus> archive,
-    List<String> problems) {
+    List<String> problems,
+    @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notes) {
   /**
    * Space on the disk with the node's data.
    *

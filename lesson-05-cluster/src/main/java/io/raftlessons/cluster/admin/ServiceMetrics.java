@@ -49,7 +49,18 @@ final class ServiceMetrics {
         counts,
         Counts::failedAttempts);
     gauge("failing.calls", "calls in the cluster that keep failing", tags, counts, Counts::failing);
-    gauge("paused.calls", "calls in the cluster that are paused", tags, counts, Counts::paused);
+    gauge(
+        "paused.calls",
+        "calls in the cluster that their failures have paused",
+        tags,
+        counts,
+        Counts::paused);
+    gauge(
+        "operator.paused.calls",
+        "calls in the cluster that an operator has paused",
+        tags,
+        counts,
+        Counts::pausedByOperator);
     return counts;
   }
 

@@ -10,6 +10,7 @@ import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -64,13 +65,23 @@ public final class Capacity {
   /** The part of the room that the replies of built-in services may use beside their keys. */
   private static final double REPLY_SHARE = 0.05;
 
+  /** How full the cluster may become through ended calls. It is below {@link #WARNING}. */
+  private static final double FULLEST_BY_OUTPUTS = 0.75;
+
+  /** The same with the running calls, and for the outputs that must not be deleted yet. */
+  private static final double FULLEST_FOR_A_WHILE = 0.95;
+
+  /** The part of the room that ended calls always get, so that a full cluster answers retries. */
+  private static final double LEAST_OUTPUT_SHARE = 0.05;
+
   /**
    * The heap that the state needs without its idempotency keys. Any thread may ask.
    *
    * @param all returns the bytes of the whole state
    * @param running returns the part of it that is freed when the running calls end
+   * @param ended returns the part of it that the ended calls of registered services need
    */
-  public record State(LongSupplier all, LongSupplier running, int partitions) {}
+  public record State(LongSupplier all, LongSupplier running, LongSupplier ended, int partitions) {}
 
   /**
    * The member that limits the cluster, and the bytes of state for which its heap has room.
@@ -92,6 +103,9 @@ public final class Capacity {
 
   /** Whether all members understand a {@link Room}. */
   private volatile boolean describesRoom;
+
+  /** Whether all members understand the fields of a {@link Room} that version 0.6 has added. */
+  private volatile boolean usesRulesOf06;
 
   private volatile Supplier<Collection<String>> members = List::of;
 
@@ -130,6 +144,16 @@ public final class Capacity {
     describesRoom = true;
   }
 
+  /** Adds the fields of version 0.6 to each room, because all members understand them. */
+  public void useRulesOf06() {
+    usesRulesOf06 = true;
+  }
+
+  /** Returns the retention of the idempotency keys that have none of their own. */
+  public Duration keyRetention() {
+    return Duration.ofMillis(keys.retention(members.get()));
+  }
+
   /** Returns what the next record says about the room; empty while a member would ignore it. */
   public Optional<Room> room() {
     if (!describesRoom) {
@@ -137,7 +161,7 @@ public final class Capacity {
     }
     double ratio = ratio();
     Limit now = limit();
-    return Optional.of(
+    Room.Builder room =
         Room.newBuilder()
             .setRetention(keys.retention(now.members()))
             .setRefuseKeys(keyRatio() >= 1)
@@ -145,8 +169,21 @@ public final class Capacity {
             .setRefuseData(ratio >= 1)
             .setRefuseCalls(ratio >= FULL_FOR_CALLS)
             .setShrinkOutputs(lasting(ratio) >= FULL_FOR_OUTPUTS || ratio >= OVERFULL_FOR_OUTPUTS)
-            .setReplyBytes((long) (now.bytes() * REPLY_SHARE / state.partitions()))
-            .build());
+            .setReplyBytes((long) (now.bytes() * REPLY_SHARE / state.partitions()));
+    if (usesRulesOf06) {
+      double withoutEnded = ratio - (double) state.ended().getAsLong() / now.bytes();
+      double lasting = lasting(withoutEnded);
+      double left = Math.min(FULLEST_BY_OUTPUTS - lasting, FULLEST_FOR_A_WHILE - withoutEnded);
+      room.setVersion06(true)
+          .setOutputBytes(outputBytes(left))
+          // Running calls do not count here, because they need this room in order to end.
+          .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));
+    }
+    return Optional.of(room.build());
+  }
+
+  private long outputBytes(double share) {
+    return (long) (limit().bytes() * Math.max(LEAST_OUTPUT_SHARE, share));
   }
 
   /**

@@ -9,17 +9,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says whether records may have a room; see {@code log.proto}. A node of version 0.4 would ignore
- * the room, and its state would differ from that of the others. So the Raft group stores when all
- * members have a later version. Thread-safe.
+ * Says which rules the records of the partitions may use; see {@code Room} in {@code log.proto}. A
+ * node of an earlier version would ignore later rules, and its state would differ from that of the
+ * others. So the Raft group stores the version that all members have reached. Thread-safe.
  */
 public final class ClusterVersion {
-  /** The key that gets a value in the Raft group when all members have version 0.5 or later. */
+  /** The key of the version in the Raft group. It has no value before version 0.5. */
   public static final String KEY = "/version";
 
+  private static final String VERSION_0_5 = "\"0.5\"";
+  private static final String VERSION_0_6 = "\"0.6\"";
+
+  /** The pause between two checks. A check has no time limit, so slow nodes only delay it. */
   private static final long CHECK_NANOS = 250_000_000;
 
-  /** The time after the start of a node in which the others may still be starting. */
+  /**
+   * The time after the start of a node in which the others may still be starting. It only delays a
+   * warning, and depends on operators and not on the network.
+   */
   private static final long START_NANOS = 30_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(ClusterVersion.class);
@@ -28,6 +35,10 @@ public final class ClusterVersion {
   private final EventLoop loop;
   private final long startedAt;
   private final CompletableFuture<Void> raised = new CompletableFuture<>();
+  private final CompletableFuture<Void> reached05 = new CompletableFuture<>();
+
+  /** The value of {@link #KEY} on this node; empty if it has none. */
+  private volatile Optional<String> stored = Optional.empty();
 
   /** Why the version cannot be raised; empty during the start of this node. */
   private volatile Optional<String> lastingObstacle = Optional.empty();
@@ -38,18 +49,32 @@ public final class ClusterVersion {
     startedAt = loop.now();
   }
 
-  /** Notes that the Raft group on this node has a value for {@link #KEY}. */
-  public void stored() {
-    raised.complete(null);
+  /** Notes the value of {@link #KEY} that the Raft group has on this node. */
+  public void stored(String value) {
+    stored = Optional.of(value);
+    reached05.complete(null);
+    if (!value.equals(VERSION_0_5)) {
+      raised.complete(null);
+    }
   }
 
+  /** Returns whether all members have had the version of this program. */
   public boolean isRaised() {
     return raised.isDone();
   }
 
   /** Runs a task as soon as the version is raised; at once if it is. */
   public void whenRaised(Runnable task) {
-    raised
+    when(raised, task);
+  }
+
+  /** Runs a task as soon as all members have had version 0.5 or later; at once if they have. */
+  public void whenReached05(Runnable task) {
+    when(reached05, task);
+  }
+
+  private static void when(CompletableFuture<Void> reached, Runnable task) {
+    reached
         .thenRun(task)
         .exceptionally(
             failure -> {
@@ -78,7 +103,7 @@ public final class ClusterVersion {
       return;
     }
     group
-        .compareAndSet(KEY, Optional.empty(), "\"0.5\"")
+        .compareAndSet(KEY, stored, VERSION_0_6)
         .whenComplete(
             (isStored, failure) -> {
               if (failure != null) {
@@ -91,7 +116,7 @@ public final class ClusterVersion {
   /** Returns a sentence for operators if the cluster has to keep the rules of version 0.4. */
   public Optional<String> warning() {
     return lastingObstacle
-        .filter(why -> !isRaised())
+        .filter(why -> !reached05.isDone())
         .map(why -> why + ". Until then, a full table can forget idempotency keys early");
   }
 }

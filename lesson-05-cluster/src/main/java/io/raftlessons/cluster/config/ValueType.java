@@ -5,6 +5,7 @@ import io.raftlessons.cluster.text.DurationText;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -46,6 +47,11 @@ public record ValueType<T>(
     }
     String trimmed = SettingsFile.BLANKS.trimFrom(typed);
     return accepts.test(trimmed) ? trimmed : respell.apply(trimmed);
+  }
+
+  /** Returns the value of a text in any spelling; empty if the text is invalid. */
+  public Optional<T> read(String typed) {
+    return Optional.of(plain(typed)).filter(accepts).map(parse);
   }
 
   /** Returns this type with further spellings. */

@@ -117,12 +117,10 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     }
     Reply reply = operation.apply(request);
     long wanted = request.getRetention();
-    boolean isShorter = wanted > 0 && wanted < keys.retention();
+    // The ingress has refused a retention that is too long. That of version 0.5 has not.
+    boolean isOwn = wanted > 0 && (room.getVersion06() || wanted < keys.retention());
     remember(
-        hash,
-        isShorter ? Expiry.at(keys.time() + wanted) : Expiry.since(keys.time()),
-        asked,
-        reply);
+        hash, isOwn ? Expiry.at(keys.time() + wanted) : Expiry.since(keys.time()), asked, reply);
     return reply;
   }
 
@@ -158,7 +156,13 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
         form == LONG_REPLY
             ? replies.get(known.hash())
             : SHORT_REPLIES.get(form).apply(known.second());
-    return reply == null ? refuse(Refusal.REPLY_DELETED) : reply;
+    if (reply == null) {
+      return refuse(Refusal.REPLY_DELETED);
+    }
+    // Sessions store their replies, so all replicas must build the same one.
+    return room.getVersion06()
+        ? reply.toBuilder().setKeyExpires(known.expiry().end(keys.retention())).build()
+        : reply;
   }
 
   /** Returns whether the cluster is full and the request would add data. */

@@ -31,6 +31,11 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     return (int) (high >> Integer.SIZE);
   }
 
+  /** Returns the next lower hash. Must not be called for {@link #LOWEST}. */
+  KeyHash previous() {
+    return new KeyHash(low == Long.MIN_VALUE ? high - 1 : high, low - 1);
+  }
+
   int partition(int partitions) {
     return Integer.remainderUnsigned(route(), partitions);
   }

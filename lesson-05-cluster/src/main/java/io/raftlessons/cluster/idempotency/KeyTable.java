@@ -93,22 +93,21 @@ public final class KeyTable {
 
   /** Returns a key with this route and these 16 bytes; null if there is none. */
   public @Nullable Key find(int route, long first, long second) {
-    for (PersistentMap.Entry<KeyHash, long[]> entry : blocks) {
+    // The low half of a hash's first number is unsigned, so this is the route's highest hash.
+    KeyHash upTo = new KeyHash((long) route << Integer.SIZE | 0xffff_ffffL, Long.MAX_VALUE);
+    while (true) {
+      PersistentMap.Entry<KeyHash, long[]> entry = blockOf(upTo);
       long[] block = entry.value();
-      if (entry.key().route() > route) {
-        break;
-      }
-      if (block.length == 0
-          || (int) (block[block.length - NUMBERS_PER_KEY] >> Integer.SIZE) < route) {
-        continue;
-      }
       for (int at = 0; at < block.length; at += NUMBERS_PER_KEY) {
         if (block[at + 3] == first && block[at + 4] == second && isValid(keyAt(block, at))) {
           return keyAt(block, at);
         }
       }
+      if (entry.key().route() < route || entry.key().equals(KeyHash.LOWEST)) {
+        return null;
+      }
+      upTo = entry.key().previous();
     }
-    return null;
   }
 
   private boolean isValid(Key key) {

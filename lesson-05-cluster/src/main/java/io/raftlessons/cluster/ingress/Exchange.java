@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -117,6 +118,15 @@ final class Exchange {
 
   List<String> headers(String name) {
     return request.getHeaders().getValuesList(name);
+  }
+
+  /** Returns the value of a header, and throws an {@link HttpError} if it has several. */
+  Optional<String> singleHeader(String name) {
+    List<String> values = headers(name);
+    if (values.size() > 1) {
+      throw HttpError.badRequest(name + " must occur only once");
+    }
+    return values.stream().findFirst();
   }
 
   Set<String> headerNames() {

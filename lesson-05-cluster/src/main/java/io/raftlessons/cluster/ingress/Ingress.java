@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpException;
@@ -54,8 +55,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>A call is executed once, even if the node has to retry. A client that got no answer and wants
- * to retry needs an {@code idempotency-key}. For one day, calls of the same handler with the same
- * key and the same idempotency key return the answer of the first call. {@code x-deadline-ms}
+ * to retry needs an {@code idempotency-key}. For its retention, calls of the same handler with the
+ * same key and the same idempotency key return the answer of the first call. {@code x-deadline-ms}
  * shortens the timeout.
  *
  * <p>No thread waits for the Raft group or for a client: see {@link BodyReader} and {@link
@@ -124,6 +125,7 @@ public final class Ingress implements AutoCloseable {
    * Binds the port and starts to serve.
    *
    * @param client executes the calls of built-in services. This object closes it
+   * @param keyRetention returns how long the cluster keeps idempotency keys; called by any thread
    * @param loop an event loop for timers; not closed by this class
    * @param registry receives the timer {@code raft.ingress.requests}, by service, handler and
    *     status
@@ -133,10 +135,19 @@ public final class Ingress implements AutoCloseable {
   public Ingress(
       Options options,
       Router client,
+      Supplier<Duration> keyRetention,
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services) {
-    this(options, client, loop, registry, services, HttpConnector.IDLE, SlowClientMonitor.ARRIVAL);
+    this(
+        options,
+        client,
+        keyRetention,
+        loop,
+        registry,
+        services,
+        HttpConnector.IDLE,
+        SlowClientMonitor.ARRIVAL);
   }
 
   /**
@@ -148,6 +159,7 @@ public final class Ingress implements AutoCloseable {
   Ingress(
       Options options,
       Router client,
+      Supplier<Duration> keyRetention,
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services,
@@ -158,8 +170,8 @@ public final class Ingress implements AutoCloseable {
     this.client = client;
     timers = new RequestTimers(registry);
     threads.setName("ingress");
-    builtIn = new Services(client, options);
-    registered = services.map(calls -> new RegisteredRoutes(calls, threads, options));
+    builtIn = new Services(client, options, keyRetention);
+    registered = services.map(calls -> new RegisteredRoutes(calls, threads, options, keyRetention));
     connector = connector(idle, arrival);
     stalls = new StallDetector(connector, arrival.dividedBy(2));
     // No handler blocks, so the thread that reads a request may also serve it.

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,7 @@ final class RegisteredRoutes {
   private final ServiceCalls calls;
   private final RestateRoutes restate;
   private final Executor executor;
+  private final Supplier<Duration> keyRetention;
 
   /** Longest time until the cluster has accepted a call. */
   private final long acceptNanos;
@@ -95,10 +97,15 @@ final class RegisteredRoutes {
   /**
    * @param executor writes the answers
    */
-  RegisteredRoutes(ServiceCalls calls, Executor executor, Ingress.Options options) {
+  RegisteredRoutes(
+      ServiceCalls calls,
+      Executor executor,
+      Ingress.Options options,
+      Supplier<Duration> keyRetention) {
     // The other connections stay free for calls that take a short time.
     calls.limitCallers(Math.max(1, options.maxConnections() * 3 / 4));
     this.calls = calls;
+    this.keyRetention = keyRetention;
     this.acceptNanos = options.deadline().toNanos();
     this.restate = new RestateRoutes(calls, executor, acceptNanos);
     this.executor = executor;
@@ -158,6 +165,11 @@ final class RegisteredRoutes {
       throw HttpError.badRequest(
           "a workflow runs once for each key, so its calls must have no idempotency-key");
     }
+    if (workflow || !invoke.getIdempotencyKey().isEmpty()) {
+      long own = target.handler().getRetention();
+      Duration limit = own > 0 ? Duration.ofMillis(own) : keyRetention.get();
+      invoke.setRetention(RetentionHeaders.wantedMillis(exchange, limit));
+    }
     ServiceCommand command = ServiceCommand.newBuilder().setInvoke(invoke).build();
     if (target.send()) {
       return calls
@@ -181,7 +193,8 @@ final class RegisteredRoutes {
                   () -> answer(exchange, target.handler().getOutputContentType(), output);
               // Another thread is worth waking only if the output takes long to write.
               return CompletableFuture.runAsync(
-                  answer, output.getSerializedSize() < LONG_OUTPUT ? Runnable::run : executor);
+                  answer,
+                  output.command().getSerializedSize() < LONG_OUTPUT ? Runnable::run : executor);
             });
   }
 
@@ -264,7 +277,9 @@ final class RegisteredRoutes {
   }
 
   /** Writes the output of an invocation, or its terminal error. */
-  static void answer(Exchange exchange, String contentType, OutputCommand output) {
+  static void answer(Exchange exchange, String contentType, ServiceCalls.Output found) {
+    RetentionHeaders.setExpiry(exchange, found.expiry());
+    OutputCommand output = found.command();
     if (output.hasFailure()) {
       throw HttpError.ofInvocation(output.getFailure());
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.AwakeableId;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
-import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
 import io.raftlessons.cluster.services.protocol.wire.Value;
 import io.raftlessons.cluster.services.wire.SendSignal;
@@ -154,7 +153,7 @@ final class RestateRoutes {
             output -> RegisteredRoutes.answer(exchange, "application/json", output), executor);
   }
 
-  private CompletableFuture<OutputCommand> present(String id) {
+  private CompletableFuture<ServiceCalls.Output> present(String id) {
     return calls
         .read(id, machine -> machine.isRunning(id))
         .thenCompose(

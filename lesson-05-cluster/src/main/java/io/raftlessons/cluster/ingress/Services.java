@@ -2,11 +2,11 @@ package io.raftlessons.cluster.ingress;
 
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.router.Router;
-import io.raftlessons.cluster.text.DurationText;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Reply.Status;
 import io.raftlessons.replication.keyvalue.wire.Request;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -38,7 +39,6 @@ import java.util.stream.Collectors;
  */
 final class Services {
   private static final int MAX_KEY = 256;
-  private static final int LONGEST_RETENTION_DAYS = 366;
 
   /**
    * Extra time after the deadline of a call. The router answers by the deadline unless it was
@@ -128,8 +128,10 @@ final class Services {
 
   private final Router router;
   private final Ingress.Options options;
+  private final Supplier<Duration> keyRetention;
 
-  Services(Router router, Ingress.Options options) {
+  Services(Router router, Ingress.Options options, Supplier<Duration> keyRetention) {
+    this.keyRetention = keyRetention;
     this.router = router;
     this.options = options;
   }
@@ -148,17 +150,23 @@ final class Services {
             .map(name -> handler.service() + "/" + handler.name() + "/" + name + " " + key);
     Reads reads = reads(exchange);
     long deadline = deadlineNanos(exchange);
+    long retention =
+        idempotencyKey.isEmpty() ? 0 : RetentionHeaders.wantedMillis(exchange, keyRetention.get());
     Request operation =
         handler
             .argument()
             .apply(handler.keyed() ? handler.service() + "/" + key : "", exchange.json())
             .toBuilder()
-            .setRetention(retentionMillis(exchange))
+            .setRetention(retention)
             .build();
     return router
         .call(operation, idempotencyKey, reads, deadline)
         .orTimeout(deadline + SPARE_NANOS, TimeUnit.NANOSECONDS)
-        .thenAccept(reply -> exchange.result(answer(handler, reply)));
+        .thenAccept(
+            reply -> {
+              RetentionHeaders.setExpiry(exchange, reply.getKeyExpires());
+              exchange.result(answer(handler, reply));
+            });
   }
 
   private static Handler find(List<String> path) {
@@ -201,7 +209,7 @@ final class Services {
   }
 
   private static Optional<String> idempotencyKey(Exchange exchange) {
-    Optional<String> key = header(exchange, "idempotency-key");
+    Optional<String> key = exchange.singleHeader("idempotency-key");
     key.ifPresent(
         text -> {
           boolean visible = text.chars().allMatch(c -> c > ' ' && c < 0x7f);
@@ -213,24 +221,9 @@ final class Services {
     return key;
   }
 
-  /** Returns the retention that the client wants for its idempotency key; 0 for the cluster's. */
-  private static long retentionMillis(Exchange exchange) {
-    return header(exchange, "x-idempotency-retention")
-        .map(
-            text ->
-                DurationText.parse(text)
-                    .filter(time -> time.toSeconds() > 0 && time.toDays() < LONGEST_RETENTION_DAYS)
-                    .orElseThrow(
-                        () ->
-                            HttpError.badRequest(
-                                "x-idempotency-retention must be a time from 1s to a year, like 5m"))
-                    .toMillis())
-        .orElse(0L);
-  }
-
   private long deadlineNanos(Exchange exchange) {
     long longest = options.deadline().toNanos();
-    Optional<String> wished = header(exchange, "x-deadline-ms");
+    Optional<String> wished = exchange.singleHeader("x-deadline-ms");
     if (wished.isEmpty()) {
       return longest;
     }
@@ -241,19 +234,11 @@ final class Services {
   }
 
   private Reads reads(Exchange exchange) {
-    Optional<String> wished = header(exchange, "x-reads");
+    Optional<String> wished = exchange.singleHeader("x-reads");
     if (wished.isPresent() && !Reads.type().accepts().test(wished.get())) {
       throw HttpError.badRequest("x-reads must be " + Reads.type().describe());
     }
     return wished.map(Reads::parse).orElse(options.reads());
-  }
-
-  private static Optional<String> header(Exchange exchange, String name) {
-    List<String> values = exchange.headers(name);
-    if (values.size() > 1) {
-      throw HttpError.badRequest(name + " must occur only once");
-    }
-    return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
   }
 
   private static String value(Reply reply) {

@@ -85,6 +85,10 @@ final class StatusCommands extends BaseCommand {
               answers.size(), survey.status().leader().orElse("-"));
     }
     problems.forEach(problem -> out().println("* " + TerminalText.line(problem) + "."));
+    answers.values().stream()
+        .flatMap(answer -> answer.health().notes().stream())
+        .distinct()
+        .forEach(note -> out().println("note: " + TerminalText.line(note) + "."));
     return problems.isEmpty() ? 0 : CommandLine.ExitCode.SOFTWARE;
   }
 

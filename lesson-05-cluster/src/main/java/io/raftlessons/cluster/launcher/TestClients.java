@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
@@ -130,11 +131,16 @@ final class TestClients implements AutoCloseable {
       lost += Math.max(0, expected - answer);
       long took = System.nanoTime() - begun[client];
       // After an outage that was longer than the retention, the cluster may repeat the write.
-      doubled += took < RETENTION.toNanos() ? Math.max(0, answer - expected) : 0;
+      doubled += took < retention().toNanos() ? Math.max(0, answer - expected) : 0;
       confirmed++;
       longest = Math.max(longest, took);
       begun[client] = 0;
     }
+  }
+
+  /** Returns the retention of the keys. The cluster refuses one that is longer than its own. */
+  private Duration retention() {
+    return Comparators.min(RETENTION, config.get(Settings.IDEMPOTENCY_RETENTION));
   }
 
   /** Returns the value of the counter; empty if the write is not confirmed. */
@@ -145,7 +151,7 @@ final class TestClients implements AutoCloseable {
             .timeout(ATTEMPT)
             .header("content-type", "application/json")
             .header("idempotency-key", run + "-" + write)
-            .header("x-idempotency-retention", RETENTION.toSeconds() + "s")
+            .header("x-idempotency-retention", retention().toMillis() + "ms")
             .header("x-deadline-ms", Long.toString(ATTEMPT.toMillis()))
             .POST(BodyPublishers.ofString("1"));
     config

@@ -16,6 +16,9 @@ final class MemberVersions {
   /** The content version of the first program that runs registered services in the partitions. */
   private static final int WITH_SERVICES = 3;
 
+  /** The content version of the first program whose records have a room. */
+  private static final int WITH_ROOM = 4;
+
   private static final String REFUSAL =
       "an earlier version could apply the calls of this cluster in another way. Upgrade all nodes to"
           + " the same version";
@@ -36,6 +39,12 @@ final class MemberVersions {
       refusing = true;
       transport.refuseVersionsBelow(WITH_SERVICES, REFUSAL);
     }
+  }
+
+  /** Disconnects nodes before version 0.5. Call this before {@link #refuseAllEarlierVersions}. */
+  synchronized void refuseVersion04() {
+    refusing = true;
+    transport.refuseVersionsBelow(WITH_ROOM, REFUSAL);
   }
 
   /** Disconnects the nodes of all earlier versions, because each member has had this one. */

@@ -134,6 +134,7 @@ public final class NodeBuilder {
         new Capacity.State(
             () -> machine.heapBytes() + VALUE_BYTES_IN_SNAPSHOT * machine.keys().size(),
             machine.services()::runningBytes,
+            machine.services()::endedBytes,
             division.count());
     Capacity all = new Capacity(name, setup.heap(), state, keys);
     machine.watch(Capacity.HEAPS, all::heapsChanged);
@@ -217,12 +218,9 @@ public final class NodeBuilder {
 
   private ClusterVersion watchVersion(Metadata metadata) {
     ClusterVersion version = new ClusterVersion(metadata, host.loop("router"));
-    Consumer<String> stored =
-        value -> {
-          version.stored();
-          capacity.describeRoom();
-        };
-    host.loop("apply").execute(() -> machine.watch(ClusterVersion.KEY, stored));
+    version.whenReached05(capacity::describeRoom);
+    version.whenRaised(capacity::useRulesOf06);
+    host.loop("apply").execute(() -> machine.watch(ClusterVersion.KEY, version::stored));
     return version;
   }
 

@@ -235,16 +235,26 @@ final class NodeProcess implements AutoCloseable {
 
   /** Raises the version of the cluster as soon as all members run this version. */
   private void watchVersions(DataDirectory data) {
+    host.loop("apply").execute(() -> node.version().whenReached05(() -> refuseVersion04(data)));
     host.loop("apply").execute(() -> node.version().whenRaised(() -> refuseEarlierVersions(data)));
     node.version().raiseUnless(() -> network.versions.otherVersion(node.members()));
+  }
+
+  private void refuseVersion04(DataDirectory data) {
+    network.versions.refuseVersion04();
+    try {
+      data.refuseEarlierVersions();
+    } catch (IOException e) {
+      failure = e;
+    }
   }
 
   private void refuseEarlierVersions(DataDirectory data) {
     network.versions.refuseAllEarlierVersions();
     try {
-      data.refuseEarlierVersions();
+      data.refuseVersionsBefore06();
       if (network.versions.hasSeenEarlierVersion()) {
-        log.info("all members have version 0.5 or later, so earlier versions are refused");
+        log.info("all members have version 0.6 or later, so earlier versions are refused");
       }
     } catch (IOException e) {
       failure = e;
@@ -303,6 +313,7 @@ final class NodeProcess implements AutoCloseable {
             new Ingress(
                 options.ingress(),
                 node.client(),
+                node.capacity()::keyRetention,
                 host.loop("router"),
                 metrics.registry(),
                 Optional.of(node.services())));

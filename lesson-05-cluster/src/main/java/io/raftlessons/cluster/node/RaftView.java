@@ -103,7 +103,8 @@ record RaftView(
         version,
         space.latest(),
         archive.map(Archive::status),
-        problems());
+        problems(),
+        calls().notes());
   }
 
   @Override

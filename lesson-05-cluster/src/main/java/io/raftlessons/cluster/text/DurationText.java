@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a duration of a request or a setting, such as {@code 10s}, {@code 1 day}, {@code 1m30s} or
- * {@code PT10S}.
+ * Reads and writes a duration of a request or a setting, such as {@code 10s}, {@code 1 day}, {@code
+ * 1m30s} or {@code PT10S}.
  */
 public final class DurationText {
   // The blanks are possessive. Otherwise the matcher would try every way to divide a run of blanks
@@ -41,6 +41,21 @@ public final class DurationText {
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns a positive duration as {@link #parse} reads it, such as {@code 1d} or {@code 1m30s}.
+   */
+  public static String format(Duration time) {
+    return part(time.toDays(), "d")
+        + part(time.toHoursPart(), "h")
+        + part(time.toMinutesPart(), "m")
+        + part(time.toSecondsPart(), "s")
+        + part(time.toMillisPart(), "ms");
+  }
+
+  private static String part(long number, String unit) {
+    return number == 0 ? "" : number + unit;
   }
 
   private static long number(Matcher matcher, int group) {

@@ -42,7 +42,7 @@ public final class SimulatedPartitions {
     return new Capacity(
         node,
         heap,
-        new Capacity.State(stateBytes, () -> 0, 1),
+        new Capacity.State(stateBytes, () -> 0, () -> 0, 1),
         new KeyCapacity(node, Duration.ofDays(1), () -> 0));
   }
 

@@ -48,7 +48,8 @@ class DeployMetricsTest {
               "raft_service_calls_total" + labels + ",status=\"failed\"} 2.0",
               "raft_service_failed_attempts_total" + labels + "} 3.0",
               "raft_service_failing_calls" + labels + "} 4.0",
-              "raft_service_paused_calls" + labels + "} 5.0");
+              "raft_service_paused_calls" + labels + "} 5.0",
+              "raft_service_operator_paused_calls" + labels + "} 6.0");
     }
   }
 

@@ -66,7 +66,8 @@ public final class FakeNode implements NodeView {
         "unknown",
         Optional.of(new Disk(1 << 30, 4L << 30)),
         Optional.of(archive),
-        problems);
+        problems,
+        List.of());
   }
 
   @Override
@@ -77,6 +78,7 @@ public final class FakeNode implements NodeView {
   @Override
   public CallReport calls() {
     HandlerName name = new HandlerName("Bank", "pay");
-    return new CallReport(List.of(new CallReport.Counts(name, 1, 2, 3, 4, 5)), List.of());
+    return new CallReport(
+        List.of(new CallReport.Counts(name, 1, 2, 3, 4, 5, 6)), List.of(), List.of());
   }
 }

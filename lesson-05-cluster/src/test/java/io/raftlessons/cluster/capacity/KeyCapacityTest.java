@@ -7,6 +7,8 @@ import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the leader of a partition says about the room, on a node with the default heap. */
 class KeyCapacityTest {
@@ -14,11 +16,15 @@ class KeyCapacityTest {
 
   private long data;
   private long running;
+  private long ended;
   private long count;
   private final KeyCapacity keys = new KeyCapacity("node-1", Duration.ofHours(1), () -> count);
   private final Capacity capacity =
       new Capacity(
-          "node-1", 247 * MIB, new Capacity.State(() -> data + running, () -> running, 3), keys);
+          "node-1",
+          247 * MIB,
+          new Capacity.State(() -> data + running + ended, () -> running, () -> ended, 3),
+          keys);
 
   private Room room() {
     capacity.describeRoom();
@@ -65,6 +71,33 @@ class KeyCapacityTest {
     running = 0;
     assertThat(room().getShrinkOutputs()).isTrue();
     assertThat(room().getRefuseData()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {48, 64, 100, 247, 4_096})
+  void endedCallsLeaveTheWholeRoomForKeysAndCauseNoWarningWithAnyHeap(long heap) {
+    Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, 3);
+    Capacity sized = new Capacity("node-1", heap * MIB, state, keys);
+    sized.describeRoom();
+    assertThat(sized.room().orElseThrow().getVersion06()).isFalse();
+    sized.useRulesOf06();
+    for (count = 0; sized.keyRatio() < 1; count += 20 * heap) {
+      ended = sized.room().orElseThrow().getOutputBytes();
+      assertThat(sized.ratio()).as("with %d keys", count).isBetween(0.7, 0.76);
+    }
+    long withOutputs = count;
+    ended = 0;
+    assertThat(sized.keyRatio()).as("with %d keys", withOutputs).isGreaterThanOrEqualTo(1);
+  }
+
+  @Test
+  void endedCallsGiveWayToRunningOnesButKeepSomeRoomInAFullCluster() {
+    capacity.useRulesOf06();
+    running = 80 * MIB;
+    assertThat(room().getOutputBytes()).isBetween(8 * MIB, 9 * MIB);
+    assertThat(room().getPinnedBytes()).isGreaterThan(80 * MIB);
+    data = 200 * MIB;
+    assertThat(room().getOutputBytes()).isBetween(4 * MIB, 5 * MIB);
   }
 
   @Test

@@ -111,6 +111,21 @@ class BuiltInGateTest {
   }
 
   @Test
+  void wantedRetentionOutlastsAShorterSettingAndARepeatedRequestLearnsItsEnd() {
+    Request payment = add("S/a", 1).toBuilder().setRetention(DAY).build();
+    call(add("S/b", 1), "old");
+    assertThat(call(add("S/b", 1), "old").getKeyExpires()).as("with version 0.5").isZero();
+    room.setVersion06(true);
+    long expiry = time + DAY;
+    assertThat(call(payment, "k").getKeyExpires()).isZero();
+    room.setRetention(1_000);
+    time = expiry - 1;
+    assertThat(call(payment, "k").getKeyExpires()).isEqualTo(expiry);
+    time = expiry;
+    assertThat(call(payment, "k").getNumber()).isEqualTo(2);
+  }
+
+  @Test
   void repeatedReadWhoseReplyWasDeletedIsRefusedAndNotCarriedOutAgain() {
     call(put("S/a", "1".repeat(900)));
     assertThat(call(get("S/a"), "first").getText()).hasSize(900);

@@ -32,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** An ingress on a free port, with a group behind it and an HTTP client. */
 final class IngressFixture implements AutoCloseable {
+  static final Duration KEY_RETENTION = Duration.ofMinutes(90);
   static final Duration DEADLINE = Duration.ofSeconds(10);
 
   final LocalGroup group = new LocalGroup();
@@ -72,6 +73,7 @@ final class IngressFixture implements AutoCloseable {
                 security,
                 List.of("http://shop.example")),
             router(64),
+            () -> KEY_RETENTION,
             loop,
             registry,
             Optional.of(services.calls));
@@ -99,6 +101,7 @@ final class IngressFixture implements AutoCloseable {
             new Ingress.Options(
                 "127.0.0.1", 0, "n1", maxConnections, deadline, Reads.LEADER, security, List.of()),
             router(maxConcurrent),
+            () -> KEY_RETENTION,
             loop,
             registry,
             Optional.empty(),

@@ -68,7 +68,7 @@ class RollingUpgradeTest {
 
         replace(nodes, 2, Program.CURRENT);
         replace(nodes, 3, Program.CURRENT);
-        nodes.awaitOutput(3, "all members have version 0.5");
+        nodes.awaitOutput(3, "all members have version 0.6");
         check.run();
         assertThat(nodes.done("snapshot")).startsWith("snapshot ");
 

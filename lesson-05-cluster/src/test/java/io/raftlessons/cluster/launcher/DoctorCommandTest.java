@@ -193,4 +193,20 @@ class DoctorCommandTest {
     assertThat(result.out()).startsWith("all is well: 3 nodes answer, node-2 leads");
     assertThat(result.err()).contains(port(2) + " needs more than 3 s; asking again");
   }
+
+  @Test
+  void noteOfAllNodesIsPrintedOnceAndIsNoProblem() {
+    for (int node = 1; node <= 3; node++) {
+      nodes.get(node).removeContext("/health");
+      answer(
+          nodes.get(node),
+          "/health",
+          HEALTH.replace("[],", "[], \"notes\": [\"a call is paused\"],"));
+      join(node, "aa", 2, 1, 2, 3);
+    }
+
+    Result result = commands.run("doctor", "--admin", urls(0));
+    assertThat(result.out()).startsWith("all is well").containsOnlyOnce("note: a call is paused.");
+    assertThat(result.code()).isZero();
+  }
 }

@@ -211,6 +211,7 @@ public final class PageNodes implements AutoCloseable, Drills {
           "unknown",
           Optional.empty(),
           Optional.of(new ArchiveStatus("s3://b/p", 1_000, 1_000, 1, 0, Optional.empty())),
+          List.of(),
           List.of());
     }
 

@@ -189,7 +189,9 @@ final class Clients {
   /**
    * @param wasDone whether the request had an answer before this attempt began
    */
-  private void replied(ClientRequest request, Reply reply, boolean wasDone) {
+  private void replied(ClientRequest request, Reply received, boolean wasDone) {
+    // Only the reply to a repeated request says when the key expires.
+    Reply reply = received.toBuilder().clearKeyExpires().build();
     if (reply.getStatus() == Reply.Status.FULL) {
       Refusal why = reply.getRefusal();
       if (wasDone && (why == Refusal.NO_ROOM_FOR_DATA || why == Refusal.NO_ROOM_FOR_KEYS)) {

@@ -69,6 +69,13 @@ public final class ServiceCalls {
     }
   }
 
+  /**
+   * The output of an invocation.
+   *
+   * @param expiry see {@link ServiceMachine#expiry}; 0 if the caller has waited for the end
+   */
+  public record Output(OutputCommand command, long expiry) {}
+
   private static final long ATTEMPT_NANOS = 3_000_000_000L;
   private static final long PAUSE_NANOS = 50_000_000;
 
@@ -96,7 +103,7 @@ public final class ServiceCalls {
 
   private static final class Caller {
     final String invocation;
-    final CompletableFuture<OutputCommand> answer = new CompletableFuture<>();
+    final CompletableFuture<Output> answer = new CompletableFuture<>();
 
     /** Whether the invocation exists or has existed. Until then, it may still be created. */
     boolean accepted;
@@ -297,7 +304,7 @@ public final class ServiceCalls {
       } else if (event instanceof ServiceEvent.Ended ended) {
         // A client that has attached at another node gets the output with the next heartbeat.
         concernOthers |= !ownCalls.contains(ended.id());
-        loop.execute(() -> ended(ended.id(), ended.output()));
+        loop.execute(() -> ended(ended.id(), ended.output(), 0));
       } else if (event instanceof ServiceEvent.Sent) {
         concernOthers = true;
       }
@@ -489,7 +496,7 @@ public final class ServiceCalls {
    * @return a future that fails with a {@link ServiceCallException} with status 404 if the
    *     invocation is unknown or its output has expired, and 410 if its output was deleted early
    */
-  public CompletableFuture<OutputCommand> output(String id) {
+  public CompletableFuture<Output> output(String id) {
     Caller caller = new Caller(id);
     caller.accepted = true;
     expect(caller);
@@ -503,7 +510,7 @@ public final class ServiceCalls {
    * @param command contains an Invoke command
    * @param accepted is called with the reply when the invocation has been created or found
    */
-  public CompletableFuture<OutputCommand> call(
+  public CompletableFuture<Output> call(
       ServiceCommand command, long timeoutNanos, Consumer<ServiceReply> accepted) {
     return divided()
         .thenCompose(
@@ -515,7 +522,7 @@ public final class ServiceCalls {
    * if possible. The caller must not repeat the command, because a second choice could differ, and
    * the handler would then run twice.
    */
-  public CompletableFuture<OutputCommand> callOnce(
+  public CompletableFuture<Output> callOnce(
       ServiceCommand command, long timeoutNanos, Consumer<ServiceReply> accepted) {
     return divided()
         .thenCompose(
@@ -526,7 +533,7 @@ public final class ServiceCalls {
             });
   }
 
-  private CompletableFuture<OutputCommand> call(
+  private CompletableFuture<Output> call(
       Placement known, Invoke invoke, long timeoutNanos, Consumer<ServiceReply> accepted) {
     String id = invoke.getId();
     ownCalls.add(id);
@@ -608,7 +615,14 @@ public final class ServiceCalls {
   private void look(String id) {
     // An invocation that is accepted during the read may be missing in its result.
     List<Caller> accepted = waiting.get(id).stream().filter(caller -> caller.accepted).toList();
-    read(id, machine -> new Found(machine.output(id), machine.isRunning(id), machine.hasEnded(id)))
+    read(
+            id,
+            machine ->
+                new Found(
+                    machine.output(id),
+                    machine.isRunning(id),
+                    machine.hasEnded(id),
+                    machine.expiry(id)))
         .whenComplete((found, failure) -> loop.execute(() -> found(id, found, accepted)));
   }
 
@@ -619,7 +633,7 @@ public final class ServiceCalls {
     if (found == null) {
       loop.schedule(PAUSE_NANOS, () -> look(id)); // There is no leader at the moment.
     } else if (found.output().isPresent()) {
-      ended(id, found.output().get());
+      ended(id, found.output().get(), found.expiry());
     } else if (!found.isRunning()) {
       for (Caller caller : accepted) {
         forget(caller);
@@ -632,9 +646,10 @@ public final class ServiceCalls {
     }
   }
 
-  private record Found(Optional<ByteString> output, boolean isRunning, boolean hasEnded) {}
+  private record Found(
+      Optional<ByteString> output, boolean isRunning, boolean hasEnded, long expiry) {}
 
-  private void ended(String id, ByteString output) {
+  private void ended(String id, ByteString output, long expiry) {
     if (!waiting.containsKey(id)) {
       return;
     }
@@ -645,10 +660,10 @@ public final class ServiceCalls {
       complete(id, answer -> answer.completeExceptionally(e));
       return;
     }
-    complete(id, answer -> answer.complete(parsed));
+    complete(id, answer -> answer.complete(new Output(parsed, expiry)));
   }
 
-  private void complete(String id, Consumer<CompletableFuture<OutputCommand>> how) {
+  private void complete(String id, Consumer<CompletableFuture<Output>> how) {
     for (Caller caller : waiting.removeAll(id)) {
       byAge.remove(caller);
       how.accept(caller.answer);

@@ -83,6 +83,18 @@ final class CallKeys {
     return found == null ? null : idOf(found);
   }
 
+  /** See {@link ServiceMachine#expiry}. */
+  long expiry(EndedInvocation ended) {
+    CallKey key = CallKey.of(ended);
+    if (key == null || !isInUse()) {
+      return ended.getKeyExpires() > 0 ? ended.getKeyExpires() : ended.getExpires();
+    }
+    Key kept = table.get(hash(key));
+    return kept != null && idOf(kept).equals(ended.getId())
+        ? kept.expiry().end(table.retention())
+        : 0;
+  }
+
   void put(CallKey key, String id, Expiry expiry) {
     put(hash(key), id, expiry);
   }

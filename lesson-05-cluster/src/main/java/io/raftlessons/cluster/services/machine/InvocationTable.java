@@ -129,6 +129,10 @@ final class InvocationTable {
     return endedWeight;
   }
 
+  long historyWeight() {
+    return historyWeight;
+  }
+
   /** Sets the limits for the current command. */
   void limit(Limits.Share share) {
     room = share;
@@ -220,7 +224,11 @@ final class InvocationTable {
     histories = histories.with(past.id(), past);
     byEnd.add(past);
     historyWeight += past.weight();
-    while (historyWeight > room.outputs() / 4) {
+    shrinkHistories(room.outputs() / 4);
+  }
+
+  private void shrinkHistories(long maxWeight) {
+    while (historyWeight > maxWeight) {
       removeHistory(byEnd.first().id());
     }
   }
@@ -248,17 +256,20 @@ final class InvocationTable {
       remove(first);
       expired.add(first);
     }
+    shrinkHistories(room.histories());
     return expired;
   }
 
-  /** Returns whether {@link #expire} at this log time may delete an output to make room. */
+  /** Returns whether {@link #expire} at this log time may delete something to make room. */
   boolean hasOutputsToDelete(Limits.Share share, long now) {
     boolean unpins = !pinned.isEmpty() && pinned.first().getPinnedUntil() <= now;
-    return hasTooManyOutputs(share) || (unpins && endedWeight > share.outputs());
+    return hasTooManyOutputs(share)
+        || historyWeight > share.histories()
+        || (unpins && endedWeight > share.outputs());
   }
 
   private boolean hasTooManyOutputs(Limits.Share share) {
-    return endedWeight > share.outputs() && byExpiry.size() > 1;
+    return endedWeight > share.outputs() && byExpiry.size() > share.spared();
   }
 
   private void unpin(EndedInvocation invocation) {

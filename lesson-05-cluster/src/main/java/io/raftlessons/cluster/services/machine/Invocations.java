@@ -355,6 +355,7 @@ final class Invocations {
               .setSend(call.getSend())
               .setRepeatedUntil(call.getTimeout() > 0 ? time + call.getTimeout() + GRACE_MILLIS : 0)
               .setUsesReserve(call.getUsesReserve())
+              .setRetention(room.getVersion06() ? call.getRetention() : 0)
               .build();
     }
     if (call.getMissing() > 0) {
@@ -597,8 +598,14 @@ final class Invocations {
    * @param delayMillis {@link Invocation#PAUSED} if an operator must arrange it
    */
   void retry(Invocation invocation, String error, long delayMillis) {
+    boolean outOfAttempts = delayMillis == Invocation.PAUSED && room.getVersion06();
     stop(
-        invocation.with(state -> state.setFailures(state.getFailures() + 1).setLastError(error)),
+        invocation.with(
+            state ->
+                state
+                    .setFailures(state.getFailures() + 1)
+                    .setLastError(error)
+                    .setOutOfAttempts(outOfAttempts)),
         delayMillis == Invocation.PAUSED
             ? delayMillis
             : time + Math.max(1, Math.min(delayMillis, LONGEST_DELAY_MILLIS)));
@@ -671,6 +678,7 @@ final class Invocations {
                 state
                     .setNotBefore(0)
                     .setFailures(0)
+                    .clearOutOfAttempts()
                     .setDeployment(deployment.isEmpty() ? state.getDeployment() : deployment)));
   }
 
@@ -701,7 +709,8 @@ final class Invocations {
         retention = Math.max(retention, wanted);
       }
       if (key != null && keys.isInUse()) {
-        long end = keyExpires > 0 ? keyExpires : time + retention;
+        // Only a client can make the key of a workflow expire before its output.
+        long end = keyExpires > 0 || state.getRetention() > 0 ? time + wanted : time + retention;
         keys.put(key, state.getId(), own > 0 ? Expiry.at(end) : Expiry.since(time));
       }
     }
@@ -750,8 +759,11 @@ final class Invocations {
     }
   }
 
-  /** Returns the retention that a handler demands for its keys; 0 if it has the cluster's. */
+  /** Returns the retention that the client or the handler demands; 0 for the cluster's. */
   private long ownRetention(InvocationState state) {
+    if (state.getRetention() > 0) {
+      return state.getRetention();
+    }
     long wanted =
         deployments
             .handler(state.getDeployment(), state.getService(), state.getHandler())

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.wire.Usage;
 import java.time.Duration;
@@ -128,12 +129,44 @@ public record Limits(
    *     partitions are refused
    * @param clients the size of this partition's journals at which the calls of clients are refused
    * @param pinned the limit for the outputs that must not be deleted yet
+   * @param histories the limit for the journals of ended invocations
+   * @param spared the number of outputs that stay even if they exceed the limit
    */
-  record Share(long state, long journals, long outputs, long messages, long clients, long pinned) {
+  record Share(
+      long state,
+      long journals,
+      long outputs,
+      long messages,
+      long clients,
+      long pinned,
+      long histories,
+      int spared) {
     /** Returns the limits for a cluster that needs most of the outputs' room for its data. */
     Share withFewOutputs() {
-      return new Share(state, journals, outputs / 4, messages, clients, pinned);
+      return new Share(state, journals, outputs / 4, messages, clients, pinned, histories, spared);
     }
+
+    /**
+     * Returns the limits for the heap that the cluster has left for ended invocations. Their
+     * outputs get four fifths of it, and their journals the rest.
+     */
+    Share within(Room room, int partitions, Usage others) {
+      long fifth = room.getOutputBytes() / 5;
+      return new Share(
+          state,
+          journals,
+          Math.min(outputs, part(4 * fifth, partitions, others.getOutputs())),
+          messages,
+          clients,
+          Math.min(pinned, part(room.getPinnedBytes() / 5 * 4, partitions, others.getPinned())),
+          part(fifth, partitions, others.getHistories()),
+          room.getShrinkOutputs() ? 0 : spared);
+    }
+  }
+
+  /** Returns what the other partitions leave of a limit, but at least an equal part. */
+  private static long part(long limit, int partitions, long others) {
+    return Math.max(limit / partitions, limit - others);
   }
 
   /**
@@ -144,12 +177,14 @@ public record Limits(
   Share share(int partitions, Usage others) {
     long journals = maxJournalBytes - others.getJournals() - others.getOutboxes();
     return new Share(
-        Math.max(maxStateBytes / partitions, maxStateBytes - others.getState()),
+        part(maxStateBytes, partitions, others.getState()),
         Math.max(maxJournalBytes / partitions, journals),
-        Math.max(maxOutputBytes / partitions, maxOutputBytes - others.getOutputs()),
+        part(maxOutputBytes, partitions, others.getOutputs()),
         journals,
         Math.max(maxJournalBytes / 3 / partitions, journals - maxJournalBytes / 4),
-        Math.max(maxOutputBytes / partitions, maxOutputBytes - others.getPinned()));
+        part(maxOutputBytes, partitions, others.getPinned()),
+        Long.MAX_VALUE,
+        1);
   }
 
   /** Returns these limits in an earlier version, for a log that has not reached the newest one. */

@@ -18,6 +18,7 @@ import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.Control;
 import io.raftlessons.cluster.services.wire.Control.Action;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.InputPart;
 import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.SendSignal;
@@ -164,8 +165,10 @@ public final class ServiceMachine {
   }
 
   private Limits.Share share(Usage others, Room room) {
-    Limits.Share share = limits.share(Math.max(1, placement.partitions()), others);
-    return room.getShrinkOutputs() ? share.withFewOutputs() : share;
+    int partitions = Math.max(1, placement.partitions());
+    Limits.Share all = limits.share(partitions, others);
+    Limits.Share share = room.getShrinkOutputs() ? all.withFewOutputs() : all;
+    return room.getVersion06() ? share.within(room, partitions, others) : share;
   }
 
   KeyTable keys() {
@@ -454,6 +457,7 @@ public final class ServiceMachine {
         .setState(objects.weight())
         .setJournals(invocations.table().journals().weight())
         .setOutputs(invocations.table().endedWeight())
+        .setHistories(invocations.table().historyWeight())
         .setPinned(invocations.table().pinnedWeight())
         .setOutboxes(outboxes().weight())
         .build();
@@ -549,6 +553,28 @@ public final class ServiceMachine {
   /** Returns the output of an invocation that has ended: a serialized OutputCommand. */
   public Optional<ByteString> output(String id) {
     return Optional.ofNullable(invocations.table().ended(id)).map(EndedInvocation::getOutput);
+  }
+
+  /**
+   * Returns the log time at which the key of an ended invocation expires, or its output if it has
+   * no key; 0 if the invocation has not ended or the key has expired.
+   */
+  public long expiry(String id) {
+    EndedInvocation ended = invocations.table().ended(id);
+    return ended == null ? 0 : invocations.table().callKeys().expiry(ended);
+  }
+
+  /** Returns whether an invocation is paused because its retry policy allows no further attempt. */
+  public boolean isOutOfAttempts(Invocation invocation) {
+    if (!invocation.isPaused()) {
+      return false;
+    }
+    InvocationState state = invocation.state();
+    Handler handler =
+        deployments.handler(state.getDeployment(), state.getService(), state.getHandler());
+    // Earlier versions have not stored the reason of a pause, so the policy must tell it.
+    return state.getOutOfAttempts()
+        || RetryDelays.isLast(handler.getRetryPolicy(), state.getFailures());
   }
 
   /**

@@ -155,6 +155,11 @@ public final class ServiceMachines {
     return usages.stream().mapToLong(usage -> usage.getJournals() + usage.getOutboxes()).sum();
   }
 
+  /** Returns the size of the invocations that have ended. May be called on any thread. */
+  public long endedBytes() {
+    return usages.stream().mapToLong(usage -> usage.getOutputs() + usage.getHistories()).sum();
+  }
+
   /** Returns the estimated heap of all machines in bytes. May be called on any thread. */
   public long heapBytes() {
     return heapBytes;
@@ -171,6 +176,7 @@ public final class ServiceMachines {
         sum.setState(sum.getState() + one.getState())
             .setJournals(sum.getJournals() + one.getJournals())
             .setOutputs(sum.getOutputs() + one.getOutputs())
+            .setHistories(sum.getHistories() + one.getHistories())
             .setPinned(sum.getPinned() + one.getPinned());
       }
     }

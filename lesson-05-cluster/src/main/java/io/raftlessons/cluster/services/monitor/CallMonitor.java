@@ -42,13 +42,15 @@ public final class CallMonitor {
     long failedAttempts;
     long failing;
     long paused;
+    long pausedByOperator;
 
     Tally(HandlerName name) {
       this.name = name;
     }
 
     CallReport.Counts counts() {
-      return new CallReport.Counts(name, succeeded, failed, failedAttempts, failing, paused);
+      return new CallReport.Counts(
+          name, succeeded, failed, failedAttempts, failing, paused, pausedByOperator);
     }
   }
 
@@ -130,7 +132,8 @@ public final class CallMonitor {
     check(
         own.watched()
             .computeIfAbsent(id, key -> new Watched(tally(HandlerName.of(call)), call.state())),
-        call);
+        call,
+        false);
   }
 
   /** Counts the calls of this node that have ended among the events of a partition. */
@@ -161,7 +164,7 @@ public final class CallMonitor {
   }
 
   /** Counts and logs the failure of the call's last attempt, unless that was done already. */
-  private void check(Watched watched, Invocation call) {
+  private void check(Watched watched, Invocation call, boolean isOutOfAttempts) {
     InvocationState state = call.state();
     // Progress resets the failures, so an equal number may belong to a later attempt.
     boolean changed =
@@ -172,7 +175,7 @@ public final class CallMonitor {
       return;
     }
     watched.tally.failedAttempts++;
-    if (call.isPaused()) {
+    if (isOutOfAttempts) {
       pauses.add(
           watched.tally.name,
           call,
@@ -193,22 +196,26 @@ public final class CallMonitor {
         partition.watched().clear();
       }
       for (Invocation call : partition.machine().invocations(Integer.MAX_VALUE)) {
-        stuck.add(call, now);
+        boolean isOutOfAttempts = partition.machine().isOutOfAttempts(call);
+        stuck.add(call, isOutOfAttempts, now);
         Watched watched =
             call.state().getFailures() > 0 ? partition.watched().get(call.id()) : null;
         if (watched != null) {
-          check(watched, call);
+          check(watched, call, isOutOfAttempts);
         }
       }
     }
     for (Tally tally : tallies.values()) {
       tally.failing = 0;
       tally.paused = 0;
+      tally.pausedByOperator = 0;
     }
     stuck.failing.forEach((name, calls) -> tally(name).failing += calls);
     stuck.paused.forEach((name, calls) -> tally(name).paused += calls);
+    stuck.pausedByOperator.forEach((name, calls) -> tally(name).pausedByOperator += calls);
     report =
-        new CallReport(tallies.values().stream().map(Tally::counts).toList(), stuck.problems());
+        new CallReport(
+            tallies.values().stream().map(Tally::counts).toList(), stuck.problems(), stuck.notes());
   }
 
   private Tally tally(HandlerName name) {

@@ -7,9 +7,10 @@ import java.util.List;
  *
  * @param handlers a limited number of handlers. A handler of one report is in all later reports
  * @param problems one sentence about paused calls and one about failing calls, if there are any
+ * @param notes one sentence about the calls that an operator has paused, if there are any
  */
-public record CallReport(List<Counts> handlers, List<String> problems) {
-  public static final CallReport EMPTY = new CallReport(List.of(), List.of());
+public record CallReport(List<Counts> handlers, List<String> problems, List<String> notes) {
+  public static final CallReport EMPTY = new CallReport(List.of(), List.of(), List.of());
 
   /**
    * The numbers of one handler.
@@ -18,7 +19,8 @@ public record CallReport(List<Counts> handlers, List<String> problems) {
    * @param failed calls that this node has run and that have ended with an error
    * @param failedAttempts attempts of this node after which the call was retried or paused
    * @param failing calls in the whole cluster that keep failing and are still retried
-   * @param paused calls in the whole cluster that wait for an operator
+   * @param paused calls in the whole cluster that their retry policy has paused
+   * @param pausedByOperator calls in the whole cluster that an operator has paused
    */
   public record Counts(
       HandlerName name,
@@ -26,5 +28,6 @@ public record CallReport(List<Counts> handlers, List<String> problems) {
       long failed,
       long failedAttempts,
       long failing,
-      long paused) {}
+      long paused,
+      long pausedByOperator) {}
 }

@@ -23,15 +23,17 @@ final class StuckCalls {
 
   final SortedMap<HandlerName, Long> failing = new TreeMap<>();
   final SortedMap<HandlerName, Long> paused = new TreeMap<>();
+  final SortedMap<HandlerName, Long> pausedByOperator = new TreeMap<>();
 
   /**
    * Counts a call if it is stuck.
    *
+   * @param isOutOfAttempts whether the retry policy has paused the call
    * @param logTime the log time in milliseconds; empty if this node does not know it
    */
-  void add(Invocation call, OptionalLong logTime) {
+  void add(Invocation call, boolean isOutOfAttempts, OptionalLong logTime) {
     if (call.isPaused()) {
-      paused.merge(HandlerName.of(call), 1L, Long::sum);
+      (isOutOfAttempts ? paused : pausedByOperator).merge(HandlerName.of(call), 1L, Long::sum);
     } else if (keepsFailing(call.state(), logTime)) {
       failing.merge(HandlerName.of(call), 1L, Long::sum);
     }
@@ -64,6 +66,15 @@ final class StuckCalls {
               .formatted(names(failing.keySet())));
     }
     return List.copyOf(problems);
+  }
+
+  /** Returns the sentences for {@code GET /health} that describe no problem. */
+  List<String> notes() {
+    return pausedByOperator.isEmpty()
+        ? List.of()
+        : List.of(
+            "an operator has paused calls of %s. 'cluster invocations --status paused' shows them, and --resume continues them"
+                .formatted(names(pausedByOperator.keySet())));
   }
 
   private static String names(Set<HandlerName> handlers) {

@@ -231,7 +231,7 @@ final class ServiceClients {
     unanswered++;
     request(
         server -> server.call(command, TIMEOUT, accepted -> call.id = accepted.getId()),
-        call::answered,
+        output -> call.answered(output.command()),
         ServiceClients::unexpected);
   }
 
@@ -287,7 +287,7 @@ final class ServiceClients {
     ServiceCommand command = command(invoke(newId(target), target, ScriptedHandler.READ));
     request(
         server -> server.call(command, TIMEOUT, accepted -> {}),
-        output -> then.accept(output.getValue().getContent().toStringUtf8()),
+        output -> then.accept(output.command().getValue().getContent().toStringUtf8()),
         ServiceClients::unexpected);
   }
 

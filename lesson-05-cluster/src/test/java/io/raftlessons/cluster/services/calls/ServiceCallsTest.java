@@ -72,11 +72,11 @@ class ServiceCallsTest {
     }
   }
 
-  private CompletableFuture<OutputCommand> call() {
+  private CompletableFuture<ServiceCalls.Output> call() {
     calls.registered(ServiceDirectory.EMPTY, new Placement(1, 1, new TreeSet<>()));
     ServiceCommand invoke =
         ServiceCommand.newBuilder().setInvoke(Invoke.newBuilder().setId(ID).setKey("k")).build();
-    CompletableFuture<OutputCommand> output = calls.call(invoke, SECOND, accepted -> {});
+    CompletableFuture<ServiceCalls.Output> output = calls.call(invoke, SECOND, accepted -> {});
     loop.advance(0);
     return output;
   }
@@ -88,7 +88,7 @@ class ServiceCallsTest {
 
   @Test
   void callThatIsNotAppliedYetContinuesWhenTheNodeRestoresASnapshot() {
-    CompletableFuture<OutputCommand> output = call();
+    CompletableFuture<ServiceCalls.Output> output = call();
     calls.accept(List.of(RESTORED));
     loop.advance(0);
     accept();
@@ -96,13 +96,13 @@ class ServiceCallsTest {
     OutputCommand said = OutputCommand.newBuilder().setName("said").build();
     calls.accept(List.of(new ServiceEvent.Ended(ID, said.toByteString())));
     loop.advance(0);
-    assertThat(output).isCompletedWithValue(said);
+    assertThat(output).isCompletedWithValue(new ServiceCalls.Output(said, 0));
   }
 
   @Test
   void callThatIsAcceptedDuringAReadIsNotFailedByItsResult() {
     machine.answers = new CompletableFuture<>();
-    CompletableFuture<OutputCommand> output = call();
+    CompletableFuture<ServiceCalls.Output> output = call();
     calls.accept(List.of(RESTORED));
     loop.advance(0);
     accept();
@@ -113,7 +113,7 @@ class ServiceCallsTest {
 
   @Test
   void acceptedCallFailsIfItsOutputHasExpiredWhenTheNodeRestoresASnapshot() {
-    CompletableFuture<OutputCommand> output = call();
+    CompletableFuture<ServiceCalls.Output> output = call();
     accept();
     calls.accept(List.of(RESTORED));
     loop.advance(0);

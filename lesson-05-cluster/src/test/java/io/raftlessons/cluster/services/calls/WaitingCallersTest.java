@@ -9,7 +9,6 @@ import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
-import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,10 +52,10 @@ class WaitingCallersTest {
   @Test
   void callersThatHaveWaitedLongestAreSentAwayIfThereAreTooMany() {
     calls.limitCallers(2);
-    CompletableFuture<OutputCommand> first = calls.output("inv_1");
+    CompletableFuture<ServiceCalls.Output> first = calls.output("inv_1");
     pass(Duration.ofSeconds(5));
-    CompletableFuture<OutputCommand> second = calls.output("inv_2");
-    CompletableFuture<OutputCommand> third = calls.output("inv_3");
+    CompletableFuture<ServiceCalls.Output> second = calls.output("inv_2");
+    CompletableFuture<ServiceCalls.Output> third = calls.output("inv_3");
     pass(Duration.ofSeconds(4));
     assertThat(first).as("waits for less than 10 s").isNotDone();
 
@@ -71,8 +70,8 @@ class WaitingCallersTest {
   @Test
   void callersMayWaitForeverIfThereAreFewOfThem() {
     calls.limitCallers(2);
-    CompletableFuture<OutputCommand> first = calls.output("inv_1");
-    CompletableFuture<OutputCommand> second = calls.output("inv_1");
+    CompletableFuture<ServiceCalls.Output> first = calls.output("inv_1");
+    CompletableFuture<ServiceCalls.Output> second = calls.output("inv_1");
     pass(Duration.ofMinutes(5));
     assertThat(first).isNotDone();
     assertThat(second).isNotDone();

@@ -169,6 +169,77 @@ class CallKeysTest {
     assertThat(replica.machine.objects()).isEmpty();
   }
 
+  private ServiceReply call(String target, String key, long retention) {
+    Invoke call = Invoke.newBuilder().setIdempotencyKey(key).setRetention(retention).build();
+    return replica.apply(replica.invoke(target, call));
+  }
+
+  private void useRulesOf06() {
+    replica.room.setVersion06(true).setOutputBytes(1 << 20).setPinnedBytes(1 << 20);
+  }
+
+  @Test
+  void keyAndWorkflowExpireAfterTheRetentionThatTheirClientWants() throws IOException {
+    useRulesOf06();
+    ServiceReply accepted = call("Counter/a/add", "k", 2_000);
+    Replica.restore(replica.machine, replica.snapshot());
+    String payment = done(accepted);
+    String workflow = done(call("Signup/me/run", "", 2_000));
+    long expiry = replica.time + 2_000;
+    assertThat(replica.machine.expiry(payment)).isEqualTo(expiry);
+    replica.passTo(expiry - 1);
+    assertThat(call("Counter/a/add", "k").getId()).isEqualTo(payment);
+    assertThat(call("Signup/me/run", "").getId()).isEqualTo(workflow);
+    replica.passTo(expiry);
+    assertThat(call("Counter/a/add", "k").getCreated()).isTrue();
+    assertThat(call("Signup/me/run", "").getCreated()).isTrue();
+    assertThat(replica.machine.expiry(payment)).isZero();
+  }
+
+  @Test
+  void wantedRetentionHasNoEffectWhileAReplicaOfVersion05WouldIgnoreIt() {
+    String payment = done(call("Counter/a/add", "k", 2_000));
+    assertThat(replica.machine.expiry(payment)).isEqualTo(replica.time + RETENTION);
+    replica.passTo(replica.time + 2_000);
+    assertThat(call("Counter/a/add", "k").getId()).isEqualTo(payment);
+  }
+
+  @Test
+  void endedCallsOfAllPartitionsStayWithinTheRoomThatTheLeaderNames() {
+    LocalPartitions cluster = new LocalPartitions(1, 4, Limits.defaults());
+    cluster.room.setRetention(RETENTION).setVersion06(true).setOutputBytes(50_000);
+    cluster.register(Replica.deployment("dp_1"));
+    List<String> ids = new ArrayList<>();
+    for (int number = 0; number < 300; number++) {
+      ids.add(cluster.call(target(number), "k" + number));
+      cluster.says(ids.get(number), output("1"), END);
+    }
+    cluster.machines.measure();
+    assertThat(cluster.machines.endedBytes()).isBetween(45_000L, 55_000L);
+    assertThat(cluster.invoke(target(0), "k0", "")).isEqualTo(Replies.gone(ids.get(0)));
+  }
+
+  @Test
+  void lastOutputOfAPartitionGivesWayOnlyInANearlyFullCluster() {
+    useRulesOf06();
+    String id = done(call("Counter/a/add", "k"));
+    replica.room.setOutputBytes(100);
+    replica.passTo(replica.time + 1);
+    assertThat(replica.machine.output(id)).isPresent();
+    replica.room.setShrinkOutputs(true);
+    assertThat(replica.machine.isOutdated(replica.time, replica.room.build(), NO_OTHERS)).isTrue();
+    replica.passTo(replica.time + 1);
+    assertThat(replica.machine.output(id)).isEmpty();
+  }
+
+  @Test
+  void sendsAreRefusedWhenTheirOutputsFillTheRoomThatTheLeaderNames() {
+    useRulesOf06();
+    replica.room.setPinnedBytes(2_000);
+    done(replica.apply(replica.invoke("Greeter/greet", SEND)));
+    assertThat(replica.apply(replica.invoke("Greeter/greet", SEND)).getText()).contains("/send");
+  }
+
   @Test
   void promiseOfAWorkflowThatHasNotBegunSurvivesTheOutputOfItsCall() {
     String click = done(call("Signup/me/click", ""), completePromise(1, "clicked", "yes"));

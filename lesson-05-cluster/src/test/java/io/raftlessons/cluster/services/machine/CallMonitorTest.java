@@ -16,6 +16,9 @@ import io.raftlessons.cluster.services.monitor.HandlerName;
 import io.raftlessons.cluster.services.wire.Control.Action;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
+import io.raftlessons.cluster.services.wire.PutDeployment;
+import io.raftlessons.cluster.services.wire.Service;
+import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -100,7 +103,7 @@ class CallMonitorTest {
     assertThat(lines()).hasSize(1);
     fail(id, 69);
 
-    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 70, 0, 1));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 70, 0, 1, 0));
     assertThat(lines())
         .containsExactly(
             "call %s of Greeter/greet has failed and will be retried. Error: database is down"
@@ -114,6 +117,38 @@ class CallMonitorTest {
   }
 
   @Test
+  void callThatAnOperatorHasPausedIsANoteAndNoProblemEvenAfterSomeFailures() {
+    replica.control(fail(replica.call("Greeter/greet"), 6), Action.PAUSE, "");
+
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 6, 0, 0, 1));
+    assertThat(problems()).isEmpty();
+    assertThat(monitor.report().notes()).singleElement().asString().contains("Greeter/greet");
+    assertThat(lines()).noneMatch(line -> line.contains("paused"));
+  }
+
+  @Test
+  void callThatItsFailuresHavePausedStaysAProblemUnderAnotherPolicyUntilItIsResumed() {
+    replica.room.setRetention(1_000).setVersion06(true);
+    String id = fail(replica.call("Greeter/greet"), 70);
+    Deployment.Builder patient =
+        Replica.deployment(replica.statusOf(id).getDeployment()).toBuilder();
+    for (Service.Builder service : patient.getServicesBuilderList()) {
+      service
+          .getHandlersBuilderList()
+          .forEach(one -> one.getRetryPolicyBuilder().setMaxAttempts(99));
+    }
+    replica.apply(
+        ServiceCommand.newBuilder()
+            .setPutDeployment(PutDeployment.newBuilder().setDeployment(patient)));
+    replica.control(id, Action.PAUSE, "");
+    assertThat(problems()).hasSize(1);
+
+    replica.control(id, Action.RESUME, "");
+    replica.control(id, Action.PAUSE, "");
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
   void problemEndsWhenTheResumedCallSucceeds() {
     String id = fail(replica.call("Greeter/greet"), 70);
     assertThat(problems()).hasSize(1);
@@ -121,7 +156,7 @@ class CallMonitorTest {
     replica.finish(attempt(id), "hello");
 
     assertThat(problems()).isEmpty();
-    assertThat(counts()).containsExactly(new Counts(GREET, 1, 0, 70, 0, 0));
+    assertThat(counts()).containsExactly(new Counts(GREET, 1, 0, 70, 0, 0, 0));
   }
 
   @Test
@@ -131,7 +166,7 @@ class CallMonitorTest {
     fail(id, 1);
 
     assertThat(problems()).singleElement().asString().contains("Greeter/greet keep failing");
-    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 5, 1, 0));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 5, 1, 0, 0));
   }
 
   @Test
@@ -159,14 +194,14 @@ class CallMonitorTest {
     for (int step = 1; step <= 3; step++) {
       replica.tell(attempt(id), run(step), error("step " + step));
     }
-    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 3, 0, 0));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 3, 0, 0, 0));
     assertThat(lines()).hasSize(1);
   }
 
   @Test
   void killedCallCountsAsFailed() {
     replica.kill(attempt(replica.call("Greeter/greet")));
-    assertThat(counts()).containsExactly(new Counts(GREET, 0, 1, 0, 0, 0));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 1, 0, 0, 0, 0));
   }
 
   @Test
@@ -177,7 +212,7 @@ class CallMonitorTest {
     monitor = newMonitor();
     fail(failing, 1);
 
-    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 1, 1, 1));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 1, 1, 1, 0));
     assertThat(lines()).isEqualTo(before);
   }
 
@@ -188,7 +223,7 @@ class CallMonitorTest {
     replica.fail(id, "at another node");
 
     assertThat(lines()).isEmpty();
-    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 0, 0, 0));
+    assertThat(counts()).containsExactly(new Counts(GREET, 0, 0, 0, 0, 0, 0));
   }
 
   @Test
@@ -227,7 +262,7 @@ class CallMonitorTest {
     for (int number = 0; number < 250; number++) {
       fail(replica.call("Greeter/h" + number), 5);
     }
-    assertThat(counts()).hasSize(201).contains(new Counts(HandlerName.OTHER, 0, 0, 250, 50, 0));
+    assertThat(counts()).hasSize(201).contains(new Counts(HandlerName.OTHER, 0, 0, 250, 50, 0, 0));
     assertThat(problems()).singleElement().asString().contains("and of other handlers");
   }
 }

@@ -50,7 +50,7 @@ public final class LocalPartitions {
   long time = 1_000;
 
   /** What the leaders add to each record; empty for the rules of version 0.4. */
-  final Room.Builder room = Room.newBuilder();
+  public final Room.Builder room = Room.newBuilder();
 
   private long attempts;
   private int ids;

@@ -1,0 +1,84 @@
+package io.raftlessons.cluster.ingress;
+
+import static io.raftlessons.cluster.ingress.IngressFixture.assertError;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Handler;
+import io.raftlessons.cluster.services.wire.Service;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the headers for the retention of keys in a cluster that keeps keys for 90 minutes. */
+class RetentionHeadersTest {
+  private final IngressFixture ingress =
+      new IngressFixture(
+          Deployment.newBuilder()
+              .setId("dp_1")
+              .addServices(
+                  Service.newBuilder()
+                      .setName("Bank")
+                      .addHandlers(Handler.newBuilder().setName("pay"))
+                      .addHandlers(Handler.newBuilder().setName("keep").setRetention(86_400_000)))
+              .build());
+
+  @AfterEach
+  void close() {
+    ingress.close();
+  }
+
+  private HttpResponse<String> post(String path, String retention) {
+    return ingress.send(
+        path,
+        "POST",
+        BodyPublishers.ofString("1"),
+        "idempotency-key",
+        "k",
+        "x-idempotency-retention",
+        retention);
+  }
+
+  @Test
+  void tooLongOrUnreadableRetentionIsRefusedWithTheLimit() {
+    for (String path : List.of("/Counter/a/add", "/Bank/pay", "/Bank/pay/send")) {
+      for (String retention : List.of("91m", "nonsense", "1M", "0s")) {
+        HttpResponse<String> refused = post(path, retention);
+        assertError(refused, 400, "ingress");
+        assertThat(refused.body()).contains("'" + retention + "'", "from 1s to 1h30m");
+      }
+    }
+    assertThat(ingress.services().running()).isZero();
+    assertThat(ingress.get("/Counter/a/get").body()).isEqualTo("0");
+  }
+
+  @Test
+  void headerTakesTheSpellingsOfTheSetting() {
+    for (String retention : List.of("1H", "60 minutes", "PT1H", "3600000ms")) {
+      assertThat(post("/Counter/a/add", retention).body()).as(retention).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void retentionOfAHandlerIsItsLimit() {
+    assertThat(post("/Bank/keep/send", "25h").body()).contains("from 1s to 1d");
+    assertThat(post("/Bank/keep/send", "1 day").statusCode()).isEqualTo(202);
+  }
+
+  @Test
+  void answersFromAStoredOutputSayWhenTheKeyExpires() {
+    String id = post("/Bank/pay/send", "5m").headers().firstValue("x-restate-id").orElseThrow();
+    ingress.services().finish("paid");
+
+    // The log time of the fixture is one second after the beginning of 1970.
+    assertThat(
+            List.of(
+                post("/Bank/pay", "5m"),
+                ingress.get("/restate/invocation/" + id + "/attach"),
+                ingress.get("/restate/invocation/Bank/pay/k/output")))
+        .map(answer -> answer.headers().allValues("idempotency-expires"))
+        .containsOnly(List.of("1970-01-01T00:05:01+00:00"));
+  }
+}
