@@ -50,7 +50,9 @@ public final class MemberAdmin implements AdminRoutes {
   /** Each request occupies a thread of the admin server until the leader has answered. */
   private static final int MAX_REQUESTS = 6;
 
+  /** Limit for a change whose request has no parameter {@code seconds}. */
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(30);
+
   private static final Duration HAND_OVER_LIMIT = Invoker.DRAIN_LIMIT.plusSeconds(2);
   private static final long MAX_SECONDS = 600;
   private static final Logger log = LoggerFactory.getLogger(MemberAdmin.class);

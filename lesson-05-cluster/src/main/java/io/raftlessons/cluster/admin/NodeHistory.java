@@ -62,7 +62,10 @@ public final class NodeHistory implements AutoCloseable {
       @JsonInclude(Include.NON_ABSENT) OptionalInt partition) {}
 
   private static final int MAX_EVENTS = 300;
+
+  /** Time between two samples. The events are only shown, and decide nothing. */
   private static final long PERIOD_MILLIS = 1_000;
+
   private static final long LONG_WAIT_MILLIS = 1_000;
   private static final Logger LOG = LoggerFactory.getLogger(NodeHistory.class);
 

@@ -41,6 +41,11 @@ import tools.jackson.databind.node.ObjectNode;
  * </ul>
  */
 public final class ServiceAdmin implements AdminRoutes {
+
+  /**
+   * How long an operator waits for an answer. It must be shorter than the limit of the commands,
+   * which do not know the settings of the node.
+   */
   static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** How many invocations {@link #overview} contains. */

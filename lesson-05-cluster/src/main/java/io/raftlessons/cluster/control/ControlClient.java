@@ -16,7 +16,10 @@ import tools.jackson.databind.json.JsonMapper;
 /** Sends commands to the launcher that runs in a data directory. */
 public final class ControlClient {
   private static final int MAX_ANSWER_BYTES = 1 << 20;
+
+  /** Limit for a connection on this machine. The kernel accepts it even if the launcher is slow. */
   private static final int CONNECT_MILLIS = 2_000;
+
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final Path dataDirectory;

@@ -45,7 +45,10 @@ final class ControlServer implements AutoCloseable {
 
   static final int MAX_REQUEST_BYTES = 4096;
   private static final int MAX_CONNECTIONS = 16;
+
+  /** How long the last answers may take when the launcher ends. They stay on this machine. */
   private static final long CLOSE_MILLIS = 1_000;
+
   private static final Logger log = LoggerFactory.getLogger(ControlServer.class);
   private static final JsonMapper JSON = JsonMapper.shared();
 

@@ -75,9 +75,19 @@ final class Launcher implements AutoCloseable {
    */
   private static final Duration SIGNAL_STOP_LIMIT = Duration.ofMillis(600);
 
+  /** Limit for a command on this machine to send its request, which is one line. */
   private static final Duration REQUEST_TIME_LIMIT = Duration.ofSeconds(5);
+
+  /**
+   * Limit for one question to a node. A start asks again until {@code ready-timeout}, and {@code
+   * status} and {@code doctor} ask a slow node themselves, with more time.
+   */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+  /** Time after {@code stop-timeout} in which a killed node can be reported as killed. */
   private static final long GRACE_MILLIS = 50;
+
+  /** Time between two questions to starting nodes. It only limits the load. */
   private static final long POLL_MILLIS = 50;
 
   private final ClusterConfig config;

@@ -21,14 +21,22 @@ import tools.jackson.databind.JsonNode;
 
 /** The commands that show and change the members of the cluster. */
 final class MemberCommands extends BaseCommand {
+
+  /** Time between two questions about the progress. It only limits the load. */
   private static final long POLL_MILLIS = 200;
 
   /** Maximum for {@code --seconds}, because the leader waits at most 600 seconds. */
   private static final int MAX_SECONDS = 600;
 
+  /** How long a user waits for the members. A command does not know the nodes' election timeout. */
   private static final Duration READ_LIMIT = Duration.ofSeconds(15);
+
+  /** How long a user waits for a change. The error says whether the change may have been made. */
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(30);
 
+  /**
+   * How long {@code remove} waits for copies. After that, it deletes nothing and can be repeated.
+   */
   private static final Duration COPY_LIMIT = Duration.ofMinutes(2);
 
   private static final class Target {

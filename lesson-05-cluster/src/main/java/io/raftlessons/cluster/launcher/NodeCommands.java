@@ -20,6 +20,8 @@ import tools.jackson.databind.JsonNode;
 
 /** The commands for the nodes' processes, and for the data directory. */
 final class NodeCommands extends BaseCommand {
+
+  /** How long {@code down} waits for the launcher, which only closes files after the last node. */
   private static final int LAUNCHER_END_SECONDS = 10;
 
   @Command(description = "Kills a node with SIGKILL, as in a crash.")

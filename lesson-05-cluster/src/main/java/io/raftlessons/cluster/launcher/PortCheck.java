@@ -23,7 +23,9 @@ final class PortCheck {
   /** Linux keeps the port of a closed connection for 60 seconds. */
   private static final int MAX_WAIT_SECONDS = 65;
 
+  /** Limit for one round trip. The kernel accepts a connection even if the process is slow. */
   private static final int CONNECT_LIMIT_MILLIS = 1_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(PortCheck.class);
 
   private PortCheck() {}

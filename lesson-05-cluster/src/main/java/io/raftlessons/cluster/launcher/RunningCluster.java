@@ -49,6 +49,7 @@ final class RunningCluster {
   /** Time for a node to find the leader, and to notice that a change takes too long. */
   private static final Duration MARGIN = Duration.ofSeconds(15);
 
+  /** Time before all nodes are asked again. It only limits the load. */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** Maximum time until a backup begins, because the leader takes a snapshot and verifies it. */

@@ -33,6 +33,8 @@ final class TestClients implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 40;
   private static final long RETRY_MILLIS = 50;
+
+  /** Limit for one attempt. The client then repeats the write at the next node, with its key. */
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
   /** The retention of the clients' keys. With a whole day, they would fill the room in an hour. */

@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
  * may also block this query, and {@code GET /health} must then still answer. Thread-safe.
  */
 final class DiskSpace {
+
+  /** Time between two measurements. It only decides how old the reported space is. */
   private static final long INTERVAL_NANOS = 1_000_000_000;
+
   private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);
 
   private final EventLoop loop;

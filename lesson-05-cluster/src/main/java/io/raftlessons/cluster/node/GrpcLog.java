@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
  * with every attempt to connect, so the log contains it again only after a pause.
  */
 public final class GrpcLog extends Handler {
+
+  /** Time before a message is logged again. It only limits the size of the log. */
   private static final Duration PAUSE = Duration.ofMinutes(5);
 
   /** Keeps the configuration, because the JDK forgets loggers that nothing refers to. */

@@ -19,8 +19,13 @@ import org.slf4j.LoggerFactory;
  * member at a time.
  */
 record MemberMoves(ClusterConfig config, Raft raft, EventLoop loop) {
+
+  /** Limit for one attempt. A change that takes longer is tried again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Time between two comparisons. It only delays the update. */
   private static final long PAUSE_NANOS = 200_000_000;
+
   private static final Logger log = LoggerFactory.getLogger(MemberMoves.class);
 
   /** Changes the first address that differs, if there is one, and looks again after a pause. */

@@ -51,7 +51,13 @@ public final class NodeBuilder {
   /** Name of the directory with the logs of the partitions, below the node's directory. */
   private static final String PARTITIONS = "partitions";
 
+  /**
+   * How long a stop waits for a loop. It may give up, because all that the node has acknowledged is
+   * already on the disk.
+   */
   private static final long SHUTDOWN_SECONDS = 3;
+
+  /** The shortest limit for a call of the Raft group; see {@link #metadataTimeoutNanos}. */
   private static final long METADATA_TIMEOUT_NANOS = 1_000_000_000;
 
   /** About what a value needs in memory in addition to its bytes in a snapshot. */
@@ -183,7 +189,7 @@ public final class NodeBuilder {
             .group(host.loop("group"), transport, cluster, random.nextLong() >>> 1);
     Router router = new Router(host.loop("router"), group);
     open.add(router::close);
-    Metadata metadata = new GroupMetadata(router, METADATA_TIMEOUT_NANOS);
+    Metadata metadata = new GroupMetadata(router, metadataTimeoutNanos());
     capacity.publish(metadata, new MemberNames(raft)::all, host.loop("router"));
     ClusterVersion version = watchVersion(metadata);
 
@@ -214,6 +220,11 @@ public final class NodeBuilder {
         registered.calls(),
         registered.monitor(),
         calls);
+  }
+
+  /** Returns a limit in which a call can wait for an election, and then make its round trips. */
+  private long metadataTimeoutNanos() {
+    return Math.max(METADATA_TIMEOUT_NANOS, 3 * setup.raft().config().electionTimeoutNanos());
   }
 
   private ClusterVersion watchVersion(Metadata metadata) {

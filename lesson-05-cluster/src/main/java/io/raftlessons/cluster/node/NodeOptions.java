@@ -29,6 +29,8 @@ import java.util.Optional;
  * @param tls this node's certificate; empty if its ports do not use TLS
  */
 record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> tls) {
+
+  /** Time between two checks whether a snapshot is due. It only delays the snapshot. */
   private static final Duration LOOK_FOR_SNAPSHOT = Duration.ofSeconds(1);
 
   /** Longer than the time by which the starts of three nodes on a small machine differ. */

@@ -44,6 +44,7 @@ final class NodeProcess implements AutoCloseable {
   /** Exit code of a node that stopped because of a fault. */
   private static final int FAULT = 3;
 
+  /** Time between two checks for a fault. It only delays the end of a node that has failed. */
   private static final long FAULT_POLL_MILLIS = 1_000;
 
   /** Free bytes below which the disk counts as full: a new log file needs 16 MiB. */
@@ -175,7 +176,12 @@ final class NodeProcess implements AutoCloseable {
 
   private static void logRoles(Raft raft) {
     raft.observe(
-        now -> log.info("role {}, term {}, leader {}", now.role(), now.term(), now.leader()));
+        now ->
+            log.info(
+                "role {}, term {}, {}",
+                now.role(),
+                now.term(),
+                now.leader().isEmpty() ? "no leader" : "leader " + now.leader()));
   }
 
   /**

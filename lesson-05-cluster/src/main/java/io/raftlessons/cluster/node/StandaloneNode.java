@@ -15,8 +15,13 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one node in this process, without a launcher. */
 public final class StandaloneNode {
+
+  /** Limit for one attempt to join. The next attempt continues with the log that has arrived. */
   private static final Duration JOIN_LIMIT = Duration.ofMinutes(5);
+
+  /** Time between two attempts to join. It only limits the load. */
   private static final long PAUSE_MILLIS = 1_000;
+
   private static final Logger log = LoggerFactory.getLogger(StandaloneNode.class);
 
   private final ClusterConfig config;

@@ -36,7 +36,8 @@ public final class OperatorClient {
 
   /**
    * How long a request looks for a leader: longer than an election takes, but not so long that a
-   * change is made after the operator has given up.
+   * change is made after the operator has given up. Commands repeat the request until their own
+   * limit, which covers longer election timeouts.
    */
   public static final Duration LEADER_LIMIT = Duration.ofSeconds(5);
 
@@ -50,8 +51,10 @@ public final class OperatorClient {
    */
   private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(1);
 
+  /** Limit for a whole snapshot. The pings of {@link NodeCalls} notice a dead node sooner. */
   private static final Duration READ_LIMIT = Duration.ofHours(1);
 
+  /** Time before the next node is asked. It only limits the load. */
   private static final long PAUSE_MILLIS = 100;
 
   /**
@@ -60,6 +63,7 @@ public final class OperatorClient {
    */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
+  /** Time for the connection and the round trip, in addition to the time of the leader. */
   private static final long MARGIN_MILLIS = 5_000;
 
   private final long cluster;

@@ -53,9 +53,13 @@ import org.jspecify.annotations.Nullable;
  * node is the leader; any node lets operators read its snapshots. Thread-safe.
  */
 public final class OperatorService extends OperatorGrpc.OperatorImplBase {
+
+  /** The longest limit that an operator can choose for a change. */
   private static final long LONGEST_MILLIS = Duration.ofMinutes(10).toMillis();
 
+  /** Limit for verifying a snapshot, which fits into the heap. It depends only on the disk. */
   private static final long OPEN_SECONDS = 60;
+
   private static final int MAX_READERS = 2;
 
   private final Identity identity;

@@ -28,6 +28,8 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
  */
 public final class EmbeddedS3 implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedS3.class);
+
+  /** How long a stop waits for requests. A node repeats an upload that was cut off. */
   private static final long STOP_MILLIS = 100;
 
   private final Closeable lock;
