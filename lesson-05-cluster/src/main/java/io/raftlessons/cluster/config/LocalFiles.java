@@ -28,6 +28,13 @@ public final class LocalFiles {
     return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
+  /** Returns {@link #reason(IOException)} for a message that already names this file. */
+  public static String reason(Path named, IOException failure) {
+    return failure instanceof FileSystemException local && named.toString().equals(local.getFile())
+        ? why(local) + " on this machine"
+        : reason(failure);
+  }
+
   private static String why(FileSystemException failure) {
     if (failure instanceof AccessDeniedException) {
       return "permission denied for user " + System.getProperty("user.name");

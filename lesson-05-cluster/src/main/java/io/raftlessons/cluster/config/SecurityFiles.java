@@ -30,7 +30,7 @@ public final class SecurityFiles {
     } catch (NoSuchFileException e) {
       throw new ConfigException("there is no file " + file);
     } catch (IOException e) {
-      throw new ConfigException("cannot read " + file + ": " + LocalFiles.reason(e));
+      throw new ConfigException("cannot read " + file + ": " + LocalFiles.reason(file, e));
     }
   }
 
@@ -46,7 +46,7 @@ public final class SecurityFiles {
       }
     } catch (IOException e) {
       throw new ConfigException(
-          "cannot read the permissions of " + file + ": " + LocalFiles.reason(e));
+          "cannot read the permissions of " + file + ": " + LocalFiles.reason(file, e));
     }
     return content;
   }

@@ -93,7 +93,8 @@ final class SettingsFile {
       throw new ConfigException(
           "configuration file %s %s: save it as UTF-8".formatted(path, e.getMessage()));
     } catch (IOException e) {
-      String reason = e instanceof NoSuchFileException ? "no such file" : LocalFiles.reason(e);
+      String reason =
+          e instanceof NoSuchFileException ? "no such file" : LocalFiles.reason(path, e);
       throw new ConfigException("cannot read configuration file " + path + ": " + reason);
     } catch (IllegalArgumentException e) {
       throw new ConfigException("configuration file " + path + ": " + e.getMessage());

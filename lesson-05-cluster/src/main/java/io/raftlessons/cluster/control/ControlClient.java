@@ -57,7 +57,7 @@ public final class ControlClient {
     try {
       file = ControlFile.read(path);
     } catch (IOException e) {
-      throw new ControlException("cannot read " + path + ": " + LocalFiles.reason(e), e);
+      throw new ControlException("cannot read " + path + ": " + LocalFiles.reason(path, e), e);
     }
     // If a launcher was killed, its control file still exists.
     if (file.isEmpty() || ProcessHandle.of(file.get().pid()).isEmpty()) {

@@ -84,7 +84,8 @@ final class CertsCommand extends BaseCommand {
     try {
       create(root, cluster, missing, days, given);
     } catch (IOException e) {
-      throw new CommandException("cannot write to %s: %s".formatted(root, LocalFiles.reason(e)), e);
+      throw new CommandException(
+          "cannot write to %s: %s".formatted(root, LocalFiles.reason(root, e)), e);
     }
     explain(root, root.resolve(missing.get(0)));
   }

@@ -84,7 +84,7 @@ final class ClusterDirectory {
       Files.delete(probe);
     } catch (IOException e) {
       throw new CommandException(
-          "cannot write in the data directory " + root + ": " + LocalFiles.reason(e), e);
+          "cannot write in the data directory " + root + ": " + LocalFiles.reason(root, e), e);
     }
   }
 
@@ -289,7 +289,7 @@ final class ClusterDirectory {
       throw new CommandException("a cluster is already running in " + root);
     } catch (IOException e) {
       throw new CommandException(
-          "cannot lock the data directory " + root + ": " + LocalFiles.reason(e), e);
+          "cannot lock the data directory " + root + ": " + LocalFiles.reason(root, e), e);
     }
   }
 
