@@ -262,6 +262,10 @@ final class Exchange {
    * dropped, because their clients may be fast. Thread-safe.
    */
   static final class AnswerWriter {
+
+    /**
+     * The time is fixed, because it concerns clients, and only while their answers fill the memory.
+     */
     private static final long GRACE_NANOS = 1_000_000_000;
 
     /**

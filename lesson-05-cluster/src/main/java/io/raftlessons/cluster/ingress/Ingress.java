@@ -67,10 +67,16 @@ public final class Ingress implements AutoCloseable {
   private static final int MAX_THREADS = 16;
   private static final int MAX_HEAD_BYTES = 8 << 10;
   private static final int ACCEPT_QUEUE = 128;
+
+  /** The times of a stop are fixed, because a supervisor kills a node that stops too slowly. */
   private static final Duration STOP = Duration.ofSeconds(5);
+
   private static final Duration STOP_CALLS = Duration.ofSeconds(4);
 
-  /** How long a client may take to read its answer. */
+  /**
+   * How long a client may take to read its answer. The settings say nothing about the networks of
+   * clients, so the time is fixed.
+   */
   private static final Duration READ_ANSWER = Duration.ofSeconds(60);
 
   /**

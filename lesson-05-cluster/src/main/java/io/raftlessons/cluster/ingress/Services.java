@@ -42,7 +42,8 @@ final class Services {
 
   /**
    * Extra time after the deadline of a call. The router answers by the deadline unless it was
-   * stopped during the call; after this time the call is given up.
+   * stopped during the call; after this time the call is given up. The time is fixed, because only
+   * a thread of this node has to run in it.
    */
   private static final long SPARE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -42,7 +42,7 @@ final class MemberVersions {
   }
 
   /** Disconnects nodes before version 0.5. Call this before {@link #refuseAllEarlierVersions}. */
-  synchronized void refuseVersion04() {
+  void refuseVersion04() {
     refusing = true;
     transport.refuseVersionsBelow(WITH_ROOM, REFUSAL);
   }

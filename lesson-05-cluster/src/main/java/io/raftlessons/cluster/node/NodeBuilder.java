@@ -203,7 +203,14 @@ public final class NodeBuilder {
     // The registered services
     PartitionedServices registered =
         new PartitionedServices(
-            host, raft, group, partitions, machine.services(), client, setup.attempts());
+            host,
+            raft,
+            group,
+            partitions,
+            machine.services(),
+            client,
+            setup.attempts(),
+            setup.partitions().log().electionTimeoutNanos());
     open.add(registered::close);
 
     // The calls of clients

@@ -26,7 +26,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Collects the state of all members for one open page. Used by one thread. */
 final class ClusterWatch {
-  /** How long a state waits for the answers of all members. The first one waits longer. */
+
+  /**
+   * How long a state waits for the answers of all members. The first one waits longer. The times
+   * are fixed, because they only pace the page: a later state contains the late answers.
+   */
   private static final long ANSWER_MILLIS = 200;
 
   private static final long FIRST_ANSWER_MILLIS = 1_000;

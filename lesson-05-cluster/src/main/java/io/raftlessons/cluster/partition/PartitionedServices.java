@@ -79,7 +79,8 @@ public final class PartitionedServices {
       Partitions all,
       ServiceMachines machines,
       ServiceClient client,
-      AttemptOptions options) {
+      AttemptOptions options,
+      long electionTimeoutNanos) {
     this.raft = raft;
     this.machines = machines;
     partitions = all.list();
@@ -125,7 +126,8 @@ public final class PartitionedServices {
             groups,
             this::read,
             () -> all.logTime().orElseGet(host::wallClockMillis),
-            this::isPreferred);
+            this::isPreferred,
+            electionTimeoutNanos);
     apply.execute(() -> all.observe(this::changed));
   }
 

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,28 @@ class CapacityTest {
     assertThatThrownBy(() -> node(1, 64 * MIB).requireRoom(90 * MIB))
         .hasMessage(
             "the data of this node does not fit into its heap of 64 MiB: set 'heap' to 240m or more");
+  }
+
+  @Test
+  void clusterOfVersion05KeepsItsRulesWithoutAWarningUntilAllMembersAreUpgraded() {
+    VirtualLoop clock = new VirtualLoop();
+    Group raft = new Group();
+    raft.values.put(ClusterVersion.KEY, "\"0.5\"");
+    ClusterVersion version = new ClusterVersion(raft, clock);
+    List<String> reached = new ArrayList<>();
+    version.whenReached05(() -> reached.add("0.5"));
+    version.whenRaised(() -> reached.add("0.6"));
+    version.stored(raft.values.get(ClusterVersion.KEY));
+    version.raiseUnless(() -> Optional.of("node-3 is old").filter(why -> clock.now() < 60e9));
+
+    clock.advance(50_000_000_000L);
+    version.stored(raft.values.get(ClusterVersion.KEY));
+    assertThat(reached).containsExactly("0.5");
+    assertThat(version.warning()).isEmpty();
+
+    clock.advance(11_000_000_000L);
+    version.stored(raft.values.get(ClusterVersion.KEY));
+    assertThat(reached).containsExactly("0.5", "0.6");
   }
 
   /** A Raft group that fails some calls and refuses some changes. */

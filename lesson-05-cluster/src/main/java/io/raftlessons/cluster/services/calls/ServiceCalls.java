@@ -76,16 +76,29 @@ public final class ServiceCalls {
    */
   public record Output(OutputCommand command, long expiry) {}
 
-  private static final long ATTEMPT_NANOS = 3_000_000_000L;
+  /** The shortest time limit of an attempt. It leaves room for a slow sync. */
+  private static final long SHORTEST_ATTEMPT_NANOS = 3_000_000_000L;
+
+  /** The time limit of an attempt in election timeouts. It leaves room for a new leader. */
+  private static final int ELECTIONS_PER_ATTEMPT = 10;
+
+  /** The pause before a retry. It is no time limit: it only keeps the loop from spinning. */
   private static final long PAUSE_NANOS = 50_000_000;
 
-  /** How long the partitions may take to receive the deployments. */
-  private static final long DEPLOY_NANOS = 8_000_000_000L;
-
-  /** Callers that have waited for less time are never rejected. */
+  /**
+   * Callers that have waited for less time are never rejected. The time is fixed, because it shares
+   * the connections among clients and says nothing about nodes.
+   */
   private static final long SHORT_WAIT_NANOS = 10_000_000_000L;
 
+  /** The pause between two checks of the number of callers. A late check rejects nobody early. */
   private static final long CHECK_NANOS = 1_000_000_000;
+
+  /** The time limit for the first attempt to append a command, and for a read of a partition. */
+  private final long attemptNanos;
+
+  /** How long the partitions may take to receive the deployments. */
+  private final long deployNanos;
 
   private final EventLoop loop;
 
@@ -143,7 +156,10 @@ public final class ServiceCalls {
       List<Group> groups,
       Reader reader,
       LongSupplier logTime,
-      IntPredicate isPreferred) {
+      IntPredicate isPreferred,
+      long electionTimeoutNanos) {
+    attemptNanos = Math.max(SHORTEST_ATTEMPT_NANOS, ELECTIONS_PER_ATTEMPT * electionTimeoutNanos);
+    deployNanos = attemptNanos * 8 / 3;
     this.logTime = logTime;
     this.loop = loop;
     this.groups = List.copyOf(groups);
@@ -225,7 +241,7 @@ public final class ServiceCalls {
                         .read(place, query)
                         .handle((found, failure) -> Optional.ofNullable(found));
                 EventLoop.Timer late =
-                    loop.schedule(ATTEMPT_NANOS, () -> read.complete(Optional.empty()));
+                    loop.schedule(attemptNanos, () -> read.complete(Optional.empty()));
                 reads.add(read.whenComplete((found, failure) -> late.cancel()));
               }
               return allOf(reads)
@@ -266,9 +282,7 @@ public final class ServiceCalls {
   private CompletableFuture<Placement> placement() {
     return placement.isDivided()
         ? CompletableFuture.completedFuture(placement)
-        : await(
-                group -> group.isEmpty() || group.placement().isDivided(),
-                loop.now() + DEPLOY_NANOS)
+        : await(group -> group.isEmpty() || group.placement().isDivided(), loop.now() + deployNanos)
             .thenCompose(done -> readDeployments(ServiceMachine::placement));
   }
 
@@ -354,7 +368,7 @@ public final class ServiceCalls {
             reply ->
                 await(
                         group -> group.placement().isDivided() && group.isDelivered(),
-                        loop.now() + DEPLOY_NANOS)
+                        loop.now() + deployNanos)
                     .thenApply(done -> reply));
   }
 
@@ -423,12 +437,22 @@ public final class ServiceCalls {
     byte[] bytes = ServiceCommands.encode(command);
     CompletableFuture<ServiceReply> answer = new CompletableFuture<>();
     loop.execute(
-        () -> attempt(groups.get(place.number()), bytes, loop.now() + timeoutNanos, answer));
+        () ->
+            attempt(
+                groups.get(place.number()),
+                bytes,
+                attemptNanos,
+                loop.now() + timeoutNanos,
+                answer));
     return answer;
   }
 
   private void attempt(
-      Group group, byte[] command, long deadline, CompletableFuture<ServiceReply> answer) {
+      Group group,
+      byte[] command,
+      long limit,
+      long deadline,
+      CompletableFuture<ServiceReply> answer) {
     long left = deadline - loop.now();
     if (closed || left <= 0) {
       answer.completeExceptionally(
@@ -439,8 +463,9 @@ public final class ServiceCalls {
                   : "the cluster did not answer in time; the call may have been accepted"));
       return;
     }
+    long begin = loop.now();
     group
-        .append(command, Math.min(left, ATTEMPT_NANOS))
+        .append(command, Math.min(left, limit))
         .whenComplete(
             (reply, failure) ->
                 loop.execute(
@@ -450,7 +475,11 @@ public final class ServiceCalls {
                               ? CallException.causeOf(failure) instanceof CallException
                               : !answered(reply, answer);
                       if (again) {
-                        loop.schedule(PAUSE_NANOS, () -> attempt(group, command, deadline, answer));
+                        // With the same limit, a partition that is always slower would never
+                        // answer.
+                        long next = Math.max(limit, 2 * (loop.now() - begin));
+                        loop.schedule(
+                            PAUSE_NANOS, () -> attempt(group, command, next, deadline, answer));
                       } else if (reply == null) {
                         answer.completeExceptionally(failure);
                       }

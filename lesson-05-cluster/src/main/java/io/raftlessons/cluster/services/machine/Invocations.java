@@ -48,16 +48,23 @@ final class Invocations {
   /** A service may ask for any delay, and the sum with log time must not overflow. */
   private static final long LONGEST_DELAY_MILLIS = Duration.ofDays(365).toMillis();
 
-  /** Time within which the whole input of a call must arrive. */
+  /**
+   * Time within which the whole input of a call must arrive. It is fixed, because all replicas must
+   * use the same time, also for old logs.
+   */
   private static final long INPUT_MILLIS = 60_000;
 
   /**
    * How long a client has to fetch the output of a call with {@code /send}, and how long after its
-   * timeout a command of the ingress may still arrive.
+   * timeout a command of the ingress may still arrive. It is fixed for the same reason as {@link
+   * #INPUT_MILLIS}.
    */
   private static final long GRACE_MILLIS = 60_000;
 
-  /** Time without a step after which an invocation loses its ticket; see {@link JournalRoom}. */
+  /**
+   * Time without a step after which an invocation loses its ticket; see {@link JournalRoom}. It is
+   * fixed for the same reason as {@link #INPUT_MILLIS}.
+   */
   private static final long IDLE_MILLIS = 10_000;
 
   static final String PINNED_FULL =

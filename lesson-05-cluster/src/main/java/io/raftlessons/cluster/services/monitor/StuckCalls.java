@@ -15,7 +15,10 @@ final class StuckCalls {
   /** Failures in a row from which a call keeps failing. The default retries need 8 s for them. */
   private static final int MANY_FAILURES = 5;
 
-  /** Time without progress after which one failure is enough, because retries may be rare. */
+  /**
+   * Time without progress after which one failure is enough, because retries may be rare. It is the
+   * longest default delay between two attempts.
+   */
   private static final long NO_PROGRESS_MILLIS = 60_000;
 
   /** Number of handlers that a sentence names. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.router.VirtualLoop;
@@ -16,6 +18,7 @@ import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import io.raftlessons.cluster.services.wire.Invoke;
+import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import java.util.List;
@@ -42,11 +45,16 @@ class ServiceCallsTest {
           List.of(new PendingGroup(), new PendingGroup()),
           machine,
           () -> 0,
-          partition -> false);
+          partition -> false,
+          SECOND / 2);
+
+  /** The time limit of the last attempt to append a command. */
+  private long limitNanos;
 
   private final class PendingGroup implements Group {
     @Override
     public CompletableFuture<byte[]> append(byte[] command, long timeoutNanos) {
+      limitNanos = timeoutNanos;
       appended = new CompletableFuture<>();
       return appended;
     }
@@ -84,6 +92,20 @@ class ServiceCallsTest {
   private void accept() {
     appended.complete(ServiceReply.newBuilder().setId(ID).setCreated(true).build().toByteArray());
     loop.advance(0);
+  }
+
+  @Test
+  void attemptTakesTenElectionTimeoutsAndTwiceAsLongAfterATimeout() {
+    calls.registered(ServiceDirectory.EMPTY, new Placement(1, 1, new TreeSet<>()));
+    ServiceCommand kill = ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(ID)).build();
+    CompletableFuture<ServiceReply> reply = calls.append(kill, 60 * SECOND);
+    loop.advance(5 * SECOND);
+    assertThat(limitNanos).isEqualTo(5 * SECOND);
+    appended.completeExceptionally(new CallException(Outcome.PERHAPS_DONE, "no answer"));
+    loop.advance(SECOND);
+    assertThat(limitNanos).isEqualTo(10 * SECOND);
+    accept();
+    assertThat(reply).isCompleted();
   }
 
   @Test

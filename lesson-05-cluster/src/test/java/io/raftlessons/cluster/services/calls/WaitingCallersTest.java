@@ -21,7 +21,12 @@ class WaitingCallersTest {
   private final VirtualLoop loop = new VirtualLoop();
   private final ServiceCalls calls =
       new ServiceCalls(
-          loop, List.of(new SilentGroup()), new SilentReader(), () -> 0, partition -> false);
+          loop,
+          List.of(new SilentGroup()),
+          new SilentReader(),
+          () -> 0,
+          partition -> false,
+          300_000_000);
 
   private static final class SilentGroup implements Group {
     @Override

@@ -72,7 +72,8 @@ public final class LocalPartitions {
       groups.add(group(place, () -> tell(calls[0])));
     }
     calls[0] =
-        new ServiceCalls(loop, groups, this::read, System::currentTimeMillis, partition -> false);
+        new ServiceCalls(
+            loop, groups, this::read, System::currentTimeMillis, partition -> false, 300_000_000);
     tell(calls[0]);
     return calls[0];
   }
