@@ -716,9 +716,12 @@ final class Invocations {
         retention = Math.max(retention, wanted);
       }
       if (key != null && keys.isInUse()) {
-        // Only a client can make the key of a workflow expire before its output.
-        long end = keyExpires > 0 || state.getRetention() > 0 ? time + wanted : time + retention;
-        keys.put(key, state.getId(), own > 0 ? Expiry.at(end) : Expiry.since(time));
+        long end = keyExpires > 0 ? keyExpires : time + retention;
+        Expiry usual = own > 0 ? Expiry.at(end) : Expiry.since(time);
+        // A client shortens only the retention of the key. An output that expired sooner would be
+        // the first to be deleted for room, and even an immediate retry would not find it.
+        long ofClient = state.getRetention();
+        keys.put(key, state.getId(), ofClient > 0 ? Expiry.at(time + ofClient) : usual);
       }
     }
     table.put(
@@ -766,11 +769,8 @@ final class Invocations {
     }
   }
 
-  /** Returns the retention that the client or the handler demands; 0 for the cluster's. */
+  /** Returns the retention that a handler demands for its keys; 0 if it has the cluster's. */
   private long ownRetention(InvocationState state) {
-    if (state.getRetention() > 0) {
-      return state.getRetention();
-    }
     long wanted =
         deployments
             .handler(state.getDeployment(), state.getService(), state.getHandler())

@@ -197,6 +197,15 @@ class CallKeysTest {
   }
 
   @Test
+  void newOutputWithAShortRetentionOutlastsOlderOutputsWhenTheRoomIsFull() {
+    useRulesOf06();
+    fillOutputs();
+    String payment = done(call("Counter/a/add", "k", 2_000));
+    done(call("Counter/a/add", "later"));
+    assertThat(call("Counter/a/add", "k")).isEqualTo(Replies.invocation(payment, false));
+  }
+
+  @Test
   void wantedRetentionHasNoEffectWhileAReplicaOfVersion05WouldIgnoreIt() {
     String payment = done(call("Counter/a/add", "k", 2_000));
     assertThat(replica.machine.expiry(payment)).isEqualTo(replica.time + RETENTION);
