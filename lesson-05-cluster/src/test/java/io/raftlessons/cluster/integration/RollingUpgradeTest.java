@@ -68,14 +68,14 @@ class RollingUpgradeTest {
 
         replace(nodes, 2, Program.CURRENT);
         replace(nodes, 3, Program.CURRENT);
-        nodes.awaitOutput(3, "all members have version 0.6");
+        nodes.awaitOutput(1, "all members have version 0.6");
         check.run();
         assertThat(nodes.done("snapshot")).startsWith("snapshot ");
 
         // The released program would apply the log in another way, so it must refuse the data.
         stop(nodes, 3);
         nodes.start(released, 3);
-        nodes.awaitOutput(3, "identity has format 2");
+        nodes.awaitOutput(3, "identity has format 3");
         nodes.kill(3);
         nodes.start(Program.CURRENT, 3);
         awaitReady(nodes, 3);
