@@ -32,6 +32,7 @@ import io.raftlessons.snapshots.SnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -187,7 +188,10 @@ public final class NodeBuilder {
     Group group =
         new RaftMember(raft, machine.group(), capacity)
             .group(host.loop("group"), transport, cluster, random.nextLong() >>> 1);
-    Router router = new Router(host.loop("router"), group);
+    long electionTimeout = setup.raft().config().electionTimeoutNanos();
+    Router router =
+        new Router(
+            host.loop("router"), List.of(group), operation -> 0, Router.MAX_CALLS, electionTimeout);
     open.add(router::close);
     Metadata metadata = new GroupMetadata(router, metadataTimeoutNanos());
     capacity.publish(metadata, new MemberNames(raft)::all, host.loop("router"));
@@ -215,7 +219,12 @@ public final class NodeBuilder {
 
     // The calls of clients
     Router calls =
-        new Router(host.loop("router"), partitions.groups(), division::of, setup.maxCalls());
+        new Router(
+            host.loop("router"),
+            partitions.groups(),
+            division::of,
+            setup.maxCalls(),
+            electionTimeout);
     return new Node(
         log,
         machine,

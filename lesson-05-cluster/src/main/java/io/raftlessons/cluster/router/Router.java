@@ -50,10 +50,16 @@ public final class Router {
   /** Maximum total size of the operations in progress. A single one may be larger. */
   private static final long MAX_BYTES = 32L << 20;
 
-  /** The time after which an attempt without an answer is repeated. */
+  /** The shortest time after which an attempt without an answer is repeated. */
   private static final long ATTEMPT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The pause after the first failed attempt. It doubles after each further one. */
+  /** An attempt may take this many election timeouts, if that is longer than the shortest time. */
+  private static final int ATTEMPT_TIMEOUTS = 3;
+
+  /**
+   * The pause after the first failed attempt. It doubles after each further one. The pauses only
+   * limit the rate of attempts, so they do not depend on the network.
+   */
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
   /** The longest pause. It is short, because there may be a new leader at any time. */
@@ -200,6 +206,7 @@ public final class Router {
   private final List<Target> targets;
   private final ToIntFunction<Request> partitionOf;
   private final int maxCalls;
+  private final long attemptNanos;
   private final Set<Call> calls = new LinkedHashSet<>();
 
   /** The total size of {@link #calls}. */
@@ -219,7 +226,21 @@ public final class Router {
    */
   public Router(
       EventLoop loop, List<Group> partitions, ToIntFunction<Request> partitionOf, int maxCalls) {
+    this(loop, partitions, partitionOf, maxCalls, 0);
+  }
+
+  /**
+   * Creates a router whose attempts may take longer if the election timeout is long. Operators
+   * raise that timeout for slow networks and disks.
+   */
+  public Router(
+      EventLoop loop,
+      List<Group> partitions,
+      ToIntFunction<Request> partitionOf,
+      int maxCalls,
+      long electionTimeoutNanos) {
     this.loop = loop;
+    attemptNanos = Math.max(ATTEMPT_NANOS, ATTEMPT_TIMEOUTS * electionTimeoutNanos);
     this.targets = partitions.stream().map(Target::new).toList();
     this.partitionOf = partitionOf;
     this.maxCalls = maxCalls;
@@ -338,7 +359,7 @@ public final class Router {
     Session in = call.session;
     long number = ++call.attempt;
     long sentAt = loop.now();
-    long timeout = Math.max(1, Math.min(ATTEMPT_NANOS, call.deadline - sentAt));
+    long timeout = Math.max(1, Math.min(attemptNanos, call.deadline - sentAt));
     call.perhapsAppended++;
     call.nextTimer.cancel();
     call.nextTimer = loop.schedule(timeout, () -> repeat(call, number));

@@ -108,6 +108,17 @@ class RouterTest {
     assertThat(failure(first).outcome()).isEqualTo(Outcome.NOT_DONE);
   }
 
+  @Test
+  void attemptMayTakeThreeElectionTimeouts() {
+    Router router =
+        new Router(loop, List.of(new Script(Fate.NO_ANSWER)), operation -> 0, 1, SECOND);
+    CompletableFuture<Reply> call = call(router, KeyValueCommands.get("k"), Optional.empty());
+    loop.advance(3 * SECOND - 1);
+    assertThat(call).isNotDone();
+    loop.advance(SECOND / 2);
+    assertThat(call).isCompleted();
+  }
+
   private static CompletableFuture<byte[]> full() {
     return CompletableFuture.completedFuture(
         Reply.newBuilder().setStatus(Reply.Status.FULL).setText("full").build().toByteArray());
