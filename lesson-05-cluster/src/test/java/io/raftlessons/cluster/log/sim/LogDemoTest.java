@@ -59,6 +59,7 @@ class LogDemoTest {
       long since = world.now();
       world.crash(crashed);
       untilSegment(crash + 1);
+      assertThat(leader()).as("the leader after the crash of " + crashed).isNotEqualTo(crashed);
       times.append(
           "%s crashed, and %s led after %d ms%n"
               .formatted(crashed, leader(), (world.now() - since) / MILLI));

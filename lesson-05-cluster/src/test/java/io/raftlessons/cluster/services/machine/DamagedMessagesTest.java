@@ -50,6 +50,7 @@ class DamagedMessagesTest {
   void noMessageOfAServiceStopsTheMachine(long seed) throws IOException {
     Random random = new Random(seed);
     Replica replica = new Replica();
+    int attempts = 0;
     for (int step = 0; step < STEPS; step++) {
       List<Invocation> running = replica.machine.invocations(Integer.MAX_VALUE);
       String id =
@@ -57,11 +58,13 @@ class DamagedMessagesTest {
               ? replica.call(random.nextBoolean() ? "Counter/a/add" : "Signup/" + step + "/run")
               : running.get(random.nextInt(running.size())).id();
       if (replica.machine.start(id).isPresent()) {
+        attempts++;
         replica.start(id);
         replica.tell(id, damaged(random), damaged(random), damaged(random));
       }
       replica.passTo(replica.time + random.nextInt(1_000));
     }
+    assertThat(attempts).as("attempts that received damaged messages").isGreaterThan(STEPS / 20);
     byte[] snapshot = replica.snapshot();
     ServiceMachine restored = new ServiceMachine(Limits.defaults(), new ReferenceSuspensionRules());
     Replica.restore(restored, snapshot);

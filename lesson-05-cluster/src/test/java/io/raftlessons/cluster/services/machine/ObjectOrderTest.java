@@ -92,6 +92,9 @@ class ObjectOrderTest {
   void j11ReplicasThatApplyTheSameLogHaveEqualSnapshots() {
     for (int seed = 0; seed < 20; seed++) {
       Replica leader = new RandomHistory(seed).play(300);
+      assertThat(leader.machine.invocations(1))
+          .as("calls in the snapshot of seed %d", seed)
+          .isNotEmpty();
       ServiceMachine follower = new ServiceMachine(Replica.SMALL, new ReferenceSuspensionRules());
       for (LogEntry entry : leader.log) {
         follower.apply(entry.command(), entry.time());
