@@ -51,6 +51,9 @@ public final class SimNetwork {
   /** For each link, until when its connection for all other messages is busy. */
   private final long[] othersUntil;
 
+  /** For each server, how much longer each message from or to it takes, in nanoseconds. */
+  private final long[] distance;
+
   /** The kind of message that {@link #detain} delays. */
   private BodyCase detained = BodyCase.BODY_NOT_SET;
 
@@ -64,6 +67,7 @@ public final class SimNetwork {
     lastArrival = new long[servers * servers];
     bandwidth = new long[servers * servers];
     snapshotsUntil = new long[servers * servers];
+    distance = new long[servers];
     othersUntil = new long[servers * servers];
   }
 
@@ -97,6 +101,11 @@ public final class SimNetwork {
    */
   public void limit(String from, String to, long bytesPerSecond) {
     bandwidth[link(from, to)] = bytesPerSecond;
+  }
+
+  /** Moves a server away: each message from or to it takes this many nanoseconds longer. */
+  public void distance(String id, long nanos) {
+    distance[world.indexOf(id)] = nanos;
   }
 
   /** Removes all cuts. */
@@ -149,7 +158,7 @@ public final class SimNetwork {
     if (world.decisions().atOnce(number)) {
       delay = weather.minDelay;
     }
-    long arrival = world.now() + delay;
+    long arrival = world.now() + delay + distance[link / servers] + distance[to];
     if (bandwidth[link] > 0) {
       long[] busyUntil = envelope.hasInstallSnapshot() ? snapshotsUntil : othersUntil;
       long nanos = envelope.getSerializedSize() * 1_000_000_000L / bandwidth[link];

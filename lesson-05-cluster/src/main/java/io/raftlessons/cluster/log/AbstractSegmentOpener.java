@@ -67,7 +67,9 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
   private final List<ByteString> rest = new ArrayList<>();
   private @Nullable Sequencer sequencer;
 
-  /** When enough nodes had the first records of the new segment; {@code Long.MAX_VALUE} before. */
+  /**
+   * The running time at which enough nodes had the first records; {@code Long.MAX_VALUE} before.
+   */
   private long enoughAt = Long.MAX_VALUE;
 
   /** The new segment; null until enough nodes have stored its first records. */
@@ -272,7 +274,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     if (sequencer != null && outcome == null) {
       sequencer.send(step);
       int copies = copiesToCommit();
-      if (phase == Phase.WRITE && isStored(step.now(), copies)) {
+      if (phase == Phase.WRITE && isStored(step, copies)) {
         proposed = next(copies);
         longer = rules.trimmed(rules.extended(chain, proposed), inSnapshots());
         replaceChain(step);
@@ -314,15 +316,26 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
   }
 
   /** Returns whether enough nodes have all records, and the others have had their grace time. */
-  private boolean isStored(long now, int copies) {
-    int complete = sequencer().completeCopies().size();
-    if (complete >= copies && enoughAt == Long.MAX_VALUE) {
-      enoughAt = now;
+  private boolean isStored(LogStep step, int copies) {
+    Set<String> complete = sequencer().completeCopies().keySet();
+    if (complete.size() < copies) {
+      return false;
     }
-    // A node that has not answered at all is probably down.
-    boolean allAnswer = answering.containsAll(nodes.get());
-    long grace = allAnswer ? config.graceNanos() : config.graceNanos() / 3;
-    return complete >= copies && (complete == nodes.get().size() || now - enoughAt >= grace);
+    enoughAt = Math.min(enoughAt, step.runningTime());
+    long waited = step.runningTime() - enoughAt;
+    return nodes.get().stream().allMatch(n -> complete.contains(n) || waited >= grace(step, n));
+  }
+
+  /**
+   * Returns how long the segment waits for a node. The copy of a node that is left out does not
+   * count, so a far or busy node gets an election timeout. A node that is probably down gets little
+   * time, because clients wait meanwhile.
+   */
+  private long grace(LogStep step, String node) {
+    if (step.isResponsive(node)) {
+      return Math.max(config.graceNanos(), config.electionTimeoutNanos());
+    }
+    return answering.containsAll(nodes.get()) ? config.graceNanos() : config.graceNanos() / 3;
   }
 
   private Segment next(int copies) {

@@ -22,14 +22,20 @@ import org.jspecify.annotations.Nullable;
  * copies, and when the segment must be replaced. {@link ReferenceSequencer} implements the rules.
  */
 public abstract class AbstractSequencer implements Sequencer {
+  // The next four times only limit how often clients are interrupted by a new segment. No answer
+  // has to arrive within them, so they do not depend on the network or on the election timeout.
+
   /** How long a node must have answered before a new segment begins in order to include it. */
   private static final long STEADY_NANOS = 1_000_000_000;
 
   /** How old a segment must be before it is replaced in order to use other nodes. */
   private static final long MIN_AGE_NANOS = 5_000_000_000L;
 
+  /** Replaces {@link #MIN_AGE_NANOS} for a node that was too slow for two segments in a row. */
+  private static final long RETRY_AGE_NANOS = 30_000_000_000L;
+
   /** How long a node must have answered steadily before this leader hands over to it. */
-  private static final long TAKE_OVER_NANOS = 10_000_000_000L;
+  static final long TAKE_OVER_NANOS = 10_000_000_000L;
 
   /**
    * A read that waits until this node knows that it still leads.
@@ -43,7 +49,7 @@ public abstract class AbstractSequencer implements Sequencer {
   private final ChainRules rules;
   private final int partition;
   private final String segment;
-  private final long chainVersion;
+  private final Chain chain;
   private final long base;
   private final Supplier<? extends Collection<String>> nodes;
   private final RecordBuffer records;
@@ -66,7 +72,13 @@ public abstract class AbstractSequencer implements Sequencer {
   private boolean mustCount = true;
 
   /** The value of {@link #confirmedAt}, cached by {@link #countAnswers}. */
-  private long lastConfirmedAt;
+  private long lastConfirmedAt = Long.MIN_VALUE;
+
+  /** The running time at which {@link #lastConfirmedAt} rose last. */
+  private long quorumHeardAt;
+
+  /** The {@link LogStep#runningTime} of the last {@link #send}. */
+  private long runningTime;
 
   /** How many copies of the segment are sealed, cached by {@link #countAnswers}. */
   private long sealedCopies;
@@ -95,7 +107,7 @@ public abstract class AbstractSequencer implements Sequencer {
     this.config = config;
     this.partition = partition;
     this.segment = segment;
-    this.chainVersion = chain.version();
+    this.chain = chain;
     this.base = base;
     this.nodes = nodes;
     this.rules = rules;
@@ -174,7 +186,7 @@ public abstract class AbstractSequencer implements Sequencer {
     if (copy.disk != disk) {
       copy.onNewDisk(disk, base);
     }
-    copy.answered(step.now(), answer.getSentAt(), config);
+    copy.answered(step, answer.getSentAt(), config);
     switch (answer.getState()) {
       case SEALED -> copy.sealed = true;
       case OPEN -> copy.onOpenAnswer(answer, step.now());
@@ -184,6 +196,7 @@ public abstract class AbstractSequencer implements Sequencer {
 
   @Override
   public void send(LogStep step) {
+    runningTime = step.runningTime();
     if (leads()) {
       if (commit == records.tail()) {
         committedAt = step.now();
@@ -191,7 +204,7 @@ public abstract class AbstractSequencer implements Sequencer {
       if (mustCount) {
         countAnswers(step.now());
       }
-      deposed = isDeposed(step.now());
+      deposed = isDeposed();
     }
     if (deposed) {
       return; // not even heartbeats: the other nodes would wait for this leader
@@ -210,15 +223,19 @@ public abstract class AbstractSequencer implements Sequencer {
       commit = enough; // SQ-1
       committedAt = now;
     }
-    lastConfirmedAt = confirmedAt();
+    long confirmedAt = confirmedAt();
+    if (confirmedAt > lastConfirmedAt) {
+      lastConfirmedAt = confirmedAt;
+      quorumHeardAt = runningTime;
+    }
     sealedCopies = counted().filter(copy -> copy.sealed).count();
   }
 
-  private boolean isDeposed(long now) {
+  private boolean isDeposed() {
     Segment current = led;
     return current != null
         && (sealedCopies >= rules.copiesToSeal(current) // SQ-5
-            || now - lastConfirmedAt > config.electionTimeoutNanos()); // SQ-4
+            || runningTime - quorumHeardAt > config.electionTimeoutNanos()); // SQ-4
   }
 
   /** Returns the copies that count. The copy on another disk than before does not (SQ-1). */
@@ -232,8 +249,9 @@ public abstract class AbstractSequencer implements Sequencer {
   }
 
   private void send(LogStep step, String node, CopyProgress copy) {
+    long expected = Math.min(copy.roundTrip, config.electionTimeoutNanos());
     if (copy.acknowledged < copy.next
-        && step.now() - copy.progressAt >= 2 * config.heartbeatNanos()) {
+        && step.now() - copy.progressAt >= 2 * Math.max(config.heartbeatNanos(), expected)) {
       copy.next = copy.acknowledged; // SQ-2: a message or its answer was lost
       copy.progressAt = step.now();
     }
@@ -252,7 +270,7 @@ public abstract class AbstractSequencer implements Sequencer {
   private void store(LogStep step, String node, CopyProgress copy, List<ByteString> next) {
     Store store =
         Store.newBuilder()
-            .setChainVersion(chainVersion)
+            .setChainVersion(chain.version())
             .setBase(base)
             .setFirst(copy.next)
             .addAllRecords(next)
@@ -317,15 +335,30 @@ public abstract class AbstractSequencer implements Sequencer {
     // Replace such a segment at once: the user can delete the data of the removed node only when no
     // segment needs it.
     boolean left = !voters.containsAll(current.disks().keySet());
+    boolean stuck = now - committedAt > config.electionTimeoutNanos();
     boolean others = false;
     for (Map.Entry<String, CopyProgress> copy : copies.entrySet()) {
       others |=
           !keepsUp(current, copy.getKey(), copy.getValue())
               && voters.contains(copy.getKey())
-              && copy.getValue().answersSteadily(now, STEADY_NANOS);
+              && copy.getValue().answersSteadily(runningTime, STEADY_NANOS, config)
+              && (stuck || now - ledSince > minAge(current, copy.getKey(), copy.getValue()));
     }
-    boolean stuck = now - committedAt > config.electionTimeoutNanos();
-    return left || sealedCopies > 0 || (others && (stuck || now - ledSince > MIN_AGE_NANOS));
+    return left || sealedCopies > 0 || others;
+  }
+
+  /**
+   * Returns how old the segment must be before it is replaced in order to include a node. A node
+   * with a very slow disk answers heartbeats at once, but misses the opening of every segment.
+   */
+  private long minAge(Segment current, String node, CopyProgress copy) {
+    boolean missedBefore =
+        chain
+            .last()
+            .filter(last -> last.writer().equals(current.writer()))
+            .filter(last -> !last.disks().containsKey(node))
+            .isPresent();
+    return copy.beganLate && missedBefore ? RETRY_AGE_NANOS : MIN_AGE_NANOS;
   }
 
   @Override
@@ -335,8 +368,17 @@ public abstract class AbstractSequencer implements Sequencer {
         && now - ledSince >= TAKE_OVER_NANOS
         && copy != null
         && led.isOn(node, copy.disk)
-        && copy.acknowledged >= commit
-        && copy.answersSteadily(now, TAKE_OVER_NANOS);
+        && isUpToDate(copy, now)
+        && copy.answersSteadily(runningTime, TAKE_OVER_NANOS, config);
+  }
+
+  /**
+   * Returns whether a copy has all committed records, or is about to have them. Under load, a far
+   * node is always one message behind, because the nearer nodes commit without it.
+   */
+  private boolean isUpToDate(CopyProgress copy, long now) {
+    return copy.acknowledged >= commit
+        || (copy.next >= commit && now - copy.storedAt <= config.electionTimeoutNanos());
   }
 
   /** Returns whether a node has a copy that counts, and can still get the records that it lacks. */

@@ -29,10 +29,20 @@ final class CopyProgress {
   /** When {@link #acknowledged} rose last, or the unanswered records were sent again. */
   long progressAt;
 
+  /** When {@link #acknowledged} rose last. */
+  long storedAt = NEVER;
+
+  /** How long the last answer took, in nanoseconds; 0 before the first answer. */
+  long roundTrip;
+
+  /** Whether the first answer, which needs a sync, took longer than an election timeout. */
+  boolean beganLate;
+
+  /** The running time of the last answer. */
   private long answeredAt = NEVER;
 
-  /** Since when the node has answered without a long pause. */
-  private long answeringSince;
+  /** How long the node has answered in time, minus how long it has not; never negative. */
+  private long steadyNanos;
 
   CopyProgress(long base, long now) {
     acknowledged = base;
@@ -49,12 +59,24 @@ final class CopyProgress {
     openAt = NEVER;
   }
 
-  /** Notes an answer. A slow node does not count as one that answers, as it would delay the log. */
-  void answered(long now, long sentAt, LogConfig config) {
-    if (now - answeredAt > config.electionTimeoutNanos() || now - sentAt > config.graceNanos()) {
-      answeringSince = now;
+  /**
+   * Notes an answer. An answer is late if it took longer than an election timeout, or if the answer
+   * before it is older than that. A late answer costs only the time since the previous answer, so a
+   * node with an occasional pause still becomes steady.
+   */
+  void answered(LogStep step, long sentAt, LogConfig config) {
+    roundTrip = step.now() - sentAt;
+    long interval = step.runningTime() - answeredAt;
+    if (answeredAt == NEVER) {
+      beganLate = roundTrip > config.electionTimeoutNanos();
+    } else if (Math.max(roundTrip, interval) <= config.electionTimeoutNanos()) {
+      steadyNanos += interval;
+    } else {
+      // Without the upper limit, an hour of answers would excuse an outage of an hour.
+      steadyNanos =
+          Math.max(0, Math.min(steadyNanos, AbstractSequencer.TAKE_OVER_NANOS) - interval);
     }
-    answeredAt = now;
+    answeredAt = step.runningTime();
   }
 
   /** Handles the answer of an open copy. Acknowledgements only rise, so late answers do no harm. */
@@ -63,6 +85,7 @@ final class CopyProgress {
     if (answer.getTail() > acknowledged) {
       acknowledged = answer.getTail();
       progressAt = now;
+      storedAt = now;
     }
     next = answer.getGap() ? acknowledged : Math.max(next, acknowledged);
   }
@@ -83,7 +106,8 @@ final class CopyProgress {
     return openAt > NEVER && !sealed;
   }
 
-  boolean answersSteadily(long now, long nanos) {
-    return now - answeringSince >= nanos && now - answeredAt < Math.min(nanos, 1_000_000_000);
+  /** Returns whether the node still answers, and has answered in time for {@code nanos}. */
+  boolean answersSteadily(long runningTime, long nanos, LogConfig config) {
+    return steadyNanos >= nanos && runningTime - answeredAt <= config.electionTimeoutNanos();
   }
 }

@@ -1,6 +1,9 @@
 package io.raftlessons.cluster.log;
 
-/** The timer after which a node opens a segment, because it hears no leader. */
+/**
+ * The timer after which a node opens a segment, because it hears no leader. Its times are those of
+ * {@link LogStep#runningTime}, so a pause of this node does not count.
+ */
 public interface LeaderWatch {
   /** Notes that the leader was heard, or that an attempt of this node has ended. */
   void restart(long now);

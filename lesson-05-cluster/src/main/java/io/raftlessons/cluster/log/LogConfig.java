@@ -7,8 +7,8 @@ package io.raftlessons.cluster.log;
  *     the exact time is random, up to twice as long
  * @param heartbeatNanos a writer sends a heartbeat to a node if it has sent nothing for this long.
  *     An idle writer checks this only once in twice this time
- * @param graceNanos how long the slower nodes may take to store the first records of a segment.
- *     After that the segment is opened without them
+ * @param graceNanos how long a new segment waits at least for the slower nodes to store its first
+ *     records. For a {@linkplain LogStep#isResponsive responsive} node it waits an election timeout
  * @param maxUncommittedRecords how many records may wait for their commit
  * @param maxUncommittedBytes the size of the records in the writer's memory at which it accepts no
  *     more. This includes committed records that a slow node still needs

@@ -11,6 +11,23 @@ public interface LogStep {
   /** Returns a monotonic time in nanoseconds. */
   long now();
 
+  /**
+   * Returns {@link #now} minus the time during which this node was paused. Timeouts for other nodes
+   * use this time, because a paused node cannot hear them. A lease must never use it.
+   */
+  default long runningTime() {
+    return now();
+  }
+
+  /**
+   * Returns whether a node is probably running: it has left no message of this node unanswered for
+   * an election timeout. This node itself is responsive unless a sync has taken that long. Returns
+   * false if this node keeps no record of that.
+   */
+  default boolean isResponsive(String node) {
+    return false;
+  }
+
   /** Sends a message, also to this node itself. It may get lost. */
   void send(String to, SegmentMessage message);
 

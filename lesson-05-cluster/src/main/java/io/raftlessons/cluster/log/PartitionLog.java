@@ -209,10 +209,10 @@ public final class PartitionLog {
   /** Notes a message that this node's log server has received from another node. */
   public void heard(LogStep step, String from, SegmentMessage message) {
     if (message.hasStore() && chain.isLast(message.getSegment())) {
-      watch.restart(step.now());
+      watch.restart(step.runningTime());
     } else if (message.hasSeal() || !chain.contains(message.getSegment())) {
       watch.attemptHeard(
-          step.now(), from + " " + message.getBodyCase() + " " + message.getSegment());
+          step.runningTime(), from + " " + message.getBodyCase() + " " + message.getSegment());
     }
   }
 
@@ -229,7 +229,7 @@ public final class PartitionLog {
         incomplete.remove(from);
       }
       if (from.equals(returningTo)) {
-        homeAnsweredAt = step.now();
+        homeAnsweredAt = step.runningTime();
       }
       sequencer.onStored(step, from, disk, message.getStored());
     } else if (opener != null) {
@@ -245,7 +245,7 @@ public final class PartitionLog {
     chainChanged(step, read);
     if (!chainKnown) {
       chainKnown = true;
-      chainKnownAt = step.now();
+      chainKnownAt = step.runningTime();
       // Not earlier: after a restart, this node first hears of old chains. With them, a copy that
       // was deleted could begin again.
       copies.chainChanged(step, partition, chain);
@@ -284,7 +284,7 @@ public final class PartitionLog {
       if (!sequencer.leads()) {
         endLeadership();
         report(false, "too few copies have confirmed in time that its segment is open");
-        watch.restart(step.now());
+        watch.restart(step.runningTime());
       } else if (!nodes.get().contains(self)) {
         successor().ifPresent(node -> handOver(step, node, "this node has lost its vote")); // SW-5
       } else if (!replacing && sequencer.mustBeReplaced(step.now())) {
@@ -293,7 +293,7 @@ public final class PartitionLog {
       } else if (!replacing) {
         returnToHome(step, sequencer);
       }
-    } else if (opener == null && mustOpen(step.now())) {
+    } else if (opener == null && mustOpen(step.runningTime())) {
       open(step, reasonToOpen());
     }
     reader.read(step);
@@ -312,13 +312,13 @@ public final class PartitionLog {
     boolean isSuitable = !home.equals(self) && !incomplete.contains(home);
     if (returningTo == null && isSuitable && leader.canTakeOver(home, step.now())) {
       returningTo = home;
-      homeAnsweredAt = step.now();
+      homeAnsweredAt = step.runningTime();
     }
     if (returningTo == null) {
       return;
     }
     boolean isSilent =
-        step.now() - homeAnsweredAt > LONGEST_SILENCE * config.electionTimeoutNanos();
+        step.runningTime() - homeAnsweredAt > LONGEST_SILENCE * config.electionTimeoutNanos();
     if (!isSuitable || isSilent || !home.equals(returningTo)) {
       returningTo = null;
       listener.handOverAbandoned();
@@ -413,7 +413,7 @@ public final class PartitionLog {
       return;
     }
     opener = null;
-    watch.restart(step.now());
+    watch.restart(step.runningTime());
     if (outcome.isEmpty() || outcome.get() == Outcome.FOLLOWS) {
       delay.change();
     }
@@ -456,7 +456,7 @@ public final class PartitionLog {
     Segment last = chain.last().orElseThrow();
     endLeadership();
     report(false, "it is handed over to " + to + ", because " + reason);
-    watch.restart(step.now());
+    watch.restart(step.runningTime());
     triedAtOnce = chain.version();
     SegmentMessage.Builder message =
         SegmentMessage.newBuilder().setPartition(partition).setSegment(last.id());
@@ -520,6 +520,11 @@ public final class PartitionLog {
 
   public boolean leads() {
     return sequencer != null && sequencer.leads();
+  }
+
+  /** Returns the nodes that vote in the cluster now. */
+  public Collection<String> voters() {
+    return nodes.get();
   }
 
   public Chain chain() {
@@ -627,7 +632,7 @@ public final class PartitionLog {
       if (!listener.isReady()) {
         wanted = NOTHING;
       } else if (next < committed) {
-        if (isMissing(step.now())) {
+        if (isMissing(step.runningTime())) {
           useSnapshot(step.now(), nodeWithSnapshot());
         }
         if (step.now() >= pauseEnd) {

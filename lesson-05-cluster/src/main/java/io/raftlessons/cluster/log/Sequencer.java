@@ -58,7 +58,7 @@ public interface Sequencer {
   boolean mustBeReplaced(long now);
 
   /**
-   * Returns whether another node could take over without a delay: it has all committed records, it
+   * Returns whether another node could take over without a delay: it keeps up with the commits, it
    * has answered steadily for ten seconds, and this node has led for at least as long.
    */
   boolean canTakeOver(String node, long now);

@@ -18,6 +18,9 @@ final class RecordingStep implements LogStep {
   int chainReads;
   long now;
 
+  /** The part of {@link #now} during which the node was paused. */
+  long paused;
+
   /** Returns the messages of one kind since the last call, and forgets all messages. */
   List<Sent> take(Predicate<SegmentMessage> kind) {
     List<Sent> found = sent.stream().filter(message -> kind.test(message.message())).toList();
@@ -28,6 +31,11 @@ final class RecordingStep implements LogStep {
   @Override
   public long now() {
     return now;
+  }
+
+  @Override
+  public long runningTime() {
+    return now - paused;
   }
 
   @Override

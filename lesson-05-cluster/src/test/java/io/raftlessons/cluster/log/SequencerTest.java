@@ -182,6 +182,72 @@ class SequencerTest {
   }
 
   @Test
+  void pauseOfTheWriterDoesNotDeposeItAndDoesNotExtendItsLease() {
+    step.now = 1_000;
+    step.paused = 900;
+    sequencer.send(step);
+    assertThat(sequencer.leads()).isTrue();
+    List<Long> answers = new ArrayList<>();
+    sequencer.read(step, 250, answers::add);
+    assertThat(answers).as("answers to reads, before a copy has answered again").isEmpty();
+
+    step.now += 201;
+    sequencer.send(step);
+    assertThat(sequencer.leads()).as("leads after running for a timeout without answers").isFalse();
+  }
+
+  /**
+   * Returns after how many milliseconds n3 can take over, if it is silent for a while after 8 s.
+   */
+  private long millisUntilTakeOver(long silentMillis) {
+    Sequencer writer =
+        TestedLog.SEQUENCER.create(
+            LogConfig.defaults(), 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+    writer.send(step);
+    writer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), 0);
+    long millis = 0;
+    while (!writer.canTakeOver("n3", step.now) && millis < 60_000) {
+      millis += 100;
+      step.now = millis * 1_000_000;
+      boolean isSilent = millis > 8_000 && millis < 8_000 + silentMillis;
+      for (String node : isSilent ? List.of("n1", "n2") : nodes) {
+        long sentAt = step.now - 60_000_000;
+        writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, sentAt));
+      }
+      writer.send(step);
+    }
+    return millis;
+  }
+
+  @Test
+  void oneLateAnswerDelaysATakeOverOnlyByTwiceItsLateness() {
+    assertThat(millisUntilTakeOver(500)).isEqualTo(10_100 + 2 * 500);
+  }
+
+  @Test
+  void longOutageRestartsTheWaitForATakeOver() {
+    assertThat(millisUntilTakeOver(20_000)).isEqualTo(28_000 + 10_000);
+  }
+
+  @Test
+  void nodeWhoseDiskWasTooSlowForTwoSegmentsIsTriedAgainAfterThirtySeconds() {
+    Chain before = new Chain(1, List.of(segment("z", 1, "n1", "n1", "n2")));
+    Sequencer writer =
+        TestedLog.SEQUENCER.create(LogConfig.defaults(), 0, "a", before, 1, List.of(), () -> nodes);
+    writer.send(step);
+    writer.lead(segment("a", 1, "n1", "n1", "n2"), 0);
+    for (long millis = 400; millis <= 31_000; millis += 100) {
+      step.now = millis * 1_000_000;
+      long sentAt = millis == 400 ? 0 : step.now;
+      for (String node : nodes) {
+        writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, sentAt));
+      }
+      writer.send(step);
+      assertThat(writer.mustBeReplaced(step.now)).as(millis + " ms").isEqualTo(millis > 30_000);
+    }
+  }
+
+  @Test
   void writerIsDeposedWhenItCanCommitNothingMore() {
     sequencer.onStored(step, "n2", 2, stored(Stored.State.SEALED, 1, 0));
     sequencer.send(step);

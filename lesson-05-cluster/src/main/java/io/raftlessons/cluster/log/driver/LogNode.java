@@ -87,6 +87,12 @@ public final class LogNode {
 
   private final GroupCommit<CopyChange> commit;
   private final SyncWatch watch;
+  private final RunningClock clock = new RunningClock();
+  private final PeerContacts peers = new PeerContacts();
+
+  /** The reporters of the partitions, in the same order as {@link #partitions}. */
+  private final List<CopyReporter> reporters = new ArrayList<>();
+
   private boolean stopped;
 
   /**
@@ -168,6 +174,8 @@ public final class LogNode {
   private void begin(int count, PartitionFactory factory) {
     for (int partition = 0; partition < count; partition++) {
       partitions.add(factory.create(partition, server, loop.now()));
+      reporters.add(
+          new CopyReporter(identity, partition, config.electionTimeoutNanos(), peers, log::info));
     }
     tick();
   }
@@ -177,13 +185,29 @@ public final class LogNode {
     for (int number = 0; number < partitions.size(); number++) {
       int partition = number;
       run(partition, step -> handOverIfDiskHangs(step, partition));
+      reportCopies(partition);
     }
     if (!stopped) {
       watch.report(loop.now());
       // An idle node sends all its heartbeats together.
       long heartbeat = config.heartbeatNanos();
-      loop.schedule(isOpening() ? heartbeat / 4 : 2 * heartbeat, this::tick);
+      long delay = isOpening() ? heartbeat / 4 : 2 * heartbeat;
+      clock.timerSet(loop.now(), delay);
+      loop.schedule(delay, this::tick);
     }
+  }
+
+  private void reportCopies(int partition) {
+    PartitionLog reported = partitions.get(partition);
+    reported
+        .chain()
+        .last()
+        .ifPresent(last -> reporters.get(partition).report(last, reported.voters(), runningTime()));
+  }
+
+  /** Returns {@link LogStep#runningTime}. Must be called on the loop {@code log}. */
+  public long runningTime() {
+    return clock.at(loop.now());
   }
 
   /**
@@ -227,6 +251,10 @@ public final class LogNode {
         || message.getPartition() >= partitions.size()) {
       return;
     }
+    peers.heard(from);
+    if (message.hasStored()) {
+      peers.measured(from, loop.now() - message.getStored().getSentAt());
+    }
     run(
         message.getPartition(),
         step -> {
@@ -236,7 +264,7 @@ public final class LogNode {
               if (!partition.accepts(from, message)) {
                 return;
               }
-              server.onMessage(step, from, message);
+              server.onMessage(new ServerStep(), from, message);
               if (!message.hasReadRecords() && !from.equals(identity.node())) {
                 partition.heard(step, from, message);
               }
@@ -372,6 +400,7 @@ public final class LogNode {
     if (envelope.getTo().equals(identity.node())) {
       loop.execute(() -> deliver(envelope));
     } else {
+      peers.sent(envelope.getTo(), runningTime());
       network.accept(envelope);
     }
   }
@@ -395,10 +424,36 @@ public final class LogNode {
     return complete.build();
   }
 
-  private final class Step implements LogStep {
+  /**
+   * The step in which the log server handles a message. Its time omits the pauses of this node, so
+   * that a copy does not let a rival seal it while heartbeats of its writer are still unread
+   * (LS-7). Leases stay safe, because the copy only refuses for longer.
+   */
+  private final class ServerStep extends Step {
+    @Override
+    public long now() {
+      return runningTime();
+    }
+  }
+
+  private class Step implements LogStep {
     @Override
     public long now() {
       return loop.now();
+    }
+
+    @Override
+    public long runningTime() {
+      return LogNode.this.runningTime();
+    }
+
+    @Override
+    public boolean isResponsive(String node) {
+      long waited =
+          node.equals(identity.node())
+              ? watch.pendingNanos(loop.now())
+              : peers.unansweredFor(node, runningTime());
+      return waited < config.electionTimeoutNanos();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.sim.AimedFaults.Moment;
+import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.sim.Check;
 import io.raftlessons.sim.ElectionChecks;
@@ -15,6 +16,7 @@ import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Stored;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,8 +32,14 @@ final class SimLogCluster implements Check {
    * The settings of a run.
    *
    * @param copyStoreFileBytes the size of a file of the copy store; only whole files are deleted
+   * @param raftTimeout the minimum election timeout of the Raft group
    */
-  record Settings(int nodes, int partitions, LogConfig log, int copyStoreFileBytes) {}
+  record Settings(
+      int nodes, int partitions, LogConfig log, int copyStoreFileBytes, Duration raftTimeout) {
+    Settings(int nodes, int partitions, LogConfig log, int copyStoreFileBytes) {
+      this(nodes, partitions, log, copyStoreFileBytes, RaftConfig.defaults("n1").electionTimeout());
+    }
+  }
 
   /** Receives the moments at which a fault matters. */
   interface MomentListener {

@@ -150,9 +150,11 @@ final class SimLogNode {
     FileSnapshotStore snapshots =
         FileSnapshotStore.open(
             host.disk(), host::wallClockMillis, FileSnapshotStore.Options.defaults("raft"));
+    RaftConfig config =
+        RaftConfig.builder(id).electionTimeout(cluster.settings().raftTimeout()).build();
     Raft node =
         Raft.create(
-            RaftParts.REFERENCE.raft(RaftConfig.defaults(id), SnapshotConfig.defaults(), observer),
+            RaftParts.REFERENCE.raft(config, SnapshotConfig.defaults(), observer),
             machine,
             log,
             stable,
@@ -182,7 +184,10 @@ final class SimLogNode {
     transport.send(envelope);
     SegmentMessage message = envelope.getSegmentMessage();
     if (message.hasStore()) {
-      replicas.get(message.getPartition()).writer.sent(message.getSegment(), message.getStore());
+      replicas
+          .get(message.getPartition())
+          .writer
+          .sent(message.getSegment(), message.getStore(), logs.runningTime());
     } else {
       copies.sent(message);
     }
@@ -204,7 +209,7 @@ final class SimLogNode {
     logs.call(
         partition,
         call -> {
-          replicas.get(partition).timer.inspect(call.log());
+          replicas.get(partition).timer.inspect(call.log(), call.step());
           task.accept(call);
         });
   }

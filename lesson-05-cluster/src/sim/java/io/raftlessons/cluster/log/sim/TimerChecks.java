@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.log.sim;
 
+import io.raftlessons.cluster.log.LogStep;
 import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.wire.SegmentMessage;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class TimerChecks {
   /** When {@link #inspect} first found the node overdue; empty if it is not overdue. */
   private Optional<Long> overdueAt = Optional.empty();
 
+  /** The total length of the node's pauses at the last {@link #inspect}, in nanoseconds. */
+  private long paused;
+
   TimerChecks(SimLogCluster cluster, PartitionChecks partition, String node) {
     this.cluster = cluster;
     this.partition = partition;
@@ -54,7 +58,10 @@ final class TimerChecks {
   }
 
   /** Checks the node. Called on the loop of its log. */
-  void inspect(PartitionLog log) {
+  void inspect(PartitionLog log, LogStep step) {
+    long pausedNow = step.now() - step.runningTime();
+    waitsSince += pausedNow - paused; // A paused node cannot hear a leader, so it waits longer.
+    paused = pausedNow;
     boolean isActive = log.leads() || log.openingSince().isPresent();
     if (isActive || wasActive) {
       restart();

@@ -15,6 +15,12 @@ final class WriterChecks {
   /** The id of the segment with which the node leads; "" while it does not lead. */
   private String led = "";
 
+  /** When the newest message was sent that enough copies of {@link #led} have answered. */
+  private long confirmedAt;
+
+  /** The node's running time when it first sent after {@link #confirmedAt} had changed. */
+  private long quorumHeardAt;
+
   WriterChecks(SimLogCluster cluster, PartitionChecks partition, String node, long disk) {
     this.cluster = cluster;
     this.partition = partition;
@@ -29,6 +35,7 @@ final class WriterChecks {
           "LeadersAreInTheChain", node + " leads, but Raft has not stored " + segment + " (SO-5)");
     }
     led = segment.id();
+    confirmedAt = Long.MAX_VALUE;
   }
 
   void deposed() {
@@ -46,7 +53,7 @@ final class WriterChecks {
   }
 
   /** Checks records or a heartbeat that the node sends to another node. */
-  void sent(String id, Store store) {
+  void sent(String id, Store store, long runningTime) {
     ObservedSegment segment = cluster.segment(id);
     if (store.getCommit() > Math.max(store.getBase(), segment.committable())) {
       throw partition.violation(
@@ -61,8 +68,15 @@ final class WriterChecks {
     // The answers of the writer's own copy do not cross the network.
     ObservedSegment.Copy own = segment.on(disk);
     own.answeredSentAt = own.receivedSentAt;
-    long unanswered = store.getSentAt() - segment.reachedByEnough(copy -> copy.answeredSentAt);
-    if (unanswered > cluster.config().electionTimeoutNanos()) {
+    long confirmed = segment.reachedByEnough(copy -> copy.answeredSentAt);
+    if (confirmed != confirmedAt) {
+      confirmedAt = confirmed;
+      quorumHeardAt = runningTime;
+    }
+    // This check sees an answer when it arrives. The writer may read it one tick of its timer
+    // later.
+    long limit = cluster.config().electionTimeoutNanos() + 2 * cluster.config().heartbeatNanos();
+    if (runningTime - quorumHeardAt > limit) {
       throw partition.violation(
           "UnansweredWritersStop",
           node + " still sends although too few copies have answered for a timeout (SQ-4)");

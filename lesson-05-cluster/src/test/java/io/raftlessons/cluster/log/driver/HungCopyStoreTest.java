@@ -164,7 +164,7 @@ class HungCopyStoreTest {
     assertThat(leader()).isSameAs(first);
     assertThat(first.logs.pendingSync()).isBetween(Duration.ofSeconds(4), Duration.ofSeconds(5));
 
-    run(1_800);
+    run(2_100);
     Node next = leader();
     assertThat(next).isNotSameAs(first);
     run(30_000);
@@ -194,6 +194,8 @@ class HungCopyStoreTest {
   void leaderThatCannotAnswerWithoutItsDiskHandsOverAfterTwoElectionTimeouts() {
     needRecordFromHungDisk();
     run(850);
+    assertThat(first.deposed).isEqualTo(1);
+    run(300); // The next leader waits an election timeout for the copy on the hung disk.
     assertThat(first.delivered).isZero();
     assertThat(leader()).isNotSameAs(first);
     assertThat(leader().delivered).isEqualTo(4);
