@@ -103,9 +103,17 @@ final class DirectCallbacks implements Executor {
   }
 
   private void handOver() {
-    synchronized (lock) {
-      closed = true;
-      take().forEach(afterClose::execute); // with the lock, so that no later callback overtakes
+    while (true) {
+      Deque<Runnable> taken;
+      synchronized (lock) {
+        taken = take();
+        if (taken.isEmpty()) {
+          closed = true; // Until now later callbacks were queued, so that none overtakes.
+          return;
+        }
+      }
+      // Without the lock, because a closed executor runs the callbacks on this thread.
+      taken.forEach(afterClose::execute);
     }
   }
 }

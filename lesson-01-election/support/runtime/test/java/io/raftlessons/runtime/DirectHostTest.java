@@ -35,6 +35,23 @@ class DirectHostTest {
   }
 
   @Test
+  void callbackThatRunsAtTheCloseMayWaitForAThreadThatPostsAnother() {
+    ThreadEventLoop loop = new ThreadEventLoop("closing");
+    DirectCallbacks callbacks = new DirectCallbacks(loop, Runnable::run);
+    Runnable other = () -> callbacks.execute(() -> ran.add("second"));
+    loop.execute(
+        () -> {
+          callbacks.execute(
+              () -> {
+                CompletableFuture.runAsync(other, task -> new Thread(task).start()).join();
+                ran.add("first");
+              });
+          loop.close();
+        });
+    await().atMost(SOON).untilAsserted(() -> assertThat(ran).containsExactly("first", "second"));
+  }
+
+  @Test
   void applyLoopAndCallbacksUseTheThreadOfTheTransport() {
     NetworkLoop network = transport.loop("other").orElseThrow();
     assertThat(CompletableFuture.supplyAsync(network::inLoop, apply::execute).join()).isTrue();
