@@ -29,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
     transfers = new OpenCalls<>(replica);
     configuration = ConfigurationStatus.of(parts.history());
     transport = host.transport();
+    transport.leadership(() -> state() == Role.LEADER);
     transport.members(configuration.latest());
     observers = new Observers(host.callbacks(), configuration.latest());
     replica.on(ConfigurationChanged.class, this::configurationChanged);
@@ -80,7 +82,7 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
         });
     replica.on(
         ChangeFailed.class,
-        failed -> changes.fail(failed.requestId(), MembershipException.of(failed)));
+        failed -> changes.fail(failed.requestId(), MembershipException.of(failed, unreachable())));
     replica.on(
         TransferDone.class, done -> transfers.end(done.requestId(), call -> call.succeed(null)));
     replica.on(
@@ -88,6 +90,15 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
         failed -> transfers.fail(failed.requestId(), MembershipException.of(failed)));
     observers.observe(replica);
     refused.observe(replica, refusal);
+  }
+
+  /** Returns which members the transport cannot reach, and why; "" if there are none. */
+  private String unreachable() {
+    Configuration latest = configuration.latest();
+    return transport.unreachable().entrySet().stream()
+        .filter(peer -> Configurations.find(latest, peer.getKey()) != null)
+        .map(peer -> peer.getKey() + " at " + peer.getValue())
+        .collect(Collectors.joining("; "));
   }
 
   private void configurationChanged(ConfigurationChanged changed) {
@@ -311,10 +322,16 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
 
   /**
    * Returns statistics under HashiCorp's names, as far as lessons 1 to 3 have them, and two
-   * additional ones about reads.
+   * additional ones about reads. While this server cannot connect to some members, {@code
+   * unreachable_peers} names each with its address and the cause.
    */
   @Override
   public Map<String, String> stats() {
-    return configuration.stats(replica);
+    Map<String, String> stats = configuration.stats(replica);
+    String unreachable = unreachable();
+    if (!unreachable.isEmpty()) {
+      stats.put("unreachable_peers", unreachable);
+    }
+    return stats;
   }
 }

@@ -27,11 +27,21 @@ public final class MembershipException extends RaftException {
     this.leader = leader;
   }
 
-  static RaftException of(ChangeFailed failed) {
+  /**
+   * @param unreachable the members that cannot be reached, with the causes; "" if there are none
+   */
+  static RaftException of(ChangeFailed failed, String unreachable) {
     String message =
         failed.reached() == Reached.NOTHING
             ? failed.why()
             : failed.why() + " (reached: " + failed.reached() + " at " + failed.index() + ")";
+    boolean waitedForMembers =
+        failed.reason() == Reason.TIMEOUT
+            || failed.reason() == Reason.TOO_SLOW
+            || failed.reason() == Reason.LEADERSHIP_LOST;
+    if (waitedForMembers && !unreachable.isEmpty()) {
+      message += ". This server cannot reach " + unreachable;
+    }
     return of(failed.reason(), message, failed.reached(), failed.index(), failed.leader());
   }
 

@@ -338,7 +338,7 @@ class MembershipNodeTest {
     f.remove("s3");
     List<ChangeFailed> failed = f.deposed().of(ChangeFailed.class);
     assertThat(failed).hasSize(1);
-    MembershipException lost = (MembershipException) MembershipException.of(failed.get(0));
+    MembershipException lost = (MembershipException) MembershipException.of(failed.get(0), "");
     assertThat(lost.reason()).isEqualTo(Reason.LEADERSHIP_LOST);
     assertThat(lost.reached()).isEqualTo(Reached.LOGGED);
     assertThat(lost.leader()).isEqualTo("s2");

@@ -45,6 +45,9 @@ public final class RaftBuilder {
    */
   private @Nullable Function<String, Configuration> first;
 
+  /** The address at which the others reach this server; "" for the one at which it listens. */
+  private String advertisedAddress = "";
+
   private boolean direct;
 
   RaftBuilder(Raft.Setup setup) {
@@ -57,15 +60,33 @@ public final class RaftBuilder {
    * Lets the server use a {@link TcpTransport}, which has no encryption and no authentication.
    * Without this call or {@link #transport}, the server cannot reach any other one.
    *
-   * @param address the "host:port" at which the server listens and the others reach it
-   * @throws IllegalArgumentException if the address has another form, or stands for all addresses
+   * @param address the "host:port" at which the server listens, with IPv6 in brackets. The others
+   *     reach the server there, unless {@link #advertisedAddress} names another address
+   * @throws IllegalArgumentException if the address has another form
    */
   public RaftBuilder listen(String address) {
     Address at = Address.parse(address);
-    TcpOptions options =
-        TcpOptions.builder(id, setup.config().cluster()).bind(at.host(), at.port()).build();
-    transports = () -> new TcpTransport(options);
+    transports = () -> new TcpTransport(tcpOptions(at));
     return this;
+  }
+
+  /**
+   * Sets the "host:port" at which the others reach a server that uses {@link #listen}. A server
+   * that listens on all addresses ({@code 0.0.0.0} or {@code [::]}) needs this call.
+   *
+   * @throws IllegalArgumentException if the address has another form
+   */
+  public RaftBuilder advertisedAddress(String address) {
+    advertisedAddress = Address.parse(address).toString();
+    return this;
+  }
+
+  private TcpOptions tcpOptions(Address at) {
+    return TcpOptions.builder(id, setup.config().cluster())
+        .bind(at.host(), at.port())
+        .advertisedAddress(advertisedAddress)
+        .allowFor(setup.config().electionTimeout())
+        .build();
   }
 
   /**
@@ -113,8 +134,8 @@ public final class RaftBuilder {
    * @param machine a new state machine that has applied nothing
    * @throws IOException if the directory or the port is in use, if the directory belongs to another
    *     server or cluster, or if the data cannot be read. The message says what to do
-   * @throws IllegalArgumentException if the first configuration is invalid, or the settings
-   *     contradict those of the transport
+   * @throws IllegalArgumentException if the first configuration is invalid, if the settings
+   *     contradict those of the transport, or if the server would advertise all addresses
    */
   public Raft open(Path directory, StateMachine machine) throws IOException {
     OwnedResources owned = new OwnedResources(id);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,40 @@ class RaftBuilderTest {
         String thread = raft.read(() -> Thread.currentThread().getName()).join();
         assertThat(thread).isEqualTo(direct ? "network-built-a" : "built-a-apply");
       }
+    }
+  }
+
+  @Test
+  void serverAdvertisesAnotherAddressThanItListensOn() throws IOException {
+    RaftBuilder builder = builder("a").listen(freeAddress()).advertisedAddress("[::1]:7001");
+    try (Raft raft = builder.bootstrap().open(directory, new Count())) {
+      assertThat(raft.getConfiguration().latest().getServers(0).getAddress())
+          .isEqualTo("[::1]:7001");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0:7001", "[::]:7001", "[0:0:0:0:0:0:0:0]:7001"})
+  void serverThatListensOnAllAddressesNeedsAnAdvertisedAddress(String all) {
+    assertThatThrownBy(() -> builder("a").listen(all).open(directory, new Count()))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("advertisedAddress must be set");
+  }
+
+  @Test
+  @Tag("slow")
+  void statsAndTheFailedAddVoterSayWhyAServerIsUnreachable() throws IOException {
+    try (Raft raft = builder("a").listen(freeAddress()).bootstrap().open(directory, new Count())) {
+      applyAsLeader(raft);
+      String nobody = freeAddress();
+      assertThat(raft.stats()).doesNotContainKey("unreachable_peers");
+      assertThat(raft.addNonvoter("built-b", nobody, 0, SOON)).succeedsWithin(SOON);
+      await().atMost(SOON).until(() -> raft.stats().containsKey("unreachable_peers"));
+
+      assertThat(raft.stats().get("unreachable_peers")).contains(nobody, "Connection refused");
+      assertThatThrownBy(raft.addVoter("built-b", nobody, 0, Duration.ofMillis(200))::join)
+          .hasMessageContaining("cannot reach built-b at " + nobody)
+          .hasMessageContaining("Connection refused");
     }
   }
 

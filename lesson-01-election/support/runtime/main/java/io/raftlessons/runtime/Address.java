@@ -1,7 +1,9 @@
 package io.raftlessons.runtime;
 
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
@@ -22,7 +24,10 @@ public record Address(String host, int port) {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "not an address of the form host:port: "
+                    "not an address of the form host:port"
+                        + (text.indexOf(':') == text.lastIndexOf(':') || text.contains("/")
+                            ? ": "
+                            : " (write IPv6 in brackets, as in [::1]:7001): ")
                         + text.substring(0, Math.min(text.length(), MAX_LENGTH))));
   }
 
@@ -40,6 +45,32 @@ public record Address(String host, int port) {
           : Optional.empty();
     } catch (URISyntaxException e) {
       return Optional.empty();
+    }
+  }
+
+  /** Returns a host as it is written in front of a port: an IPv6 address gets brackets. */
+  public static String withBrackets(String host) {
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
+  /** Returns a host without the brackets of an IPv6 address. */
+  public static String withoutBrackets(String host) {
+    return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+  }
+
+  /**
+   * Returns whether a host stands for all addresses of a machine, like {@code 0.0.0.0} and {@code
+   * [::]}. Asks no name server.
+   */
+  public static boolean isWildcard(String host) {
+    if (!host.contains(":")) {
+      return host.matches("0+(\\.0+){0,3}");
+    }
+    try {
+      // The JDK parses a host in brackets, and never looks it up.
+      return InetAddress.getByName(withBrackets(host)).isAnyLocalAddress();
+    } catch (UnknownHostException malformed) {
+      return false;
     }
   }
 

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class GrpcListener {
   private static final int SERVICE_THREADS = 4;
   private static final int MAX_CALLS_PER_CONNECTION = 256;
-  private static final int HANDSHAKE_SECONDS = 10;
+
+  /** The least time for a handshake. Peers give up earlier, but operators' clients may not. */
+  private static final long MIN_HANDSHAKE_MILLIS = 10_000;
 
   private final GrpcOptions options;
   private final Server server;
@@ -47,7 +49,9 @@ final class GrpcListener {
             .flowControlWindow(GrpcStreamLayer.WINDOW_BYTES)
             .maxInboundMessageSize(options.tcp().maxFrameBytes())
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
-            .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+            .handshakeTimeout(
+                Math.max(MIN_HANDSHAKE_MILLIS, options.aliveTimeout().toMillis()),
+                TimeUnit.MILLISECONDS)
             .keepAliveTime(options.aliveInterval().toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(options.aliveTimeout().toNanos(), TimeUnit.NANOSECONDS)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)

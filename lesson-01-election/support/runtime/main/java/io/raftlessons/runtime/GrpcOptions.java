@@ -147,6 +147,12 @@ public record GrpcOptions(
       return this;
     }
 
+    /** See {@link TcpOptions.Builder#allowFor}. */
+    public Builder allowFor(Duration electionTimeout) {
+      tcp.allowFor(electionTimeout);
+      return this;
+    }
+
     public Builder learnedPeers(int bound) {
       tcp.learnedPeers(bound);
       return this;

@@ -11,6 +11,8 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftlessons.wire.Frame;
 import io.raftlessons.wire.FrameAck;
 import io.raftlessons.wire.PeerGrpc;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,6 @@ import org.slf4j.LoggerFactory;
 final class GrpcOutgoing implements StreamLayer.Outgoing {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcOutgoing.class);
   private static final int MAX_ACK_BYTES = 1 << 10;
-  private static final int MAX_CONNECT_MILLIS = 10_000;
 
   private final GrpcOptions options;
   private final NettyThread thread;
@@ -41,8 +42,11 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
   }
 
   @Override
-  public void open(Address target, StreamHeader hello, StreamLayer.Listener listener) {
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(target.host(), target.port());
+  public void open(
+      Address target, InetAddress host, StreamHeader hello, StreamLayer.Listener listener) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(new InetSocketAddress(host, target.port()))
+            .overrideAuthority(target.toString());
     if (options.tls().isPresent()) {
       builder.sslContext(options.tls().get().client());
     } else {
@@ -54,7 +58,7 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
             .channelType(NioSocketChannel.class)
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                (int) Math.min(options.aliveTimeout().toMillis(), MAX_CONNECT_MILLIS))
+                (int) Math.min(options.aliveTimeout().toMillis(), Integer.MAX_VALUE))
             .executor(thread.executor())
             .flowControlWindow(GrpcStreamLayer.WINDOW_BYTES)
             .maxInboundMessageSize(MAX_ACK_BYTES)
@@ -145,6 +149,9 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
       identify(trailers);
       String insecure = PeerTls.failure(status.getCause());
       String reason = Objects.requireNonNullElse(status.getDescription(), "no reason given");
+      if (status.getCause() != null) {
+        reason += ": " + status.getCause().getMessage(); // The description is only "io exception".
+      }
       listener.ended(
           insecure == null
               ? new StreamEnd(status.getCode().name(), reason)

@@ -7,6 +7,13 @@ package io.raftlessons.runtime;
  */
 public final class GrpcTransport extends NetworkTransport {
   public GrpcTransport(GrpcOptions options) {
-    super(options.tcp(), (name, died) -> new GrpcStreamLayer(options, new NettyThread(name, died)));
+    this(options, HostResolver.SYSTEM);
+  }
+
+  GrpcTransport(GrpcOptions options, HostResolver.Lookup lookup) {
+    super(
+        options.tcp(),
+        lookup,
+        (name, died) -> new GrpcStreamLayer(options, new NettyThread(name, died)));
   }
 }

@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
  */
 final class NetworkLoop implements EventLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkLoop.class);
+
+  /** How long a close waits for the last task. A task that takes longer still runs to its end. */
   private static final long CLOSE_WAIT_SECONDS = 5;
 
   private final String name;

@@ -21,7 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +44,14 @@ import org.slf4j.LoggerFactory;
  * to this server and advertises another address, it is reached there. Addresses that were set with
  * {@link #addPeer} take precedence over both, as long as the peer answers there.
  *
+ * <p>When a peer gets another address, the connections to and from its old address end, because a
+ * removed machine may still run there. A leader never uses the old address again. A follower's
+ * configuration may be outdated, so a follower does while no server answers at the new address.
+ *
  * <p>{@link #close} must be called even if {@link #start} was not. Thread-safe.
  */
 public abstract class NetworkTransport implements Transport {
+  /** How long a close waits for each step. After this time the step goes on in the background. */
   private static final long CLOSE_WAIT_SECONDS = 2;
 
   /** How many different reasons for lost messages are logged. */
@@ -60,6 +67,10 @@ public abstract class NetworkTransport implements Transport {
       return messages.address().equals(address);
     }
 
+    boolean uses(Predicate<Address> which) {
+      return messages.uses(which) || snapshots.uses(which);
+    }
+
     void close() {
       links().forEach(PeerLink::close);
     }
@@ -72,6 +83,7 @@ public abstract class NetworkTransport implements Transport {
   private final long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 
   private final StreamLayer layer;
+  private final HostResolver resolver;
   private final NetworkThread thread;
   private final PeerService service;
 
@@ -86,6 +98,14 @@ public abstract class NetworkTransport implements Transport {
 
   /** The addresses in the newest configuration, by server. */
   private volatile Map<String, Address> members = Map.of();
+
+  private final AddressHistory history = new AddressHistory();
+
+  /** Tells whether this server is the leader; null if no server has set such a function. */
+  private volatile @Nullable BooleanSupplier isLeader;
+
+  /** Whether this server was the leader when it last sent a message. */
+  private volatile boolean wasLeader;
 
   /** Why messages could not be sent, as far as that was logged. */
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -117,9 +137,12 @@ public abstract class NetworkTransport implements Transport {
    *     death of this thread
    */
   NetworkTransport(
-      TcpOptions options, BiFunction<String, Consumer<Throwable>, StreamLayer> layers) {
+      TcpOptions options,
+      HostResolver.Lookup lookup,
+      BiFunction<String, Consumer<Throwable>, StreamLayer> layers) {
     this.options = options;
     layer = layers.apply("network-" + options.localId(), this::threadDied);
+    resolver = new HostResolver("resolver-" + options.localId(), lookup);
     thread = layer.thread();
     service =
         new PeerService(
@@ -177,8 +200,7 @@ public abstract class NetworkTransport implements Transport {
     if (!options.advertisedAddress().isEmpty()) {
       return options.advertisedAddress();
     }
-    String host = options.bindHost();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port();
+    return Address.withBrackets(options.bindHost()) + ":" + port();
   }
 
   /**
@@ -201,6 +223,7 @@ public abstract class NetworkTransport implements Transport {
       if (old != null) {
         old.close();
       }
+      followAddress(id);
       if (started) {
         peer.messages().start();
       }
@@ -213,6 +236,7 @@ public abstract class NetworkTransport implements Transport {
       Peer peer = peers.remove(id);
       if (peer != null) {
         peer.close();
+        followAddress(id);
       }
     }
   }
@@ -224,7 +248,97 @@ public abstract class NetworkTransport implements Transport {
     for (Server server : latest.getServersList()) {
       Address.of(server.getAddress()).ifPresent(at -> addresses.put(server.getId(), at));
     }
-    members = addresses;
+    synchronized (lifecycle) {
+      Set<String> ids = new TreeSet<>(members.keySet());
+      ids.addAll(addresses.keySet());
+      members = addresses;
+      ids.forEach(this::followAddress);
+    }
+  }
+
+  @Override
+  public void leadership(BooleanSupplier isLeader) {
+    this.isLeader = isLeader;
+  }
+
+  private boolean leads() {
+    BooleanSupplier known = isLeader;
+    return known != null && known.getAsBoolean();
+  }
+
+  /** Returns whether the configured addresses are the newest ones. A follower cannot know that. */
+  private boolean addressesAreNewest() {
+    return isLeader == null || leads();
+  }
+
+  /** Returns whether this server must not use an address for a peer. */
+  private boolean isBarred(String id, Address address) {
+    return addressesAreNewest() && history.isReplaced(id, address);
+  }
+
+  /** Ends the connections that a peer's address no longer justifies. Needs {@link #lifecycle}. */
+  private void followAddress(String id) {
+    Peer added = peers.get(id);
+    Address now = added != null ? added.messages().address() : members.get(id);
+    if (!history.set(id, now)) {
+      return;
+    }
+    if (now == null) {
+      // The leader still has to tell a removed server of its removal, so the connection ends later.
+      thread.schedule(options.aliveTimeout().toNanos(), () -> disconnectIfRemoved(id));
+      return;
+    }
+    if (leads()) {
+      history.addFormer(id, advertised(id, now));
+    }
+    // An added peer cannot connect again from another address. A follower with an outdated
+    // configuration would therefore lose its leader.
+    if (added == null || addressesAreNewest()) {
+      leaveReplacedAddresses(id);
+    }
+  }
+
+  /** Closes the connection to a removed peer. A later message, such as a reply, opens a new one. */
+  private void disconnectIfRemoved(String id) {
+    if (!peers.containsKey(id) && !members.containsKey(id)) {
+      disconnectLearned(id);
+    }
+  }
+
+  /** Closes the connections to and from the addresses that a peer had before its present one. */
+  private void leaveReplacedAddresses(String id) {
+    Predicate<Address> isReplaced = address -> history.isReplaced(id, address);
+    synchronized (lifecycle) {
+      if (closed) {
+        return;
+      }
+      synchronized (learned) {
+        Peer known = learned.get(id);
+        if (known != null && known.uses(isReplaced)) {
+          learned.remove(id);
+          known.close();
+        }
+      }
+      Peer added = peers.get(id);
+      if (added != null && added.uses(isReplaced)) {
+        Peer fresh = newPeer(id, added.messages().address(), true);
+        peers.put(id, fresh);
+        added.close();
+        fresh.messages().start();
+      }
+    }
+    thread.post(() -> service.closeStreams(id, isReplaced));
+  }
+
+  /** Leaves the replaced addresses that this server has used as a follower, once it leads. */
+  private void noticeLeadership() {
+    boolean leads = leads();
+    if (leads != wasLeader) {
+      wasLeader = leads;
+      if (leads) {
+        allPeers().forEach(peer -> leaveReplacedAddresses(peer.messages().id()));
+      }
+    }
   }
 
   @Override
@@ -273,6 +387,7 @@ public abstract class NetworkTransport implements Transport {
       receive(envelope);
       return;
     }
+    noticeLeadership();
     Peer peer = peer(to);
     if (peer == null) {
       undeliverable(
@@ -343,14 +458,23 @@ public abstract class NetworkTransport implements Transport {
 
   /** Returns the reason of each peer that refuses this server's streams, by peer. */
   public SortedMap<String, String> refusals() {
-    SortedMap<String, String> refusals = new TreeMap<>();
+    return reasons(PeerLink::refusal);
+  }
+
+  @Override
+  public SortedMap<String, String> unreachable() {
+    return reasons(PeerLink::failure);
+  }
+
+  private SortedMap<String, String> reasons(Function<PeerLink, @Nullable String> ofLink) {
+    SortedMap<String, String> reasons = new TreeMap<>();
     for (Peer peer : allPeers()) {
-      String refusal = peer.messages().refusal();
-      if (refusal != null) {
-        refusals.put(peer.messages().id(), refusal);
+      String reason = ofLink.apply(peer.messages());
+      if (reason != null) {
+        reasons.put(peer.messages().id(), reason);
       }
     }
-    return refusals;
+    return reasons;
   }
 
   /**
@@ -470,12 +594,19 @@ public abstract class NetworkTransport implements Transport {
     return new PeerLink(
         options,
         layer,
+        resolver,
         () -> hello(id, lane),
         () -> versionLimit,
         id,
         at,
-        () -> added ? advertised(id, at) : members.getOrDefault(id, at),
+        () -> otherAddress(id, at, added),
         eager);
+  }
+
+  /** Returns where a peer may be if it does not answer at an address. */
+  private Address otherAddress(String id, Address at, boolean added) {
+    Address other = added ? advertised(id, at) : members.getOrDefault(id, at);
+    return isBarred(id, other) ? at : other;
   }
 
   /** Returns the address that a peer has advertised, or the given one if it has not. */
@@ -486,16 +617,23 @@ public abstract class NetworkTransport implements Transport {
     }
   }
 
-  private Optional<PeerProcess> peerProcess(String id) {
+  private Optional<PeerProcess> peerProcess(StreamHeader hello) {
+    String id = hello.from();
+    Address from = Address.parse(hello.address());
+    Peer before = peer(id);
+    if (before != null
+        && history.isCurrent(id, from)
+        && before.uses(at -> history.isReplaced(id, at))) {
+      leaveReplacedAddresses(id); // The machine at the old address must not keep the new one out.
+    }
     Peer peer = peer(id);
     if (peer == null) {
       return Optional.empty();
     }
     PeerLink link = peer.messages();
     long number = link.process();
-    boolean added = peers.containsKey(id);
-    return added || number != 0
-        ? Optional.of(new PeerProcess(link.address(), number, link.latestProcess()))
+    return peers.containsKey(id) || number != 0 || isBarred(id, from)
+        ? Optional.of(new PeerProcess(link.address(), number, link.latestProcess(), link.heardAt()))
         : Optional.empty();
   }
 
@@ -546,6 +684,9 @@ public abstract class NetworkTransport implements Transport {
 
   private void learn(String id, String address) {
     Address at = Address.parse(address);
+    if (isBarred(id, at)) {
+      return;
+    }
     List<Peer> forgotten = new ArrayList<>();
     synchronized (learned) {
       Peer old = learned.remove(id);

@@ -2,6 +2,9 @@ package io.raftlessons.runtime;
 
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -9,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +35,16 @@ final class PeerLink {
    */
   private static final int MAX_REASONS = 16;
 
+  /** How often a connection is checked during {@code aliveTimeout}. */
+  private static final int CHECKS = 4;
+
+  /**
+   * A failed attempt to connect.
+   *
+   * @param at when the attempt failed, in nanoseconds of {@link System#nanoTime}
+   */
+  private record Failure(String cause, long at) {}
+
   private enum State {
     /** Not connected, because there is nothing to send. */
     IDLE,
@@ -44,6 +58,7 @@ final class PeerLink {
 
   private final TcpOptions options;
   private final StreamLayer layer;
+  private final HostResolver resolver;
   private final NetworkThread thread;
   private final Supplier<StreamHeader> hello;
   private final Supplier<VersionLimit> versionLimit;
@@ -53,7 +68,13 @@ final class PeerLink {
   private final boolean eager;
 
   /** The address of the connection in use, or of the next one. */
-  private Address target;
+  private volatile Address target;
+
+  /** The IP address at which the peer last answered, which is tried first; null if it never has. */
+  private @Nullable InetAddress lastHost;
+
+  /** The latest attempt to connect; null if that attempt succeeded, or if there was none. */
+  private volatile @Nullable Failure failure;
 
   private final EnvelopeQueue queue;
 
@@ -95,6 +116,7 @@ final class PeerLink {
   PeerLink(
       TcpOptions options,
       StreamLayer layer,
+      HostResolver resolver,
       Supplier<StreamHeader> hello,
       Supplier<VersionLimit> versionLimit,
       String id,
@@ -103,6 +125,7 @@ final class PeerLink {
       boolean eager) {
     this.options = options;
     this.layer = layer;
+    this.resolver = resolver;
     thread = layer.thread();
     this.hello = hello;
     this.versionLimit = versionLimit;
@@ -120,6 +143,11 @@ final class PeerLink {
 
   Address address() {
     return address;
+  }
+
+  /** Returns whether the link connects to such an address, now or after a failure. */
+  boolean uses(Predicate<Address> which) {
+    return which.test(address) || which.test(target);
   }
 
   /**
@@ -198,6 +226,30 @@ final class PeerLink {
   }
 
   /**
+   * Returns the address and the cause of the latest attempt to connect, if that attempt failed;
+   * else null. May be called from any thread.
+   */
+  @Nullable String failure() {
+    Failure latest = failure;
+    if (latest == null) {
+      return null;
+    }
+    // An idle link does not try again, so its peer may be back.
+    boolean stale =
+        state == State.IDLE && System.nanoTime() - latest.at() > options.aliveTimeout().toNanos();
+    return stale ? null : latest.cause();
+  }
+
+  /**
+   * Returns when the peer last reported that it is alive, in nanoseconds of {@link
+   * System#nanoTime}. Meaningful only while {@link #process} is not 0.
+   */
+  long heardAt() {
+    Connection open = connection;
+    return open == null ? 0 : open.heardAt;
+  }
+
+  /**
    * Returns the number of the process that answers at the peer's address; 0 if none answers, or if
    * it has an earlier version. May be called from any thread.
    */
@@ -235,9 +287,13 @@ final class PeerLink {
       }
       openedAt = System.nanoTime();
       refusal = null;
-      connects.incrementAndGet();
+      if (connects.getAndIncrement() == 0 && failure != null) {
+        LOG.info("{} has reached {} at {}", options.localId(), id, target);
+      } else {
+        LOG.debug("{} is connected to {} at {}", options.localId(), id, target);
+      }
+      failure = null;
       state = State.OPEN;
-      LOG.debug("{} is connected to {} at {}", options.localId(), id, target);
       flush();
     }
   }
@@ -289,6 +345,11 @@ final class PeerLink {
       return; // closing an unresponsive connection ends its stream a second time
     }
     which.close("the stream has ended");
+    if (!which.answered && !end.isRefusal() && !end.isInsecure() && !which.untried.isEmpty()) {
+      // A name often has an IPv4 and an IPv6 address, and only one of them reaches the peer.
+      newConnection().open(which.untried);
+      return;
+    }
     boolean wasOpen = state == State.OPEN;
     // Reset the backoff only after a long connection. A peer that accepts and breaks streams again
     // and again must not be called every 50 ms.
@@ -298,6 +359,7 @@ final class PeerLink {
     }
     report(end, wasOpen);
     if (!wasOpen) {
+      failure = new Failure(target + ": " + end, System.nanoTime());
       target = target.equals(address) ? otherAddress.get() : address;
     }
     wanted = false;
@@ -310,14 +372,29 @@ final class PeerLink {
   private void connectIfIdle() {
     if (state == State.IDLE) {
       state = State.CONNECTING;
-      Connection next = new Connection();
-      connection = next;
+      Connection next = newConnection();
       try {
-        next.open();
+        next.resolveAndOpen();
       } catch (RuntimeException e) {
         ended(next, StreamEnd.unavailable(e.toString()));
       }
     }
+  }
+
+  private Connection newConnection() {
+    Connection next = new Connection();
+    connection = next;
+    next.watch();
+    return next;
+  }
+
+  private List<InetAddress> lastHostFirst(InetAddress[] resolved) {
+    List<InetAddress> hosts = new ArrayList<>(List.of(resolved));
+    InetAddress last = lastHost;
+    if (last != null && hosts.remove(last)) {
+      hosts.add(0, last);
+    }
+    return hosts;
   }
 
   private void retry() {
@@ -360,6 +437,10 @@ final class PeerLink {
           "{} has no secure connection to {} at {}: {}", options.localId(), id, target, reason);
     } else if (wasOpen) {
       LOG.info("{} lost {} at {}: {}", options.localId(), id, target, reason);
+    } else if (connects.get() == 0 && failure == null) {
+      // This is no warning, because the servers of a group never start at the same moment.
+      LOG.info(
+          "{} cannot reach {} at {}, and keeps trying: {}", options.localId(), id, target, reason);
     } else {
       LOG.debug("{} cannot reach {} at {}: {}", options.localId(), id, target, reason);
     }
@@ -392,9 +473,44 @@ final class PeerLink {
     /** See {@link StreamHeader#CONTENT}. */
     private long contentVersion;
 
-    void open() {
-      watch();
-      stream.open(target, hello.get(), this);
+    /** The other IP addresses of the target's host, for the case that this attempt fails. */
+    private List<InetAddress> untried = List.of();
+
+    /** The IP address of this attempt; null until the name of the host is resolved. */
+    private @Nullable InetAddress host;
+
+    /** Whether a server has answered at {@link #host}. */
+    private boolean answered;
+
+    /** The number of checks after the last report. */
+    private int silentChecks;
+
+    void resolveAndOpen() {
+      var unused =
+          resolver
+              .resolve(target.host())
+              .whenCompleteAsync(
+                  (hosts, unknown) -> {
+                    if (unknown != null) {
+                      ended(StreamEnd.unavailable("cannot resolve the host: " + unknown));
+                    } else if (connection == this && state == State.CONNECTING) {
+                      open(lastHostFirst(hosts));
+                    }
+                  },
+                  thread::post);
+    }
+
+    /** Connects to the first of some IP addresses. */
+    void open(List<InetAddress> hosts) {
+      InetAddress first = hosts.get(0);
+      host = first;
+      untried = hosts.subList(1, hosts.size());
+      heardAt = System.nanoTime(); // A slow name server must not shorten the handshake's time.
+      try {
+        stream.open(target, first, hello.get(), this);
+      } catch (RuntimeException e) {
+        ended(StreamEnd.unavailable(e.toString()));
+      }
     }
 
     /** Closes the stream. Idempotent. */
@@ -416,6 +532,7 @@ final class PeerLink {
       process = number;
       contentVersion = content;
       if (number != 0) {
+        answered = true;
         latestProcess = number;
       }
     }
@@ -423,6 +540,9 @@ final class PeerLink {
     @Override
     public void alive() {
       heardAt = System.nanoTime();
+      silentChecks = 0;
+      answered = true;
+      lastHost = host;
       opened(this);
     }
 
@@ -437,9 +557,10 @@ final class PeerLink {
     }
 
     private void watch() {
-      watch = thread.schedule(aliveTimeout / 4, this::watch);
+      watch = thread.schedule(aliveTimeout / CHECKS, this::watch);
       long silent = System.nanoTime() - heardAt;
-      if (silent > aliveTimeout) {
+      // A pause of this process counts as one check, because reports may wait unread after it.
+      if (++silentChecks >= CHECKS && silent > aliveTimeout) {
         ended(StreamEnd.timedOut("no answer for " + TimeUnit.NANOSECONDS.toMillis(silent) + " ms"));
       }
     }

@@ -4,6 +4,7 @@ import io.raftlessons.runtime.StreamLayer.Incoming;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,10 @@ final class PeerService {
    */
   private static final int MAX_STREAMS = 256;
 
-  /** A copy that has not tried to connect for this time is no longer reported. */
+  /**
+   * A copy that has not tried to connect for this time is no longer reported. The time is fixed,
+   * because it only affects the report.
+   */
   private static final long COPY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final TcpOptions options;
@@ -48,12 +53,18 @@ final class PeerService {
   private final Consumer<Envelope> receiver;
   private final BiConsumer<String, String> learned;
   private final long process;
-  private final Function<String, Optional<PeerProcess>> peers;
+  private final Function<StreamHeader, Optional<PeerProcess>> peers;
 
   /**
    * The last refused copy of each peer. Only ids of peers are recorded, so the map stays bounded.
    */
   private final Map<String, Copy> copies = new ConcurrentSkipListMap<>();
+
+  /**
+   * When each process was first refused because another one seemed to answer for its id, by process
+   * number, in nanoseconds of {@link System#nanoTime}. Holds the newest {@link #MAX_STREAMS}.
+   */
+  private final Map<Long, Long> firstRefused = new LinkedHashMap<>();
 
   /** The open streams, by lane and sender. */
   private final Map<String, Stream> streams = new TreeMap<>();
@@ -85,16 +96,18 @@ final class PeerService {
    *     earlier version
    * @param latest the number of the process that answered last, even if it only refused a stream; 0
    *     if none has
+   * @param heardAt when the process {@code number} last reported that it is alive, in nanoseconds
+   *     of {@link System#nanoTime}
    */
-  record PeerProcess(Address address, long number, long latest) {}
+  record PeerProcess(Address address, long number, long latest, long heardAt) {}
 
   /**
    * @param optionsName the class that users change to change the options
    * @param process the number of this process
    * @param receiver receives each message, on the receiving thread
    * @param learned receives the id and the advertised address of each server that opens a stream
-   * @param peers returns which process answers at the address of a peer; empty if the address is
-   *     unknown
+   * @param peers returns which process answers at the address of a stream's sender; empty if the
+   *     sender may be anywhere
    */
   PeerService(
       TcpOptions options,
@@ -102,7 +115,7 @@ final class PeerService {
       long process,
       Consumer<Envelope> receiver,
       BiConsumer<String, String> learned,
-      Function<String, Optional<PeerProcess>> peers) {
+      Function<StreamHeader, Optional<PeerProcess>> peers) {
     this.options = options;
     this.optionsName = optionsName;
     this.process = process;
@@ -129,6 +142,17 @@ final class PeerService {
       if (why != null) {
         streams.remove(stream.key, stream);
         stream.call.close(StreamEnd.refused(why), 0);
+      }
+    }
+  }
+
+  /** Closes the streams of a peer that were opened from a replaced address. */
+  void closeStreams(String id, Predicate<Address> isReplaced) {
+    for (Stream stream : new ArrayList<>(streams.values())) {
+      if (stream.from.equals(id) && isReplaced.test(stream.address)) {
+        streams.remove(stream.key, stream);
+        String why = "server " + id + " is no longer expected at " + stream.address;
+        stream.call.close(StreamEnd.unavailable(why), 0);
       }
     }
   }
@@ -169,7 +193,7 @@ final class PeerService {
       return null;
     }
     String from = hello.from();
-    Optional<PeerProcess> peer = peers.apply(from).filter(known -> !mayBe(known, hello));
+    Optional<PeerProcess> peer = peers.apply(hello).filter(known -> !mayBe(known, hello));
     if (peer.isPresent()) {
       refuseCopy(call, hello, peer.get());
       return null;
@@ -179,7 +203,7 @@ final class PeerService {
       refuse(call, StreamEnd.overLimit("too many streams"));
       return null;
     }
-    Stream stream = new Stream(key, from, hello.content(), call);
+    Stream stream = new Stream(key, hello, call);
     Stream old = streams.put(key, stream);
     if (old != null) {
       old.call.close(StreamEnd.replaced("a newer stream of " + from + " took its place"), 0);
@@ -257,6 +281,11 @@ final class PeerService {
           process);
       return;
     }
+    if (!ranTogether(hello.process(), original)) {
+      String why = "the connection to an earlier process of server " + from + " has not ended yet";
+      refuse(call, StreamEnd.unavailable(why), process);
+      return;
+    }
     Copy before = copies.put(from, new Copy(hello.address(), System.nanoTime()));
     if (before == null || !before.isRecent() || !before.address().equals(hello.address())) {
       LOG.warn(
@@ -280,6 +309,19 @@ final class PeerService {
                 + ", stop it"));
   }
 
+  /**
+   * Returns whether the original was still alive after a second process had appeared. Until then,
+   * the second process may be the restarted peer, whose old connection was lost without a reset.
+   */
+  private boolean ranTogether(long second, PeerProcess original) {
+    long appeared = firstRefused.computeIfAbsent(second, number -> System.nanoTime());
+    if (firstRefused.size() > MAX_STREAMS) {
+      firstRefused.remove(firstRefused.keySet().iterator().next());
+    }
+    // The last report of a dead process may still be on its way when its successor appears.
+    return original.heardAt() - appeared > options.aliveInterval().toNanos();
+  }
+
   void refuse(Incoming call, StreamEnd end) {
     refuse(call, end, 0);
   }
@@ -294,13 +336,15 @@ final class PeerService {
   final class Stream {
     private final String key;
     private final String from;
+    private final Address address;
     private final long version;
     private final Incoming call;
 
-    private Stream(String key, String from, long version, Incoming call) {
+    private Stream(String key, StreamHeader hello, Incoming call) {
       this.key = key;
-      this.from = from;
-      this.version = version;
+      from = hello.from();
+      address = Address.parse(hello.address());
+      version = hello.content();
       this.call = call;
     }
 

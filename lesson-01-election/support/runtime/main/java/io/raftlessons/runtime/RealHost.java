@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RealHost implements Host, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RealHost.class);
+
+  /** How long a close waits for the callbacks. A callback that takes longer is not interrupted. */
   private static final long CLOSE_WAIT_SECONDS = 2;
 
   private final String name;

@@ -2,6 +2,7 @@ package io.raftlessons.runtime;
 
 import io.raftlessons.wire.Frame;
 import java.io.IOException;
+import java.net.InetAddress;
 
 /**
  * The part of a {@link NetworkTransport} that differs between gRPC and plain sockets: it opens and
@@ -10,8 +11,12 @@ import java.io.IOException;
 interface StreamLayer {
   /** The sending end of a stream. Only the network thread uses it. */
   interface Outgoing {
-    /** Begins to connect, and returns at once. */
-    void open(Address target, StreamHeader hello, Listener listener);
+    /**
+     * Begins to connect, and returns at once.
+     *
+     * @param host one of the IP addresses of the target's host
+     */
+    void open(Address target, InetAddress host, StreamHeader hello, Listener listener);
 
     /** Returns whether the frames so far have left, so that another one may be sent. */
     boolean isReady();

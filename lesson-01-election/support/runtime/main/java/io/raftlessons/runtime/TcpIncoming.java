@@ -26,6 +26,9 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
   /** Whether the stream has ended, and the connection waits until the sender has read why. */
   private boolean closing;
 
+  /** Whether the sender had been silent for {@code aliveTimeout} at the last check. */
+  private boolean wasSilent;
+
   TcpIncoming(
       TcpListener listener,
       TcpOptions options,
@@ -87,9 +90,12 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
     if (socket.isReady()) {
       socket.send(TcpAnswer.getDefaultInstance());
     }
-    if (socket.silentNanos() > options.aliveInterval().plus(options.aliveTimeout()).toNanos()) {
+    // After a pause of this process, unread bytes may wait. So one late check proves nothing.
+    boolean silent = socket.silentNanos() > options.aliveTimeout().toNanos();
+    if (silent && wasSilent) {
       disconnect();
     }
+    wasSilent = silent;
   }
 
   /** Leaves the connection open for a moment, because a close could destroy the unread answer. */

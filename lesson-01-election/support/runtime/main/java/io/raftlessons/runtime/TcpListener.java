@@ -28,6 +28,7 @@ final class TcpListener {
    */
   static final int MAX_WITHOUT_STREAM = 128;
 
+  /** The pause after a failed accept. It is fixed, because the client waits in the backlog. */
   private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final TcpOptions options;
@@ -64,7 +65,7 @@ final class TcpListener {
       server.close();
       throw new IOException(
           "cannot listen on "
-              + options.bindHost()
+              + Address.withBrackets(options.bindHost())
               + ":"
               + options.bindPort()
               + ": "

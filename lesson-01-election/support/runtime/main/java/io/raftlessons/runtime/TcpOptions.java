@@ -3,7 +3,7 @@ package io.raftlessons.runtime;
 import java.time.Duration;
 
 /**
- * The settings of a {@link TcpTransport}. Immutable.
+ * The settings of a {@link TcpTransport}. A {@link GrpcTransport} uses them too. Immutable.
  *
  * @param localId this server's id: 1 to 128 characters
  * @param clusterFingerprint a number that is the same on all servers of the cluster
@@ -20,7 +20,7 @@ import java.time.Duration;
  * @param maxBackoff the longest wait between two connection attempts
  * @param aliveInterval how often the receiver of a stream reports that it is alive
  * @param aliveTimeout how long the sender waits for such a report before it closes the connection;
- *     more than {@code aliveInterval}
+ *     more than {@code aliveInterval}. It also limits the time to connect to one address
  * @param learnedPeers how many peers are remembered only by the address that they advertised
  */
 public record TcpOptions(
@@ -42,10 +42,10 @@ public record TcpOptions(
     StreamHeader.checkId(localId);
     if (advertisedAddress.isEmpty()) {
       check(
-          !bindHost.equals("0.0.0.0") && !bindHost.equals("::"),
+          !Address.isWildcard(bindHost),
           "advertisedAddress must be set if bindHost means all addresses (0.0.0.0 or ::)");
     } else {
-      Address.parse(advertisedAddress);
+      checkAdvertised(advertisedAddress);
     }
     check(bindPort >= 0 && bindPort <= 65535, "bindPort must be between 0 and 65535");
     check(
@@ -71,6 +71,14 @@ public record TcpOptions(
     return Math.max(maxMessageBytes, EnvelopeQueue.FRAME_BYTES) + EnvelopeQueue.ENVELOPE_OVERHEAD;
   }
 
+  private static void checkAdvertised(String address) {
+    check(
+        !Address.isWildcard(Address.parse(address).host()),
+        "advertisedAddress is "
+            + address
+            + ", which means all addresses. Set the one at which other servers reach this server");
+  }
+
   private static void check(boolean holds, String what) {
     if (!holds) {
       throw new IllegalArgumentException(what);
@@ -79,6 +87,9 @@ public record TcpOptions(
 
   /** Collects settings, beginning with the defaults. Not thread-safe. */
   public static final class Builder {
+    /** A handshake with TLS takes about this many round trips. */
+    private static final int HANDSHAKE_ROUND_TRIPS = 4;
+
     private final String localId;
     private final long clusterFingerprint;
     private String bindHost = "127.0.0.1";
@@ -87,6 +98,8 @@ public record TcpOptions(
     private int maxMessageBytes = 4 << 20;
     private int queueMessages = 4096;
     private long queueBytes = 16 << 20;
+
+    // A backoff is a pause, not a limit: a slow peer loses nothing if the backoff is short.
     private Duration minBackoff = Duration.ofMillis(50);
     private Duration maxBackoff = Duration.ofSeconds(1);
     private Duration aliveInterval = Duration.ofSeconds(1);
@@ -129,6 +142,18 @@ public record TcpOptions(
     public Builder alive(Duration interval, Duration timeout) {
       aliveInterval = interval;
       aliveTimeout = timeout;
+      return this;
+    }
+
+    /**
+     * Raises {@code aliveTimeout} if it is too short for a group with this election timeout. Such a
+     * group expects that a round trip may take nearly that long.
+     */
+    public Builder allowFor(Duration electionTimeout) {
+      Duration handshake = electionTimeout.multipliedBy(HANDSHAKE_ROUND_TRIPS);
+      if (handshake.compareTo(aliveTimeout) > 0) {
+        aliveTimeout = handshake;
+      }
       return this;
     }
 

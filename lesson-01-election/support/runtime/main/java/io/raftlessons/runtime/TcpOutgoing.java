@@ -8,39 +8,36 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The sending end of a stream over a plain socket. */
 final class TcpOutgoing implements StreamLayer.Outgoing {
   private final SelectorThread thread;
-  private final HostResolver resolver;
 
-  /** The connection; null until the name of the host is resolved. */
+  /** The connection; null before {@link #open}, or if no socket could be created. */
   private @Nullable FramedSocket socket;
 
-  private boolean closed;
-
-  TcpOutgoing(SelectorThread thread, HostResolver resolver) {
+  TcpOutgoing(SelectorThread thread) {
     this.thread = thread;
-    this.resolver = resolver;
   }
 
   @Override
-  public void open(Address target, StreamHeader hello, StreamLayer.Listener listener) {
-    var unused =
-        resolver
-            .resolve(target.host())
-            .whenCompleteAsync(
-                (hosts, failure) -> {
-                  if (failure != null) {
-                    listener.ended(StreamEnd.unavailable("cannot resolve the host: " + failure));
-                  } else if (!closed) {
-                    new Attempt(List.of(hosts), target.port(), hello, listener).connect();
-                  }
-                },
-                thread::post);
+  public void open(
+      Address target, InetAddress host, StreamHeader hello, StreamLayer.Listener listener) {
+    SocketChannel channel = null;
+    try {
+      channel = SocketChannel.open();
+      channel.configureBlocking(false);
+      channel.connect(new InetSocketAddress(host, target.port()));
+      socket = new FramedSocket(thread, channel, new Answers(listener));
+      socket.send(message(hello));
+    } catch (IOException | RuntimeException e) {
+      if (channel != null) {
+        SelectorThread.close(channel);
+      }
+      listener.ended(StreamEnd.unavailable(e.toString()));
+    }
   }
 
   static TcpHello message(StreamHeader hello) {
@@ -69,48 +66,23 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
 
   @Override
   public void close(String why) {
-    closed = true;
     if (socket != null) {
       socket.close();
     }
   }
 
-  /** Connects to the first of some addresses, and passes the events to the stream's listener. */
-  private final class Attempt implements FramedSocket.Handler {
-    private final List<InetAddress> hosts;
-    private final int port;
-    private final StreamHeader hello;
+  /** Passes the events of the socket to the listener of the stream. */
+  private final class Answers implements FramedSocket.Handler {
     private final StreamLayer.Listener listener;
-    private boolean answered;
 
-    Attempt(List<InetAddress> hosts, int port, StreamHeader hello, StreamLayer.Listener listener) {
-      this.hosts = hosts;
-      this.port = port;
-      this.hello = hello;
+    Answers(StreamLayer.Listener listener) {
       this.listener = listener;
-    }
-
-    void connect() {
-      SocketChannel channel = null;
-      try {
-        channel = SocketChannel.open();
-        channel.configureBlocking(false);
-        channel.connect(new InetSocketAddress(hosts.get(0), port));
-        socket = new FramedSocket(thread, channel, this);
-        socket.send(message(hello));
-      } catch (IOException | RuntimeException e) {
-        if (channel != null) {
-          SelectorThread.close(channel);
-        }
-        failed(StreamEnd.unavailable(e.toString()));
-      }
     }
 
     @Override
     public void received(byte[] bytes, int offset, int length)
         throws InvalidProtocolBufferException {
       TcpAnswer answer = TcpAnswer.parser().parseFrom(bytes, offset, length);
-      answered = true;
       if (answer.getProcess() != 0) {
         listener.identified(answer.getProcess(), answer.getContent());
       }
@@ -131,12 +103,7 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
 
     @Override
     public void failed(StreamEnd end) {
-      if (answered || end.isRefusal() || hosts.size() == 1) {
-        listener.ended(end);
-      } else {
-        // A name often has an IPv4 and an IPv6 address, and the peer listens on only one of them.
-        new Attempt(hosts.subList(1, hosts.size()), port, hello, listener).connect();
-      }
+      listener.ended(end);
     }
   }
 }

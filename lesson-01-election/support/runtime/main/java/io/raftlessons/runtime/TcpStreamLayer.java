@@ -13,15 +13,13 @@ final class TcpStreamLayer implements StreamLayer {
 
   private final TcpOptions options;
   private final SelectorThread thread;
-  private final HostResolver resolver;
 
   /** The port that peers connect to; null before the start. */
   private volatile @Nullable TcpListener listener;
 
-  TcpStreamLayer(TcpOptions options, SelectorThread thread, HostResolver.Lookup lookup) {
+  TcpStreamLayer(TcpOptions options, SelectorThread thread) {
     this.options = options;
     this.thread = thread;
-    resolver = new HostResolver("resolver-" + options.localId(), lookup);
   }
 
   @Override
@@ -44,7 +42,7 @@ final class TcpStreamLayer implements StreamLayer {
 
   @Override
   public Outgoing newStream() {
-    return new TcpOutgoing(thread, resolver);
+    return new TcpOutgoing(thread);
   }
 
   @Override

@@ -18,6 +18,7 @@ public final class TcpTransport extends NetworkTransport {
   TcpTransport(TcpOptions options, HostResolver.Lookup lookup) {
     super(
         options,
-        (name, died) -> new TcpStreamLayer(options, new SelectorThread(name, died), lookup));
+        lookup,
+        (name, died) -> new TcpStreamLayer(options, new SelectorThread(name, died)));
   }
 }

@@ -26,6 +26,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   /** How many cancelled timers are kept before they are removed from the queue. */
   private static final int CANCELLED_KEPT = 64;
 
+  /** How long a close waits for the last task. A task that takes longer still runs to its end. */
   private static final long CLOSE_WAIT_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
   /** How the thread waits for its next task. While it waits, events of sockets may arrive. */

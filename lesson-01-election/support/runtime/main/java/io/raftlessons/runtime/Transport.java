@@ -4,6 +4,9 @@ import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -46,6 +49,17 @@ public interface Transport extends AutoCloseable {
    * transport that finds its peers in another way ignores the call.
    */
   default void members(Configuration latest) {}
+
+  /**
+   * Sets a function that tells, on any thread, whether this server is the leader. Only a leader
+   * knows that the addresses in its configuration are the newest ones.
+   */
+  default void leadership(BooleanSupplier isLeader) {}
+
+  /** Returns the peers to which no connection can be made, each with its address and the cause. */
+  default SortedMap<String, String> unreachable() {
+    return new TreeMap<>();
+  }
 
   /**
    * Sets a listener that is called if this transport can never send or receive again although it

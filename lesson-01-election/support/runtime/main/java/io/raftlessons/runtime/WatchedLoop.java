@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 final class WatchedLoop implements EventLoop {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedLoop.class);
   private static final long CHECK_MILLIS = 100;
+
+  /** A task that takes longer is logged. The time is fixed, because nothing else depends on it. */
   private static final long LIMIT_MILLIS = 200;
 
   private final EventLoop loop;

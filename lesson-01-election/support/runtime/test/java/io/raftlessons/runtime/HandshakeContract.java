@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,8 +193,8 @@ abstract class HandshakeContract extends NetworkFixture {
   /** If both processes were accepted, each would replace the other's stream again and again. */
   @Test
   void secondProcessWithTheIdOfAPeerIsRefusedWhileThePeerAnswers() {
-    NetworkTransport a = start("a");
-    NetworkTransport b = start("b");
+    NetworkTransport a = start(options("a").alive(Duration.ofMillis(50), SOON));
+    NetworkTransport b = start(options("b").alive(Duration.ofMillis(300), SOON));
     List<Envelope> received = collect(b);
     connect(a, "b", b);
     connect(b, "a", a);
@@ -211,6 +212,57 @@ abstract class HandshakeContract extends NetworkFixture {
     a.send(message("a", "b", 2));
     await().atMost(SOON).until(() -> !received.isEmpty());
     assertThat(received).containsExactly(message("a", "b", 2));
+  }
+
+  @Test
+  void peerThatRestartsWhileItsOldConnectionSeemsOpenIsNotCalledACopy() {
+    NetworkTransport a = start("a");
+    NetworkTransport b = start(options("b").alive(SOON, SOON.multipliedBy(2)));
+    connect(b, "a", a);
+    // A blocked thread neither reports nor closes its sockets, like a machine without power.
+    CompletableFuture<Boolean> power = new CompletableFuture<>();
+    NetworkLoop loop = a.loop("raft").orElseThrow();
+    loop.execute(power::join);
+    try {
+      NetworkTransport restarted = start(options("a").advertisedAddress(a.advertisedAddress()));
+      restarted.addPeer("b", b.advertisedAddress());
+
+      await().atMost(SOON).until(() -> stat(b, "refused") > 2);
+      assertThat(b.copies()).isEmpty();
+      assertThat(restarted.refusals()).isEmpty();
+      assertThat(warnings()).isEmpty();
+    } finally {
+      power.complete(true);
+      loop.close();
+    }
+  }
+
+  @Test
+  void peerThatWasNeverReachedIsLoggedOnce() {
+    NetworkTransport gone = start("b");
+    String address = gone.advertisedAddress();
+    gone.close();
+    NetworkTransport a = start("a");
+    Logger links = loggers.get(0);
+    Level before = links.getLevel();
+    links.setLevel(Level.DEBUG);
+    try {
+      a.addPeer("b", address);
+      await().atMost(SOON).until(() -> linesWith("cannot reach b at " + address).size() > 2);
+    } finally {
+      links.setLevel(before);
+    }
+    assertThat(linesWith("cannot reach b at " + address))
+        .filteredOn(line -> line.getLevel() != Level.DEBUG)
+        .singleElement()
+        .asString()
+        .contains("Connection refused");
+  }
+
+  private List<ILoggingEvent> linesWith(String text) {
+    return List.copyOf(log.list).stream()
+        .filter(line -> line.getFormattedMessage().contains(text))
+        .toList();
   }
 
   /**

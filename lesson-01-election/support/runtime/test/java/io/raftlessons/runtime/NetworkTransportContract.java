@@ -22,8 +22,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** What both transports promise about messages, queues and addresses. */
@@ -305,8 +309,12 @@ abstract class NetworkTransportContract extends NetworkFixture {
   }
 
   private static Configuration at(String id, NetworkTransport peer) {
+    return at(id, peer.advertisedAddress());
+  }
+
+  private static Configuration at(String id, String address) {
     return Configuration.newBuilder()
-        .addServers(Server.newBuilder().setId(id).setAddress(peer.advertisedAddress()))
+        .addServers(Server.newBuilder().setId(id).setAddress(address))
         .build();
   }
 
@@ -364,6 +372,144 @@ abstract class NetworkTransportContract extends NetworkFixture {
     await().atMost(SOON).until(() -> stat(a, "learned") == 1);
     a.addPeer("b", unused);
     sendUntilReceived(a, message("a", "b", 1), collect(b));
+  }
+
+  /** Connects a and b in both directions, with the address of b from a's configuration. */
+  private static void exchangeMessages(NetworkTransport a, NetworkTransport b) {
+    a.members(at("b", b));
+    connect(b, "a", a);
+    sendUntilReceived(a, message("a", "b", 1), collect(b));
+  }
+
+  private String unusedAddress() {
+    try (NetworkTransport gone = start("gone")) {
+      return gone.advertisedAddress();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void machineAtTheNewAddressReplacesTheRunningOldOne(boolean leads, boolean removedFirst) {
+    NetworkTransport a = start("a");
+    a.leadership(() -> leads);
+    List<Envelope> atA = collect(a);
+    NetworkTransport old = start("b");
+    exchangeMessages(a, old);
+    NetworkTransport fresh = start("b");
+
+    if (removedFirst) {
+      a.members(Configuration.getDefaultInstance());
+    }
+    a.members(at("b", fresh));
+
+    connect(fresh, "a", a);
+    sendUntilReceived(a, message("a", "b", 2), collect(fresh));
+    sendUntilReceived(fresh, message("b", "a", 3), atA);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leaderDoesNotUseTheOldAddressWhileTheNewOneIsDown(boolean added) {
+    NetworkTransport a = start("a");
+    a.leadership(() -> true);
+    NetworkTransport old = start("b");
+    exchangeMessages(a, old);
+    String down = unusedAddress();
+
+    if (added) {
+      a.addPeer("b", down);
+    } else {
+      a.members(at("b", down));
+    }
+
+    assertCutOff(a, old);
+    assertThat(a.unreachable()).containsOnlyKeys("b");
+  }
+
+  /** Asserts that no message passes between a and the old b, while b reconnects three times. */
+  private static void assertCutOff(NetworkTransport a, NetworkTransport old) {
+    List<Envelope> atOld = collect(old);
+    List<Envelope> atA = collect(a);
+    long refused = stat(a, "refused");
+    await()
+        .atMost(SOON)
+        .until(
+            () -> {
+              a.send(message("a", "b", 9));
+              if (stat(a, "refused") > refused) {
+                old.send(message("b", "a", 9));
+              }
+              return stat(a, "refused") > refused + 3 && !a.unreachable().isEmpty();
+            });
+    assertThat(atOld).doesNotContain(message("a", "b", 9));
+    assertThat(atA).isEmpty();
+  }
+
+  /** The leader may have moved back to an address that the follower's log has replaced. */
+  @Test
+  void followerAnswersAtAReplacedAddressUntilItLeads() {
+    NetworkTransport a = start("a");
+    AtomicBoolean leads = new AtomicBoolean();
+    a.leadership(leads::get);
+    NetworkTransport b = start("b");
+    exchangeMessages(a, b);
+
+    a.members(at("b", unusedAddress()));
+    sendUntilReceived(a, message("a", "b", 2), collect(b));
+
+    leads.set(true);
+    assertCutOff(a, b);
+  }
+
+  @Test
+  @Tag("slow")
+  void connectionToARemovedMemberEndsButRepliesStillReachIt() {
+    NetworkTransport a = start(options("a").alive(Duration.ofMillis(50), Duration.ofSeconds(1)));
+    NetworkTransport b = start(options("b").alive(Duration.ofMillis(50), SOON));
+    exchangeMessages(a, b);
+
+    a.members(Configuration.getDefaultInstance());
+
+    await().atMost(SOON).until(() -> stat(a, "peer.b.connected") == 0);
+    sendUntilReceived(a, message("a", "b", 2), collect(b));
+  }
+
+  @Test
+  void unreachablePeerIsReportedWithTheCauseUntilItAnswers() {
+    NetworkTransport a = start("a");
+    String address = unusedAddress();
+    a.addPeer("b", address);
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () -> assertThat(a.unreachable().get("b")).contains(address, "Connection refused"));
+
+    start(options("b").bind("127.0.0.1", Address.parse(address).port()));
+    await().atMost(SOON).until(() -> a.unreachable().isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void pauseOfTheNetworkThreadDoesNotEndItsConnections() {
+    Duration timeout = Duration.ofMillis(400);
+    NetworkTransport a = start(options("a").alive(Duration.ofMillis(50), timeout));
+    NetworkTransport b = start(options("b").alive(Duration.ofMillis(50), SOON));
+    connect(a, "b", b);
+    NetworkLoop loop = a.loop("raft").orElseThrow();
+    long connects = stat(a, "peer.b.connects");
+    AtomicBoolean over = new AtomicBoolean();
+
+    loop.execute(
+        () -> {
+          long end = loop.now() + timeout.toNanos() * 3 / 2;
+          await().until(() -> loop.now() > end);
+          over.set(true);
+        });
+
+    await().atMost(SOON).untilTrue(over);
+    loop.close();
+    sendUntilReceived(a, message("a", "b", 1), collect(b));
+    assertThat(stat(a, "peer.b.connects")).isEqualTo(connects);
   }
 
   @Test

@@ -258,17 +258,6 @@ class TcpFaultsTest extends NetworkFixture {
   }
 
   @Test
-  void peerIsReachedAtTheSecondAddressOfItsName() throws IOException {
-    NetworkTransport b = start("b");
-    InetAddress[] both = {InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.1")};
-    try (TcpTransport a = new TcpTransport(options("a").build().tcp(), host -> both)) {
-      a.start();
-      a.addPeer("b", "both.test:" + b.port());
-      await().atMost(Duration.ofSeconds(10)).until(() -> stat(a, "peer.b.connected") == 1);
-    }
-  }
-
-  @Test
   void portIsFreeAfterTheCloseAlthoughALoopStillUsesTheThread() {
     NetworkTransport b = start("b");
     NetworkLoop loop = b.loop("raft").orElseThrow();

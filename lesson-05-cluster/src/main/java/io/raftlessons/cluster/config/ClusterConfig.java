@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.config;
 
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.runtime.Address;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -9,11 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** The checked values of all settings. Immutable. Created by {@link ConfigLoader}. */
 public final class ClusterConfig {
+  /** Finds an address in a list. The brackets of a JSON list do not belong to an IPv6 address. */
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(?:\\[[0-9A-Fa-f:.]++]|[A-Za-z0-9._-]++):[0-9]++");
+
   private final Map<String, String> values;
   private final List<String> warnings;
 
@@ -73,8 +80,11 @@ public final class ClusterConfig {
 
   /** Returns the addresses of other nodes at which a node looks for its cluster; may be empty. */
   public List<String> metadataAddresses() {
-    String plain = get(Settings.METADATA_ADDRESSES).replaceAll("http://|[\\[\\]\"/\\s]", "");
-    return plain.isEmpty() ? List.of() : List.of(plain.split(","));
+    return HOST_AND_PORT
+        .matcher(get(Settings.METADATA_ADDRESSES))
+        .results()
+        .map(MatchResult::group)
+        .toList();
   }
 
   /** Returns the URLs of the admin ports that commands use, without a slash at the end. */
@@ -127,7 +137,7 @@ public final class ClusterConfig {
   /** Returns the address at which others reach a node's listener, as {@code host:port}. */
   public String advertised(int node, Listener listener) {
     String host = get(Settings.ADVERTISED_ADDRESS);
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port(node, listener);
+    return Address.withBrackets(host) + ":" + port(node, listener);
   }
 
   /** Returns where in S3 snapshots are uploaded to; empty if they stay on the nodes. */
@@ -248,7 +258,7 @@ public final class ClusterConfig {
 
   private void checkAdvertisedAddress() {
     String address = get(Settings.ADVERTISED_ADDRESS);
-    if (address.equals("0.0.0.0") || address.equals("::")) {
+    if (Address.isWildcard(address)) {
       throw new ConfigException(
           "%s is %s, which is no address to connect to; set it to an address of this machine"
               .formatted(Settings.ADVERTISED_ADDRESS.name(), address));

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.config;
 
+import io.raftlessons.runtime.Address;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -44,8 +45,13 @@ public final class Settings {
   private static final ValueType<Boolean> SWITCH =
       ValueType.text("true|false", "true or false", Boolean::valueOf).inAnyCase();
 
+  private static final String IPV6_IN_BRACKETS = "\\[[0-9A-Fa-f]{0,4}:[0-9A-Fa-f:.]{1,44}]";
+
   private static final ValueType<String> ADDRESS =
-      ValueType.text("[A-Za-z0-9.:_-]{1,255}", "a host name or an IP address");
+      ValueType.text(
+          "[A-Za-z0-9.:_-]{1,255}|" + IPV6_IN_BRACKETS,
+          "a host name or an IP address",
+          Address::withoutBrackets);
 
   private static final ValueType<Optional<String>> TOKEN =
       ValueType.text(
@@ -54,7 +60,8 @@ public final class Settings {
           token -> Optional.of(token).filter(text -> !text.isEmpty()));
 
   /** A host with a port, also in the form of a URL. */
-  private static final String HOST_PORT = "\"?(?:http://)?[A-Za-z0-9._-]{1,253}:[0-9]{1,5}/?\"?";
+  private static final String HOST_PORT =
+      "\"?(?:http://)?(?:[A-Za-z0-9._-]{1,253}|" + IPV6_IN_BRACKETS + "):[0-9]{1,5}/?\"?";
 
   private static final String URL = "https?://[A-Za-z0-9.:\\[\\]_-]{1,255}/?";
 

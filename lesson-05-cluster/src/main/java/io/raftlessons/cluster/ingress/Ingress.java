@@ -12,6 +12,7 @@ import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.machine.Limits;
+import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
@@ -196,7 +197,8 @@ public final class Ingress implements AutoCloseable {
     } catch (Exception e) {
       stop();
       throw new IllegalStateException(
-          "cannot listen on %s:%d: %s".formatted(options.host(), options.port(), e.getMessage()),
+          "cannot listen on %s:%d: %s"
+              .formatted(Address.withBrackets(options.host()), options.port(), e.getMessage()),
           e);
     }
   }

@@ -5,6 +5,7 @@ import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.CertificateAuthority;
 import io.raftlessons.cluster.security.CertificateDirectory;
+import io.raftlessons.runtime.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class CertsCommand extends BaseCommand {
 
   private static final Pattern HOST =
       Pattern.compile(
-          "(?:(node-[1-9])=)?((?:\\*\\.)?[A-Za-z0-9][A-Za-z0-9._-]{0,252}|[0-9a-fA-F:.]{2,45})");
+          "(?:(node-[1-9])=)?((?:\\*\\.)?[A-Za-z0-9][A-Za-z0-9._-]{0,252}|[0-9a-fA-F:.]{2,45}|\\[[0-9a-fA-F:.]{2,45}])");
 
   @Command(
       description = {
@@ -119,7 +120,8 @@ final class CertsCommand extends BaseCommand {
   /** Returns a match whose groups are the node, which may be null, and its host. */
   private static Matcher parse(String host) {
     Matcher parsed = HOST.matcher(host);
-    if (!parsed.matches() || !CertificateAuthority.isHost(parsed.group(2))) {
+    if (!parsed.matches()
+        || !CertificateAuthority.isHost(Address.withoutBrackets(parsed.group(2)))) {
       throw new CommandException(
           "--host=%s: use a host name or an IP address, such as node-1=raft-1.example.org"
               .formatted(host));
@@ -134,7 +136,7 @@ final class CertsCommand extends BaseCommand {
     names.addAll(LOCAL);
     for (Matcher host : hosts) {
       if (host.group(1) == null || host.group(1).equals(node)) {
-        names.add(host.group(2));
+        names.add(Address.withoutBrackets(host.group(2)));
       }
     }
     return List.copyOf(names);

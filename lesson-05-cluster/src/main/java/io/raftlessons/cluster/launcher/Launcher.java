@@ -14,6 +14,7 @@ import io.raftlessons.cluster.node.FirstMembers;
 import io.raftlessons.cluster.node.NodeMain;
 import io.raftlessons.cluster.node.StoppedNode;
 import io.raftlessons.cluster.s3.EmbeddedS3;
+import io.raftlessons.runtime.Address;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -400,8 +401,7 @@ final class Launcher implements AutoCloseable {
   /** Returns the URL at which this machine reaches the admin port of a node. */
   private URI admin(int node) {
     String bound = config.bindAddress();
-    boolean any = bound.equals("0.0.0.0") || bound.equals("::");
-    String host = any ? "127.0.0.1" : bound.contains(":") ? "[" + bound + "]" : bound;
+    String host = Address.isWildcard(bound) ? "127.0.0.1" : Address.withBrackets(bound);
     String scheme = config.tls().isPresent() ? "https://" : "http://";
     return URI.create(scheme + host + ":" + config.port(node, Listener.ADMIN));
   }

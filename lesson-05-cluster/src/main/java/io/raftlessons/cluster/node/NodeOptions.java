@@ -105,6 +105,7 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         GrpcOptions.builder(name(), fingerprint)
             .bind(config.bindAddress(), config.port(number, Listener.NODE))
             .advertisedAddress(config.advertised(number, Listener.NODE))
+            .allowFor(config.get(Settings.ELECTION_TIMEOUT))
             .service(operators);
     tls.ifPresent(own -> options.tls(own.peers()));
     return options.build();

@@ -84,10 +84,8 @@ public class NodeCalls implements AutoCloseable {
 
   private ManagedChannel connect(String address) {
     Address at = Address.parse(address);
-    String host = at.host();
-    String plain = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(plain, at.port())
+        NettyChannelBuilder.forAddress(Address.withoutBrackets(at.host()), at.port())
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(PING_ANSWER_SECONDS, TimeUnit.SECONDS)

@@ -8,8 +8,10 @@ import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -129,6 +131,16 @@ public final class SharedTransport implements Transport {
   @Override
   public void members(Configuration latest) {
     members.accept(latest);
+  }
+
+  @Override
+  public void leadership(BooleanSupplier isLeader) {
+    transport.leadership(isLeader);
+  }
+
+  @Override
+  public SortedMap<String, String> unreachable() {
+    return transport.unreachable();
   }
 
   @Override

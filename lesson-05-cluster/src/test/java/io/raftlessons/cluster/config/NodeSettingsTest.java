@@ -42,6 +42,34 @@ class NodeSettingsTest {
     assertThat(load().metadataAddresses()).containsExactly("raft-1:5122", "raft-2:25122");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[::1]:5122,[fd00::2]:5122",
+        "[[::1]:5122, [fd00::2]:5122]",
+        "[\"http://[::1]:5122\", \"http://[fd00::2]:5122/\"]"
+      })
+  void metadataAddressesMayBeIpv6Addresses(String text) {
+    environment.put("RAFT_METADATA_CLIENT__ADDRESSES", text);
+    assertThat(load().metadataAddresses()).containsExactly("[::1]:5122", "[fd00::2]:5122");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"::1", "[::1]"})
+  void ipv6HostMayHaveBrackets(String host) {
+    environment.put("RAFT_BIND_ADDRESS", host);
+    environment.put("RAFT_ADVERTISED_ADDRESS", host);
+    assertThat(load().bindAddress()).isEqualTo("::1");
+    assertThat(load().advertised(1, Settings.Listener.NODE)).isEqualTo("[::1]:5122");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[::]", "::0"})
+  void allIpv6AddressesCannotBeAdvertised(String host) {
+    environment.put("RAFT_ADVERTISED_ADDRESS", host);
+    assertThatThrownBy(this::load).hasMessageContaining("no address to connect to");
+  }
+
   @Test
   void metadataAddressWithoutPortIsRefused() {
     environment.put("RAFT_METADATA_CLIENT__ADDRESSES", "raft-1");
