@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.eclipse.jetty.client.AsyncRequestContent;
 import org.eclipse.jetty.client.Connection;
@@ -54,6 +55,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private static final String PROTOCOL = "application/vnd.restate.invocation.v6";
   private static final int MAX_THREADS = 8;
   private static final int MAX_QUEUED = 10_000;
+
+  /** The time to connect to a service. Services are not members, so no setting of Raft fits. */
   private static final long CONNECT_MILLIS = 5_000;
 
   /** What a service may send before this node has read it. There may be a thousand connections. */
@@ -62,6 +65,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   /** The size from which copying is worse than sending several small frames. */
   private static final int LONG_BYTES = 256 << 10;
 
+  /** The time between two pings, long enough for a service that is only busy. */
   private static final long PING_MILLIS = 40_000;
 
   /** The most connections to a service. The setting for the number of calls is the real limit. */
@@ -76,10 +80,11 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
   private final AtomicBoolean isStarting = new AtomicBoolean();
 
-  /** Jetty's client; null until a request or {@link #startSoon} has started it. */
-  private @Nullable HttpClient client;
+  /** The start of Jetty's client; null before a request or {@link #startSoon} has begun it. */
+  private final AtomicReference<@Nullable CompletableFuture<HttpClient>> starting =
+      new AtomicReference<>();
 
-  private boolean closed;
+  private volatile boolean closed;
 
   public JettyServiceClient() {
     this(PING_MILLIS);
@@ -111,18 +116,32 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     }
   }
 
-  private synchronized HttpClient started() {
-    if (closed) {
-      throw new IllegalStateException("the HTTP client for services is closed");
+  private HttpClient started() {
+    CompletableFuture<HttpClient> own = new CompletableFuture<>();
+    CompletableFuture<HttpClient> other = starting.compareAndExchange(null, own);
+    try {
+      // Checked after the exchange, so that close() sees every start that passes this check.
+      if (closed) {
+        throw new IllegalStateException("the HTTP client for services is closed");
+      }
+      own.complete(other == null ? start() : other.join());
+      return own.join();
+    } catch (RuntimeException | Error e) {
+      starting.compareAndSet(own, null); // The next request tries again.
+      own.completeExceptionally(e);
+      throw e;
     }
-    if (client == null) {
-      client = start();
-    }
-    return client;
+  }
+
+  /** Returns Jetty's client after a start that has begun; null if there is none or it failed. */
+  private @Nullable HttpClient awaitStart() {
+    CompletableFuture<HttpClient> start = starting.get();
+    return start == null ? null : start.exceptionally(reportedToItsCaller -> null).join();
   }
 
   /** Returns whether the client has started and is not closed. */
-  synchronized boolean isStarted() {
+  boolean isStarted() {
+    HttpClient client = awaitStart();
     return client != null && client.isRunning();
   }
 
@@ -289,8 +308,9 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   record Answer(int status, byte[] body, String server, boolean http11) {}
 
   @Override
-  public synchronized void close() throws IOException {
+  public void close() throws IOException {
     closed = true;
+    HttpClient client = awaitStart();
     if (client == null) {
       return;
     }
