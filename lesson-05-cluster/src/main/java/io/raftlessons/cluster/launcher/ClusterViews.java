@@ -10,6 +10,7 @@ import io.raftlessons.cluster.partition.PartitionStatus.Mode;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -99,6 +100,21 @@ final class ClusterViews {
             .allMatch(name -> knows(views.get(name), leader.get()))
         && leader.get().committedConfiguration().members().stream()
             .allMatch(member -> isAtAddress(config, nodes, member));
+  }
+
+  /** Returns whether no voter that answers leads two partitions more than another one. */
+  static boolean areSpread(Map<String, ClusterView> views) {
+    LongSummaryStatistics led =
+        voters(views.values()).stream()
+            .filter(views::containsKey)
+            .map(views::get)
+            .mapToLong(
+                view ->
+                    view.partitions().stream()
+                        .filter(partition -> partition.mode() == Mode.LEADER)
+                        .count())
+            .summaryStatistics();
+    return led.getSum() == partitions(views.values()).size() && led.getMax() - led.getMin() <= 1;
   }
 
   private static boolean knows(@Nullable ClusterView view, ClusterView leader) {

@@ -261,12 +261,27 @@ final class Launcher implements AutoCloseable {
       if (count.isPresent()) {
         addMembers(settled);
       }
+      awaitSpread();
       ready = true;
       classes.createLater();
     } catch (CommandException e) {
       stopAll(config.get(Settings.STOP_TIMEOUT));
       throw e;
     }
+  }
+
+  /**
+   * Waits until nodes that have started late have their partitions. A long closure postpones such a
+   * move, so the cluster counts as ready after twenty election timeouts in any case.
+   */
+  private void awaitSpread() {
+    long end = System.nanoTime() + 20 * config.get(Settings.ELECTION_TIMEOUT).toNanos();
+    await(
+        this::views,
+        views -> ClusterViews.areSpread(views) || System.nanoTime() > end,
+        nodes.values(),
+        "the partitions did not move to their home nodes in time. Set a longer "
+            + Settings.READY_TIMEOUT.flag());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.raftlessons.wire.ReadRecords;
 import io.raftlessons.wire.Records;
 import io.raftlessons.wire.Seal;
 import io.raftlessons.wire.SegmentMessage;
+import io.raftlessons.wire.Stored;
 import io.raftlessons.wire.TakeOver;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,6 +42,15 @@ public final class PartitionLog {
 
   /** After this number of election timeouts without an answer, the home node counts as down. */
   private static final int LONGEST_SILENCE = 3;
+
+  /**
+   * Number of election timeouts for which a restarted node leaves a partition to its home node. The
+   * wait is short, because clients wait too if the home node stays down.
+   */
+  private static final int RESTART_WAIT = 4;
+
+  /** Number of election timeouts after the start in which {@link #isStarting} can be true. */
+  private static final int LONGEST_START = 200;
 
   /** Receives what this node learns about the log. Called within a step. */
   public interface Listener {
@@ -126,6 +136,24 @@ public final class PartitionLog {
   /** When Raft has first answered; valid only if {@link #chainKnown}. */
   private long chainKnownAt;
 
+  /**
+   * Whether the cluster may be starting: this node has neither heard another leader nor handed the
+   * partition over. Always false if the settings have no wait for the home node.
+   */
+  private boolean isStarting;
+
+  /** Whether the last answer of the home node shows that it has nearly all committed records. */
+  private boolean homeKeepsUp;
+
+  /** The id of the last segment whose writer has asked this node to take over; "" if none has. */
+  private String handedOver = "";
+
+  /** Whether the current attempt has sealed a copy. */
+  private boolean hasSealed;
+
+  /** The version of the chain for which this node has given way to an attempt of the writer. */
+  private long gaveWay = -1;
+
   /** Whether this leader has asked for the chain in order to open another segment. */
   private boolean replacing;
 
@@ -135,7 +163,7 @@ public final class PartitionLog {
   /** When {@link #returningTo} has answered last. */
   private long homeAnsweredAt;
 
-  /** Whether this node asks the leaders not to hand the partition over to it. */
+  /** Whether this node is leaving, and takes the partition from no other node unasked. */
   private boolean declines;
 
   private long openingSince;
@@ -181,6 +209,7 @@ public final class PartitionLog {
     this.copies = copies;
     this.nodes = nodes;
     this.listener = listener;
+    isStarting = config.homeWaitNanos() > 0;
     reader = new Reader(next);
     watch = parts.watch().create(delay, now);
   }
@@ -192,6 +221,8 @@ public final class PartitionLog {
       reader.askAtOnce();
       listener.chainChanged(newer);
       if (chainKnown) {
+        // The timer has measured the silence of the previous leader.
+        watch.restart(step.runningTime());
         copies.chainChanged(step, partition, newer);
       }
     }
@@ -209,16 +240,39 @@ public final class PartitionLog {
   /** Notes a message that this node's log server has received from another node. */
   public void heard(LogStep step, String from, SegmentMessage message) {
     if (message.hasStore() && chain.isLast(message.getSegment())) {
+      isStarting = false;
       watch.restart(step.runningTime());
+      giveWay();
     } else if (message.hasSeal() || !chain.contains(message.getSegment())) {
+      // Only once, because the leader's attempt may never succeed (SW-1).
+      if (leader().equals(Optional.of(from)) && gaveWay < chain.version() && giveWay()) {
+        gaveWay = chain.version();
+        watch.restart(step.runningTime());
+      }
       watch.attemptHeard(
           step.runningTime(), from + " " + message.getBodyCase() + " " + message.getSegment());
     }
   }
 
+  /**
+   * Ends this node's attempt, because the leader was only slow (SW-1). The attempt would otherwise
+   * depose the leader at its next pause, and the closures that run there would be repeated.
+   *
+   * @return whether an attempt was ended
+   */
+  private boolean giveWay() {
+    if (opener == null || hasSealed || chain.isLast(handedOver) || isWriter()) {
+      return false;
+    }
+    opener = null;
+    report(false, leader().orElseThrow() + " has opened a newer segment");
+    return true;
+  }
+
   /** Handles the answers of log servers, and {@code TakeOver}. */
   public void onMessage(LogStep step, String from, long disk, SegmentMessage message) {
     if (message.hasTakeOver()) {
+      handedOver = message.getSegment();
       if (sequencer == null && opener == null && nodes.get().contains(self)) {
         open(step, from + " has handed it over"); // SW-5
       }
@@ -228,11 +282,18 @@ public final class PartitionLog {
       } else {
         incomplete.remove(from);
       }
+      if (isStarting && from.equals(home())) {
+        homeKeepsUp =
+            message.getStored().getState() == Stored.State.OPEN
+                && sequencer.commit() - message.getStored().getTail()
+                    <= config.maxUncommittedRecords();
+      }
       if (from.equals(returningTo)) {
         homeAnsweredAt = step.runningTime();
       }
       sequencer.onStored(step, from, disk, message.getStored());
     } else if (opener != null) {
+      hasSealed |= message.getSealed().getSealed();
       opener.onMessage(step, from, disk, message);
     }
     if (message.hasRecords()) {
@@ -310,7 +371,14 @@ public final class PartitionLog {
   private void returnToHome(LogStep step, Sequencer leader) {
     String home = home();
     boolean isSuitable = !home.equals(self) && !incomplete.contains(home);
-    if (returningTo == null && isSuitable && leader.canTakeOver(home, step.now())) {
+    // A home node that has only started later than this one need not prove that it is steady.
+    boolean startedLate =
+        isStarting
+            && homeKeepsUp
+            && step.runningTime() - chainKnownAt < LONGEST_START * config.electionTimeoutNanos();
+    if (returningTo == null
+        && isSuitable
+        && (startedLate || leader.canTakeOver(home, step.now()))) {
       returningTo = home;
       homeAnsweredAt = step.runningTime();
     }
@@ -321,6 +389,7 @@ public final class PartitionLog {
         step.runningTime() - homeAnsweredAt > LONGEST_SILENCE * config.electionTimeoutNanos();
     if (!isSuitable || isSilent || !home.equals(returningTo)) {
       returningTo = null;
+      homeKeepsUp = false;
       listener.handOverAbandoned();
     } else if (listener.prepareHandOver()) {
       handOver(step, home, "that is its home node");
@@ -333,15 +402,26 @@ public final class PartitionLog {
       return false;
     }
     String first = chain.last().map(Segment::writer).orElseGet(this::home);
-    if (chain.last().isEmpty()
-        && !first.equals(self)
-        && now - chainKnownAt < config.homeWaitNanos()) {
+    if (chain.isLast(handedOver) && triedAtOnce < chain.version()) {
+      return true; // SW-5: the request has arrived before the chain with its segment
+    }
+    if (declines && !first.equals(self)) {
+      return false; // This node would depose its own successor, and then leave.
+    }
+    if (isStarting && !home().equals(self) && now - chainKnownAt < homeWaitNanos()) {
       // The timers of all nodes expire while Raft elects its first leader. That leader learns the
       // chain first, and would take all partitions.
       return false;
     }
     boolean atOnce = first.equals(self) && triedAtOnce < chain.version(); // SW-2, SW-3
     return atOnce || watch.mustOpen(now, reader.next < committed()); // SW-1
+  }
+
+  /** Returns how long this node leaves the partition to its home node after a start (SW-2). */
+  private long homeWaitNanos() {
+    return chain.last().isEmpty()
+        ? config.homeWaitNanos()
+        : Math.min(config.homeWaitNanos(), RESTART_WAIT * config.electionTimeoutNanos());
   }
 
   /** Returns the node that leads the partition if all nodes are well (SW-8). */
@@ -378,6 +458,9 @@ public final class PartitionLog {
     if (isWriter()) {
       return "this node was its last leader";
     }
+    if (chain.isLast(handedOver)) {
+      return leader().orElseThrow() + " has handed it over";
+    }
     return leader()
         .map(last -> "its leader " + last + " was silent")
         .orElse(home().equals(self) ? "this is its home node" : home() + " has not opened its log");
@@ -401,6 +484,7 @@ public final class PartitionLog {
     endLeadership();
     triedAtOnce = chain.version();
     openingSince = step.now();
+    hasSealed = false;
     String id = "%016x".formatted(random.nextLong());
     opener = parts.opener().create(config, partition, self, disk, id, chain, reader.next, nodes);
   }
@@ -438,6 +522,7 @@ public final class PartitionLog {
       sequencer = null;
       replacing = false;
       returningTo = null;
+      homeKeepsUp = false;
       ended.refuseReads();
       listener.deposed();
     }
@@ -455,6 +540,7 @@ public final class PartitionLog {
   public void handOver(LogStep step, String to, String reason) {
     Segment last = chain.last().orElseThrow();
     endLeadership();
+    isStarting = false;
     report(false, "it is handed over to " + to + ", because " + reason);
     watch.restart(step.runningTime());
     triedAtOnce = chain.version();
@@ -569,7 +655,7 @@ public final class PartitionLog {
 
   /** Returns whether the leader should not hand the partition over to this node. */
   public boolean isUnfitToLead() {
-    return declines || lacksOlderRecords();
+    return declines || !chainKnown || lacksOlderRecords();
   }
 
   /** Returns the LSN of the next record to deliver. */

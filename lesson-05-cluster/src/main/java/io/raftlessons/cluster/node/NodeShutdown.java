@@ -17,28 +17,36 @@ import org.slf4j.LoggerFactory;
  * soon as its work is done, and has a time limit. Thread-safe.
  */
 final class NodeShutdown {
-  private static final Duration PARTITIONS_LIMIT = Invoker.DRAIN_LIMIT.plusSeconds(1);
-
-  /** Maximum time for a transfer of the Raft group's leadership. */
-  private static final Duration TRANSFER_LIMIT = Duration.ofMillis(400);
-
-  /** How long the clients of this node may wait for the next leaders to answer their calls. */
+  /**
+   * How long the clients of this node may wait for the next leaders to answer their calls. The time
+   * depends on the users' handlers and not on the network.
+   */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Time after which closing the ports and files counts as hung. */
+  /** Time after which closing the ports and files counts as hung. No other node takes part. */
   private static final Duration CLOSE_LIMIT = Duration.ofMillis(2_500);
 
   private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
 
   private final Node node;
 
+  /** Maximum time for the drain, for storing its last results, and for the successors to open. */
+  private final Duration partitionsLimit;
+
+  /** Maximum time for a transfer of the Raft group's leadership, including the election. */
+  private final Duration transferLimit;
+
   NodeShutdown(Node node) {
     this.node = node;
+    Partitions partitions = node.partitions();
+    partitionsLimit =
+        Invoker.DRAIN_LIMIT.plus(partitions.electionTimeout()).plus(partitions.takeOverLimit());
+    transferLimit = partitions.electionTimeout().multipliedBy(2);
   }
 
   /** Begins no more attempts, and waits until the running ones have ended or had their time. */
   void drain() {
-    await(node.partitions().stopAttempts(), PARTITIONS_LIMIT, "waiting for the handlers");
+    await(node.partitions().stopAttempts(), partitionsLimit, "waiting for the handlers");
   }
 
   /**
@@ -46,14 +54,14 @@ final class NodeShutdown {
    * then does not have to wait for an election timeout.
    */
   void handOver() {
-    handOver(PARTITIONS_LIMIT);
+    handOver(partitionsLimit);
   }
 
   private void handOver(Duration limit) {
     // The partitions come first, because their new leaders need the leader of the Raft group.
     await(node.partitions().handOver(), limit, "handing over the partitions");
     if (node.raft().state() == Role.LEADER) {
-      await(node.raft().leadershipTransfer(), TRANSFER_LIMIT, "leadership transfer");
+      await(node.raft().leadershipTransfer(), transferLimit, "leadership transfer");
     }
   }
 
@@ -67,8 +75,8 @@ final class NodeShutdown {
    */
   void run(boolean handsOver, boolean isHealthy, Runnable close, Runnable halt) {
     Duration answers = handsOver && isHealthy ? ANSWER_LIMIT : Duration.ZERO;
-    Duration partitions = isHealthy ? PARTITIONS_LIMIT : Partitions.TAKE_OVER_LIMIT;
-    CompletableFuture<Void> left = limit(partitions.plus(TRANSFER_LIMIT).plus(CLOSE_LIMIT), halt);
+    Duration partitions = isHealthy ? partitionsLimit : node.partitions().electionTimeout();
+    CompletableFuture<Void> left = limit(partitions.plus(transferLimit).plus(CLOSE_LIMIT), halt);
     if (handsOver) {
       node.partitions().stopAttempts();
       handOver(partitions);

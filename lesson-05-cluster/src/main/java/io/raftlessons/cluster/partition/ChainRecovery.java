@@ -34,7 +34,9 @@ public final class ChainRecovery {
   /** A file that tells a node that it is the only one that remains of its cluster. */
   private static final String MARK = "recovered";
 
+  /** The pause before a failed call is repeated. No answer has to arrive within it. */
   private static final long PAUSE_NANOS = 100_000_000;
+
   private static final Logger log = LoggerFactory.getLogger(ChainRecovery.class);
 
   /**

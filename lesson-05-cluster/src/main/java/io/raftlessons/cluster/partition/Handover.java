@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The loop {@code log} owns this object's state.
  */
 final class Handover {
+  /** How long a leader waits for its successor to open a segment, in election timeouts. */
+  static final int TAKE_OVER_LIMIT = 5;
+
   private final int partition;
+  private final long electionTimeoutNanos;
   private final EventLoop loop;
   private final LogNode logs;
   private final BooleanSupplier isWriter;
@@ -27,6 +31,12 @@ final class Handover {
   /** Completes when the invoker is drained; null while the invoker may begin attempts. */
   private volatile @Nullable CompletableFuture<Void> drained;
 
+  /** The latest {@link Invoker#tryDrain} for a return to the home node; null if none is planned. */
+  private volatile @Nullable CompletableFuture<Boolean> returning;
+
+  /** When {@link #returning} was requested. */
+  private long returningSince;
+
   /** Completes when the handover that an operator has asked for is over; null if there is none. */
   private @Nullable CompletableFuture<Void> requested;
 
@@ -36,8 +46,14 @@ final class Handover {
   /**
    * @param isWriter returns whether the last segment belongs to this node
    */
-  Handover(int partition, EventLoop loop, LogNode logs, BooleanSupplier isWriter) {
+  Handover(
+      int partition,
+      long electionTimeoutNanos,
+      EventLoop loop,
+      LogNode logs,
+      BooleanSupplier isWriter) {
     this.partition = partition;
+    this.electionTimeoutNanos = electionTimeoutNanos;
     this.loop = loop;
     this.logs = logs;
     this.isWriter = isWriter;
@@ -80,7 +96,7 @@ final class Handover {
     drain()
         .thenRunAsync(
             () -> {
-              loop.schedule(Partitions.TAKE_OVER_LIMIT.toNanos(), () -> end(request));
+              loop.schedule(TAKE_OVER_LIMIT * electionTimeoutNanos, () -> end(request));
               handOver(request);
             },
             loop::execute);
@@ -134,8 +150,29 @@ final class Handover {
     resume();
   }
 
+  /**
+   * Returns whether the partition can return to its home node without repeating a closure. Until
+   * then, asks the invoker for a drain at most once in an election timeout.
+   */
+  boolean prepareReturn() {
+    if (drained != null) {
+      return false; // This node stops or hands over, and may have given up on a closure.
+    }
+    if (invoker == null) {
+      return true;
+    }
+    CompletableFuture<Boolean> attempt = returning;
+    if (attempt == null
+        || (!attempt.getNow(true) && loop.now() - returningSince >= electionTimeoutNanos)) {
+      attempt = invoker.tryDrain();
+      returning = attempt;
+      returningSince = loop.now();
+    }
+    return attempt.getNow(false);
+  }
+
   /** Begins to drain the invoker, unless that has begun. The future may complete on any thread. */
-  CompletableFuture<Void> drain() {
+  private CompletableFuture<Void> drain() {
     if (drained == null) {
       drained = invoker == null ? CompletableFuture.completedFuture(null) : invoker.drain();
     }
@@ -144,13 +181,15 @@ final class Handover {
 
   /** Returns whether the invoker begins no attempts. May be called on any thread. */
   boolean isDraining() {
-    return drained != null;
+    CompletableFuture<Boolean> attempt = returning;
+    return drained != null || (attempt != null && attempt.getNow(true));
   }
 
   /** Lets the invoker begin attempts again, unless this node stops or must still hand over. */
   void resume() {
-    if (drained != null && !stopping && requested == null) {
+    if ((drained != null || returning != null) && !stopping && requested == null) {
       drained = null;
+      returning = null;
       if (invoker != null) {
         invoker.resume();
       }

@@ -58,9 +58,13 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    */
   private static final byte[] READ_INDEX = new byte[0];
 
-  private static final long LATE_NANOS = 1_000_000_000;
+  /** After this number of election timeouts, an attempt to lead is logged as late. */
+  private static final int LATE = 3;
 
-  /** Time after the start of this node in which other nodes may still be starting. */
+  /**
+   * Time after the start of this node in which other nodes may still be starting. It only delays a
+   * warning, and depends on the start of a JVM and not on the network.
+   */
   private static final long START_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(Partition.class);
@@ -201,7 +205,13 @@ final class Partition implements Group, Member, PartitionLog.Listener {
             loop,
             LONGEST_GAP * options.log().electionTimeoutNanos(),
             () -> apply.execute(siblings::applyAll));
-    handover = new Handover(number, loop, logs, () -> leader.node().equals(self.node()));
+    handover =
+        new Handover(
+            number,
+            options.log().electionTimeoutNanos(),
+            loop,
+            logs,
+            () -> leader.node().equals(self.node()));
     calls =
         new ForwardingGroup(
             loop,
@@ -281,7 +291,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   @Override
   public boolean prepareHandOver() {
-    return handover.drain().isDone();
+    return handover.prepareReturn();
   }
 
   @Override
@@ -375,7 +385,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     OptionalLong since = own.openingSince();
     if (since.isEmpty()) {
       warned = false;
-    } else if (!warned && now - since.getAsLong() > LATE_NANOS && now - startedAt > START_NANOS) {
+    } else if (!warned
+        && now - since.getAsLong() > LATE * options.log().electionTimeoutNanos()
+        && now - startedAt > START_NANOS) {
       warned = true;
       log.warn(
           "no leader of partition {} can be reached. To lead it, this node still needs {}",

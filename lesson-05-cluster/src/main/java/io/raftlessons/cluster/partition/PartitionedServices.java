@@ -40,11 +40,11 @@ import org.slf4j.LoggerFactory;
  * invokers, and the loop {@code router} that of the calls.
  */
 public final class PartitionedServices {
-  /** Time after which Divide or a read is repeated. */
+  /** The pause before Divide or a read is repeated. No answer has to arrive within it. */
   private static final long AGAIN_NANOS = 50_000_000;
 
-  /** How long the leader of a partition may take to answer a read. */
-  private static final long READ_NANOS = 3_000_000_000L;
+  /** How long the leader of a partition may take to answer a read, in election timeouts. */
+  private static final int READ_LIMIT = 10;
 
   private static final Logger log = LoggerFactory.getLogger(PartitionedServices.class);
 
@@ -56,6 +56,7 @@ public final class PartitionedServices {
   private final List<Invoker> invokers = new ArrayList<>();
   private final ServiceCalls calls;
   private final CallMonitor monitor;
+  private final long readNanos;
 
   /** The most attempts that one partition runs at the same time in a deployment. */
   private final int maxAttempts;
@@ -84,6 +85,7 @@ public final class PartitionedServices {
     this.raft = raft;
     this.machines = machines;
     partitions = all.list();
+    readNanos = all.patienceNanos(READ_LIMIT);
     apply = host.loop("apply");
     maxAttempts = Math.max(1, options.maxAttempts() / partitions.size());
     monitor =
@@ -114,7 +116,8 @@ public final class PartitionedServices {
                       }),
               client,
               () -> all.logTime().orElseGet(host::wallClockMillis),
-              options.withMaxAttempts(maxAttempts));
+              options.withMaxAttempts(maxAttempts),
+              all.electionTimeout().toNanos());
       invoker.start();
       partition.handover().drains(invoker);
       processors.add(processor);
@@ -152,7 +155,7 @@ public final class PartitionedServices {
     Supplier<T> answer = () -> query.apply(machines.at(place));
     return place.isGroup()
         ? raft.read(ReadLevel.LINEARIZABLE, answer)
-        : read(partitions.get(place.partition()), answer, apply.now() + READ_NANOS);
+        : read(partitions.get(place.partition()), answer, apply.now() + readNanos);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.partition;
 
 import io.raftlessons.cluster.group.Group;
+import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.cluster.log.driver.LogNode;
@@ -33,25 +34,30 @@ import org.slf4j.LoggerFactory;
 
 /** The partitions of a node. */
 public final class Partitions implements Partition.Siblings {
-  /** How long a leader waits for its successor to open a segment. */
-  public static final Duration TAKE_OVER_LIMIT = Duration.ofMillis(400);
+  /**
+   * How long a node declines to lead after a handover, so that it can be removed meanwhile. The
+   * unit is election timeouts.
+   */
+  private static final int DECLINE_TIME = 33;
 
-  /** How long a node declines to lead after a handover, so that it can be removed meanwhile. */
-  private static final long DECLINE_NANOS = 10_000_000_000L;
-
+  /** The time between two publications for operators. No other node waits for a publication. */
   private static final long PUBLISH_NANOS = 100_000_000;
 
   /** The time between two publications while nothing happens. */
   private static final long IDLE_NANOS = 1_000_000_000;
 
-  /** How long another node may take to send its snapshot. */
+  /**
+   * Time after which a further node is asked for its snapshot. It depends on the size of snapshots
+   * and not on round trips, and the first transfer continues.
+   */
   private static final long CATCH_UP_NANOS = 60_000_000_000L;
 
-  /** How long the leader of a partition may take to answer before a snapshot. */
-  private static final long SETTLE_NANOS = 5_000_000_000L;
+  /** How long a partition's leader may take to answer before a snapshot, in election timeouts. */
+  private static final int SETTLE_LIMIT = 17;
 
   private static final Logger log = LoggerFactory.getLogger(Partitions.class);
 
+  private final Duration electionTimeout;
   private final Host host;
   private final Raft raft;
   private final LogNode logs;
@@ -104,6 +110,7 @@ public final class Partitions implements Partition.Siblings {
       Consumer<Throwable> failed)
       throws IOException {
     PartitionOptions options = context.options();
+    electionTimeout = Duration.ofNanos(options.log().electionTimeoutNanos());
     host = context.host();
     logs = context.logs();
     machine = context.machine();
@@ -335,6 +342,24 @@ public final class Partitions implements Partition.Siblings {
     return Math.max(0, ends[partition] - 1);
   }
 
+  public Duration electionTimeout() {
+    return electionTimeout;
+  }
+
+  /** Returns how long a leader waits for its successor to open a segment. */
+  public Duration takeOverLimit() {
+    return electionTimeout.multipliedBy(Handover.TAKE_OVER_LIMIT);
+  }
+
+  /**
+   * Returns a time limit of this number of election timeouts. A timeout below the default does not
+   * shorten the limit, because it makes neither the disks nor the operator faster.
+   */
+  long patienceNanos(int timeouts) {
+    return timeouts
+        * Math.max(electionTimeout.toNanos(), LogConfig.defaults().electionTimeoutNanos());
+  }
+
   /** See {@link LogNode#pendingSync}. */
   public Duration pendingSync() {
     return logs.pendingSync();
@@ -377,7 +402,7 @@ public final class Partitions implements Partition.Siblings {
             partitions.stream()
                 .map(partition -> task.apply(partition.handover()))
                 .toArray(CompletableFuture<?>[]::new));
-    done.thenRun(() -> loop.schedule(DECLINE_NANOS, () -> decline(--departures > 0)));
+    done.thenRun(() -> loop.schedule(patienceNanos(DECLINE_TIME), () -> decline(--departures > 0)));
     return done;
   }
 
@@ -395,7 +420,7 @@ public final class Partitions implements Partition.Siblings {
   public CompletableFuture<?> beforeSnapshot() {
     return CompletableFuture.allOf(
             partitions.stream()
-                .map(partition -> partition.whenUpToDate(() -> true, SETTLE_NANOS))
+                .map(partition -> partition.whenUpToDate(() -> true, patienceNanos(SETTLE_LIMIT)))
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(done -> raft.barrier());
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The loop {@code apply} owns this object's state.
  */
 final class ServiceProcessor implements Leadership {
-  /** Time after which a refused record is appended again. */
+  /** Time after which a record that this node has refused is appended again. */
   private static final long AGAIN_NANOS = 20_000_000;
 
   private final Partition partition;

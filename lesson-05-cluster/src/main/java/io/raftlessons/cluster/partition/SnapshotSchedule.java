@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * takes one. The other nodes wait for such an entry.
  */
 final class SnapshotSchedule {
+  // These times only limit how often snapshots are taken. No answer has to arrive within them.
+
   /** The time between two checks whether a snapshot is due. */
   private static final long CHECK_NANOS = 1_000_000_000;
 

@@ -95,8 +95,14 @@ class PartitionLogTest {
 
   /** Lets n2 open the segment b, with copies on all nodes. */
   private void lead() {
-    start(chain(1, segment("a", 1, "n2", "n1", "n2", "n3")));
-    log.onChain(step, chain(1, segment("a", 1, "n2", "n1", "n2", "n3")));
+    Chain own = chain(1, segment("a", 1, "n2", "n1", "n2", "n3"));
+    start(own);
+    confirm(open(own));
+  }
+
+  /** Completes the attempt of n2 that waits for this chain. Returns the id of the new segment. */
+  private String open(Chain chain) {
+    log.onChain(step, chain);
     for (String node : List.of("n1", "n3")) {
       Sealed sealed = Sealed.newBuilder().setSealed(true).setTail(1).setCommit(1).build();
       answer(node, "a", SegmentMessage.newBuilder().setSealed(sealed));
@@ -106,7 +112,7 @@ class PartitionLogTest {
     log.onReplaced(step, step.replacements.get(0).next(), SegmentOpener.Replaced.YES);
     log.endOfStep(step);
     assertThat(log.leads()).isTrue();
-    confirm(id);
+    return id;
   }
 
   private void answer(String node, String segment, SegmentMessage.Builder answer) {
@@ -263,9 +269,84 @@ class PartitionLogTest {
 
     log = create(WAITS_FOR_HOME, 0);
     step.chainReads = 0;
-    step.now = 5_000;
     start(CHAIN);
+    receive("n1", store("a", 1, 1));
+    at(300);
     assertThat(log.openingSince()).isPresent();
+  }
+
+  @Test
+  void restartedNodeLeavesAPartitionToItsHomeNodeEvenIfItWasTheLastLeader() {
+    for (String writer : List.of("n1", "n2")) {
+      log = create(WAITS_FOR_HOME, 0);
+      step.chainReads = 0;
+      step.now = 5_000; // The timer has expired before Raft answers.
+      start(chain(1, segment("a", 1, writer, "n1", "n2", "n3")));
+      assertThat(at(5_999)).isZero();
+      assertThat(at(6_000)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void leaderReturnsAPartitionAtOnceToAHomeNodeThatHasStartedLate() {
+    log = create(new LogConfig(300, 60, 50, 3, 1_000, 1, 1, 1), 0);
+    Chain own = chain(1, segment("a", 1, "n2", "n1", "n2", "n3"));
+    start(own);
+    at(1);
+    confirm(open(own));
+    assertThat(step.take(SegmentMessage::hasTakeOver))
+        .singleElement()
+        .extracting(RecordingStep.Sent::to)
+        .isEqualTo("n1");
+  }
+
+  @Test
+  void attemptEndsWhenTheSlowLeaderIsHeardAgain() {
+    start(CHAIN);
+    at(300);
+    log.onChain(step, CHAIN);
+    assertThat(step.take(SegmentMessage::hasSeal)).isNotEmpty();
+    receive("n1", store("a", 1, 1));
+    at(500);
+    assertThat(step.take(SegmentMessage::hasSeal)).isEmpty();
+  }
+
+  @Test
+  void attemptGivesWayOnceToTheLeaderThatReplacesItsSegment() {
+    start(CHAIN);
+    at(300);
+    receive("n1", LogMessages.seal("a"));
+    assertThat(log.openingSince()).isEmpty();
+    at(600);
+    receive("n1", LogMessages.seal("a"));
+    assertThat(log.openingSince()).hasValue(600);
+  }
+
+  @Test
+  void newLeaderGetsAWholeTimeout() {
+    start(CHAIN);
+    step.now = 299;
+    log.chainChanged(step, chain(2, segment("b", 1, "n3", "n1", "n2", "n3")));
+    assertThat(at(598)).isZero();
+    assertThat(at(599)).isEqualTo(1);
+  }
+
+  @Test
+  void leavingNodeDoesNotDeposeItsSuccessor() {
+    start(CHAIN);
+    log.decline(true);
+    assertThat(at(1_000)).isZero();
+    log.decline(false);
+    assertThat(at(1_001)).isEqualTo(1);
+  }
+
+  @Test
+  void nodeTakesOverASegmentThatItDidNotKnowWhenItWasAsked() {
+    start(CHAIN);
+    answer("n1", "b", SegmentMessage.newBuilder().setTakeOver(TakeOver.getDefaultInstance()));
+    log.onChain(step, chain(2, segment("b", 1, "n1", "n1", "n2", "n3")));
+    at(1);
+    assertThat(log.openingSince()).hasValue(1);
   }
 
   @Test

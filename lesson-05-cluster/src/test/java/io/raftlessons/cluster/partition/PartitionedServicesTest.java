@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.group.Place;
+import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
@@ -53,12 +54,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests registered services in a simulated cluster, with faults at chosen moments. */
 class PartitionedServicesTest {
   private static final int PARTITIONS = 4;
   private static final long SECOND = 1_000_000_000;
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
+  private static final List<String> HOMES = List.of("n1", "n2", "n3", "n1");
   private static final Placement PLACEMENT = new Placement(0, PARTITIONS, new TreeSet<>());
 
   private final Map<String, Node> nodes = new TreeMap<>();
@@ -80,6 +84,9 @@ class PartitionedServicesTest {
 
   /** Whether the next node that starts is made the only member. */
   private boolean recovering;
+
+  /** The settings of the logs on the nodes that start from now on. */
+  private LogConfig logs = LogConfig.defaults();
 
   @BeforeEach
   void startCluster() {
@@ -206,6 +213,73 @@ class PartitionedServicesTest {
     assertThat(running("n1")).hasSize(1);
   }
 
+  /** On a busy machine, n3 misses the leader for a moment, and the leader pauses a little later. */
+  @Test
+  void plannedStopOfAnotherNodeRepeatsNoAttemptOfASlowLeader() {
+    call("n2", 1, "last");
+    world.network().cut("n2", "n3");
+    await(() -> status("n3", 1).mode() == PartitionStatus.Mode.OPENING);
+    world.network().healAll();
+    world.runUntil(world.now() + SECOND / 4);
+
+    nodes.get("n3").partitions().stopAttempts();
+    finish(nodes.get("n3").partitions().handOver());
+    call("n2", 1, "last"); // The repeated call restarts the timers of the other nodes.
+    world.pause("n2", 320_000_000); // Copies can be sealed, but the timer of n1 does not expire.
+    world.runUntil(world.now() + SECOND);
+    world.crash("n3");
+    world.runUntil(world.now() + 2 * SECOND);
+
+    assertThat(attempts(1)).isEqualTo(1);
+  }
+
+  @Test
+  void partitionReturnsToItsHomeNodeOnlyAfterItsLongAttempt() {
+    finish(nodes.get("n2").partitions().handOver());
+    call("n1", 1, "last");
+    world.runUntil(world.now() + 35 * SECOND);
+    assertThat(attempts(1)).isEqualTo(1);
+    assertThat(leaders().get(1)).isNotEqualTo("n2");
+
+    String id = nodes.get("n1").machine().services().at(Place.of(1)).invocations(1).get(0).id();
+    ServiceCommand kill = ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(id)).build();
+    finish(nodes.get("n1").services().append(kill, 20 * SECOND));
+    world.runUntil(world.now() + 2 * SECOND);
+    assertThat(leaders()).isEqualTo(HOMES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "1, 5", "50, 0", "50, 5"})
+  void partitionsAreSpreadSoonAfterTheLastNodeHasRestarted(long delayMillis, long lateSeconds) {
+    FIRST.forEach(world::crash);
+    logs =
+        new LogConfig(300_000_000, 60_000_000, 50_000_000, 1_024, 4 << 20, 2 << 20, 1, 3 * SECOND);
+    world.network().weather().minDelay = delayMillis * 1_000_000;
+    world.network().weather().maxDelay = delayMillis * 1_000_000;
+    boot("n1");
+    boot("n2");
+    world.runUntil(world.now() + lateSeconds * SECOND);
+    boot("n3");
+    world.runUntil(world.now() + 4 * SECOND);
+
+    assertThat(leaders()).isEqualTo(HOMES);
+  }
+
+  private PartitionStatus status(String node, int partition) {
+    return nodes.get(node).partitions().status().get(partition);
+  }
+
+  private List<String> leaders() {
+    return nodes.get("n1").partitions().status().stream()
+        .map(partition -> partition.leader().orElse(""))
+        .toList();
+  }
+
+  /** Returns how many attempts all nodes together have started in a partition. */
+  private long attempts(int partition) {
+    return FIRST.stream().mapToLong(node -> status(node, partition).attempts()).sum();
+  }
+
   /** Returns a call of a service without keys. Its handler never ends. */
   private Invoke.Builder greeting() {
     byte[] unique = ByteBuffer.allocate(InvocationIds.UNIQUE_BYTES).putInt(++greetings).array();
@@ -258,7 +332,7 @@ class PartitionedServicesTest {
             FIRST.contains(host.id())
                 ? Configurations.ofVoters(FIRST)
                 : Configuration.getDefaultInstance(),
-            SimulatedPartitions.options(PARTITIONS, TestedLog.PARTS),
+            options(),
             ReferenceSuspensionRules::new,
             Router.MAX_CALLS,
             AttemptOptions.DEFAULTS,
@@ -276,6 +350,19 @@ class PartitionedServicesTest {
                 other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
                 PartitionedServicesTest::handle,
                 failed));
+  }
+
+  private PartitionOptions options() {
+    PartitionOptions usual = SimulatedPartitions.options(PARTITIONS, TestedLog.PARTS);
+    return new PartitionOptions(
+        usual.count(),
+        logs,
+        usual.parts(),
+        usual.limits(),
+        usual.keyRetention(),
+        usual.leaseNanos(),
+        usual.maxStaleness(),
+        usual.snapshotInterval());
   }
 
   private static SegmentedLogStore.Options segments(String directory) {

@@ -36,9 +36,13 @@ final class Attempt {
   /** The code of the terminal error if a message is too long: Content Too Large. */
   private static final int TOO_LONG = 413;
 
+  /** How long a slot is expected from a service that was asked to suspend. Nothing fails later. */
   private static final long SUSPENDS_WITHIN_NANOS = 1_000_000_000;
 
-  /** The pause before a refused command, which is certainly not in the log, is appended again. */
+  /**
+   * The pause before a refused command, which is certainly not in the log, is appended again. This
+   * node itself refuses it, so the pause does not depend on the network.
+   */
   private static final long AGAIN_NANOS = 50_000_000;
 
   private final EventLoop loop;
@@ -197,6 +201,11 @@ final class Attempt {
     if (draining && openClosures == 0 && !finished) {
       endRequest();
     }
+  }
+
+  /** Returns whether a closure runs and the service has been silent for this time. */
+  boolean runsClosureFor(Duration time) {
+    return openClosures > 0 && !finished && loop.now() - lastMessage >= time.toNanos();
   }
 
   /** Lets the handler continue after a drain. If it was asked to suspend, a new attempt follows. */

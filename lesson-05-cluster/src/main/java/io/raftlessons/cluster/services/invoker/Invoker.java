@@ -36,11 +36,19 @@ import org.slf4j.LoggerFactory;
  * <p>All state belongs to one event loop. {@link #accept} may be called from any thread.
  */
 public final class Invoker {
+  // These times concern the users' handlers or calls within this node. None of them waits for
+  // another node, so they do not follow from the election timeout.
+
   /** How long running attempts may take before a planned handover. */
   public static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
 
-  /** Added to {@link #DRAIN_LIMIT}, so that a closure that ends just in time is still stored. */
-  private static final long STORE_NANOS = 300_000_000;
+  /** How long a handover that only serves the balance may delay other calls. */
+  private static final Duration BRIEF_DRAIN = Duration.ofSeconds(2);
+
+  /** The pause after a brief drain has failed. Each further pause is twice as long. */
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+
+  private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
   /** Time after which the invoker tries again if the leader has refused a command. */
   private static final long AGAIN_NANOS = 100_000_000;
@@ -67,6 +75,9 @@ public final class Invoker {
   private final LongSupplier logTime;
 
   private final AttemptOptions options;
+
+  /** Added to the limit of a drain, so that a closure that ends just in time is still stored. */
+  private final long storeNanos;
 
   /** The epoch in which this node leads; 0 while it does not. */
   private long epoch;
@@ -97,6 +108,12 @@ public final class Invoker {
   /** Invocations that can run but wait for the end of the drain, in the order of their arrival. */
   private final Set<String> deferred = new LinkedHashSet<>();
 
+  /** Until when {@link #tryDrain} delays no calls, by the clock of the loop. */
+  private long pauseEnd = Long.MIN_VALUE;
+
+  /** The length of the next such pause. */
+  private long pauseNanos = FIRST_PAUSE.toNanos();
+
   private long dueAt = Long.MAX_VALUE;
   private EventLoop.Timer due = () -> {};
 
@@ -105,6 +122,7 @@ public final class Invoker {
 
   /**
    * @param logTime returns about the log time that a command gets now, in milliseconds
+   * @param storeNanos how long the log may take to commit a command
    */
   public Invoker(
       EventLoop loop,
@@ -112,13 +130,14 @@ public final class Invoker {
       Attempts attempts,
       ServiceClient client,
       LongSupplier logTime,
-      AttemptOptions options) {
+      AttemptOptions options,
+      long storeNanos) {
     this.loop = loop;
     this.leadership = leadership;
     this.attempts = attempts;
     this.client = client;
     this.logTime = logTime;
-
+    this.storeNanos = storeNanos;
     this.options = options;
   }
 
@@ -159,11 +178,54 @@ public final class Invoker {
                 DRAIN_LIMIT.toSeconds(),
                 describeRunning());
             running.values().forEach(Attempt::drain);
-            loop.schedule(DRAIN_LIMIT.toNanos() + STORE_NANOS, () -> giveUp(done));
+            loop.schedule(DRAIN_LIMIT.toNanos() + storeNanos, () -> giveUp(done));
           }
           completeDrainIfIdle();
         });
     return done;
+  }
+
+  /**
+   * Drains if that takes little time, for a handover that can wait (SW-8). Does not begin while a
+   * slow closure runs. If the attempts do not end in time, they continue, and for a growing pause
+   * only an idle invoker is drained. A call of {@link #drain} or {@link #resume} ends this drain.
+   *
+   * @return a future that completes with true when no attempt runs, or with false if the invoker
+   *     goes on as before
+   */
+  public CompletableFuture<Boolean> tryDrain() {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          if (running.values().stream()
+              .anyMatch(attempt -> loop.now() < pauseEnd || attempt.runsClosureFor(BRIEF_DRAIN))) {
+            result.complete(false);
+            return;
+          }
+          CompletableFuture<Void> done = new CompletableFuture<>();
+          drained = done;
+          done.thenRun(() -> result.complete(true));
+          running.values().forEach(Attempt::drain);
+          completeDrainIfIdle();
+          loop.schedule(
+              BRIEF_DRAIN.toNanos() + storeNanos,
+              () -> {
+                if (done.equals(drained) && !done.isDone()) {
+                  postpone();
+                }
+                result.complete(false);
+              });
+        });
+    return result;
+  }
+
+  private void postpone() {
+    LOG.info(
+        "a partition returns to its home node later, because handlers are in long steps: {}",
+        describeRunning());
+    pauseEnd = loop.now() + pauseNanos;
+    pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE.toNanos());
+    endDrain();
   }
 
   private void giveUp(CompletableFuture<Void> drain) {
@@ -189,14 +251,15 @@ public final class Invoker {
 
   /** Ends a drain, and begins the attempts that it has deferred. */
   public void resume() {
-    loop.execute(
-        () -> {
-          drained = null;
-          running.values().forEach(Attempt::resume);
-          List<String> ids = List.copyOf(deferred);
-          deferred.clear();
-          ids.forEach(this::ready);
-        });
+    loop.execute(this::endDrain);
+  }
+
+  private void endDrain() {
+    drained = null;
+    running.values().forEach(Attempt::resume);
+    List<String> ids = List.copyOf(deferred);
+    deferred.clear();
+    ids.forEach(this::ready);
   }
 
   public void close() {
@@ -229,6 +292,8 @@ public final class Invoker {
   private void end() {
     epoch = 0;
     leads = false;
+    pauseEnd = Long.MIN_VALUE;
+    pauseNanos = FIRST_PAUSE.toNanos();
     due.cancel();
     dueAt = Long.MAX_VALUE;
     again.clear();

@@ -113,6 +113,58 @@ class DrainTest {
   }
 
   @Test
+  void briefDrainSucceedsWhenTheResultOfAShortClosureIsInTheJournal() {
+    ScriptedStream stream = runningClosure();
+    CompletableFuture<Boolean> drained = test.tryDrain();
+    test.pass(Duration.ofMillis(300));
+    assertThat(drained).isNotDone();
+
+    stream.says(proposal(1, "paid"), suspension(1));
+    test.pass(Duration.ofSeconds(5));
+    assertThat(drained).isCompletedWithValue(true);
+    assertThat(test.service.streams).containsExactly(stream);
+  }
+
+  @Test
+  void briefDrainDelaysNoCallWhileASlowClosureRuns() {
+    runningClosure();
+    test.pass(Duration.ofSeconds(3));
+    assertThat(test.tryDrain()).isCompletedWithValue(false);
+    String id = test.call();
+    assertThat(test.service.latest().id).isEqualTo(id);
+  }
+
+  @Test
+  void failedBriefDrainLetsCallsContinueAndIsNotRepeatedSoon() {
+    ScriptedStream slow = runningClosure();
+    CompletableFuture<Boolean> drained = test.tryDrain();
+    String id = test.call();
+    test.pass(Duration.ofMillis(2_400));
+    assertThat(drained).isCompletedWithValue(false);
+    assertThat(test.service.latest().id).isEqualTo(id);
+
+    slow.says(proposal(1, "paid"), output("done"), END);
+    test.settle();
+    assertThat(test.output(slow.id)).isEqualTo("done");
+    assertThat(test.tryDrain()).isCompletedWithValue(false);
+
+    test.service.latest().answers(200).says(output("done"), END);
+    test.settle();
+    assertThat(test.tryDrain()).as("an idle invoker delays no call").isCompletedWithValue(true);
+  }
+
+  @Test
+  void limitOfABriefDrainDoesNotEndTheDrainOfAStop() {
+    ScriptedStream stream = runningClosure();
+    test.tryDrain();
+    CompletableFuture<Void> drained = test.drain();
+    test.call();
+    test.pass(Duration.ofSeconds(5));
+    assertThat(drained).isNotDone();
+    assertThat(test.service.streams).containsExactly(stream);
+  }
+
+  @Test
   void drainEndsWithTheLeadership() {
     runningClosure();
     CompletableFuture<Void> drained = test.drain();

@@ -75,7 +75,8 @@ final class InvokerFixture implements Leadership {
           },
           service,
           this::millis,
-          AttemptOptions.DEFAULTS.withMaxAttempts(64));
+          AttemptOptions.DEFAULTS.withMaxAttempts(64),
+          Duration.ofMillis(300).toNanos());
   private LongConsumer began = epoch -> {};
   private Runnable ended = () -> {};
   private int calls;
@@ -164,6 +165,12 @@ final class InvokerFixture implements Leadership {
   /** Begins a drain, and returns the future of its end. */
   CompletableFuture<Void> drain() {
     CompletableFuture<Void> drained = invoker.drain();
+    run();
+    return drained;
+  }
+
+  CompletableFuture<Boolean> tryDrain() {
+    CompletableFuture<Boolean> drained = invoker.tryDrain();
     run();
     return drained;
   }
