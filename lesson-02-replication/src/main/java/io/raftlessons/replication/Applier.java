@@ -140,9 +140,16 @@ final class Applier {
     while (first < entries.size() && entries.get(first).getType() != Entry.Type.RESTORE) {
       first++;
     }
+    applyNow(entries, first);
+  }
+
+  /**
+   * @param first the position of the first part of a restore; the size of the list if it has none
+   */
+  private void applyNow(List<Entry> entries, int first) {
     int applied = first == 0 ? 0 : applyUpToPart(entries.subList(0, first));
     if (applied < first && !ended) {
-      waiting.addFirst(() -> applyNow(entries.subList(applied, entries.size())));
+      waiting.addFirst(() -> applyNow(entries.subList(applied, entries.size()), first - applied));
     } else if (first < entries.size() && !ended) {
       applyPart(entries.get(first), entries.subList(first + 1, entries.size()));
     }
