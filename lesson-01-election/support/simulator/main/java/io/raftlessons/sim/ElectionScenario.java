@@ -2,7 +2,6 @@ package io.raftlessons.sim;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
-import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ElectionNode;
@@ -14,7 +13,8 @@ import java.util.stream.IntStream;
 
 /**
  * Simulates elections of one to five servers, with faults. When all faults have ended, the servers
- * must agree on a leader, and it must stay the leader.
+ * must agree on a leader, and it must stay the leader. After a {@link LastingFault}, the majority
+ * must agree on a leader of its own.
  */
 public final class ElectionScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -94,15 +94,15 @@ public final class ElectionScenario implements Scenario {
       Nemesis nemesis = new Nemesis(world);
       nemesis.start();
       world.runUntil(random.between(500, 6_000) * MILLI);
-      world.runUntil(nemesis.stop() + ECHO);
-      if (!world.runUntil(world.now() + LIVENESS_BOUND, this::agreed)) {
+      awaitEcho(nemesis.stop());
+      if (!world.runUntil(world.now() + LIVENESS_BOUND, () -> agreed(ids))) {
         throw new Violation(
             "Liveness",
             "the servers agree on no leader although all faults have ended:" + world.describe());
       }
-      long term = term();
+      long term = term(ids);
       world.runUntil(world.now() + CALM);
-      if (!agreed() || term() != term) {
+      if (!agreed(ids) || term(ids) != term) {
         throw new Violation(
             "Stability",
             "the leader of term "
@@ -110,11 +110,37 @@ public final class ElectionScenario implements Scenario {
                 + " was replaced although there was no fault:"
                 + world.describe());
       }
+      LastingFault.cause(world, ids).ifPresent(this::majorityHasLeader);
     }
 
-    private boolean agreed() {
+    /** Runs until the faults that end at this time can have no further effect. */
+    private void awaitEcho(long healed) {
+      world.runUntil(healed);
+      boolean hadLeader = agreed(ids);
+      long term = term(ids);
+      world.runUntil(healed + ECHO);
+      if (hadLeader && term(ids) > term) {
+        world.reach().count("leader replaced after the last fault had ended");
+      }
+    }
+
+    private void majorityHasLeader(LastingFault fault) {
+      world.runUntil(world.now() + ECHO); // the leader from before the fault may still step down
+      if (!world.runUntil(world.now() + LIVENESS_BOUND, () -> agreed(fault.majority()))) {
+        throw new Violation(
+            "Liveness",
+            "the majority has no leader of its own while "
+                + fault.words()
+                + ":"
+                + world.describe());
+      }
+      world.reach().count("leader without a minority");
+    }
+
+    /** Returns whether these servers agree on a term, and on one of them as its leader. */
+    private boolean agreed(List<String> servers) {
       String leader = "";
-      for (String id : ids) {
+      for (String id : servers) {
         RaftCore core = world.core(id);
         if (core == null || core.leader().isEmpty()) {
           return false;
@@ -122,16 +148,15 @@ public final class ElectionScenario implements Scenario {
         if (leader.isEmpty()) {
           leader = core.leader();
         }
-        if (!core.leader().equals(leader) || core.currentTerm() != term()) {
+        if (!core.leader().equals(leader) || core.currentTerm() != term(servers)) {
           return false;
         }
       }
-      RaftCore core = world.core(leader);
-      return core != null && core.role() == Role.LEADER;
+      return servers.contains(leader) && world.leads(leader);
     }
 
-    private long term() {
-      RaftCore core = world.core(ids.get(0));
+    private long term(List<String> servers) {
+      RaftCore core = world.core(servers.get(0));
       return core == null ? -1 : core.currentTerm();
     }
   }

@@ -245,6 +245,11 @@ public final class SimDisk implements Disk {
     device.crashAt(operation, point);
   }
 
+  /** Returns whether {@link #crashAt} has planned a crash since the last {@link #crash}. */
+  public boolean isCrashPlanned() {
+    return device.isCrashPlanned();
+  }
+
   /** Works like {@link #crashAt(long, CrashPoint)}, with a random crash point. */
   public void crashAt(long operation) {
     crashAt(operation, random.nextBoolean() ? CrashPoint.BEFORE : CrashPoint.AFTER);

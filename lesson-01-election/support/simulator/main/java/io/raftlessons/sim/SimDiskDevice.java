@@ -69,6 +69,10 @@ final class SimDiskDevice {
     crashPoint = point;
   }
 
+  boolean isCrashPlanned() {
+    return crashOperation != Long.MAX_VALUE;
+  }
+
   void restart(long crashedAt) {
     if (crashedAt < reliedOn) {
       throw new IllegalArgumentException(

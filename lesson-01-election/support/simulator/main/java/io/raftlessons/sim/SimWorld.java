@@ -2,6 +2,7 @@ package io.raftlessons.sim;
 
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftCore;
+import io.raftlessons.core.Role;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
@@ -309,6 +310,12 @@ public final class SimWorld {
   /** Returns the core of a running server; null while the server is down or starting. */
   public @Nullable RaftCore core(String id) {
     return cores[indexOf(id)];
+  }
+
+  /** Returns whether a server is running and considers itself the leader. */
+  public boolean leads(String id) {
+    RaftCore core = core(id);
+    return core != null && core.role() == Role.LEADER;
   }
 
   public SimNetwork network() {

@@ -26,7 +26,7 @@ public class ElectionSimulationTest extends SimulationSuite {
   @Points(value = 30, section = Section.SIMULATION)
   @Exercise({"1.8", "1.1", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7"})
   @Rule("CAN-2")
-  @Bugs("E10")
+  @Bugs({"E10", "B23"})
   @Test
   void gradedSeeds(TestReporter reporter) {
     grade(reporter, 300);
@@ -38,7 +38,7 @@ public class ElectionSimulationTest extends SimulationSuite {
    */
   @Test
   void electionCausedByAnEarlierPauseIsNotAFailure() {
-    batch().run(1_008_493, 1, 0, System::nanoTime);
+    runPinnedSeed(1_008_493, "leader replaced after the last fault had ended");
   }
 
   @Test
@@ -71,6 +71,11 @@ public class ElectionSimulationTest extends SimulationSuite {
   protected List<String> mustReach() {
     return List.of(
         "election won",
+        "fault: a minority stays down",
+        "fault: a minority receives no messages",
+        "fault: a minority cannot send messages",
+        "lasting fault of the leader",
+        "leader without a minority",
         "two candidates in a term",
         "leader stepped down in its own term",
         "vote refused");

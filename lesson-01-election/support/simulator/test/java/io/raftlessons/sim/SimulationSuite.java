@@ -108,6 +108,18 @@ public abstract class SimulationSuite {
         scenario(), repeat, log::info, failed -> SimTraces.keep(module(), test, failed));
   }
 
+  /**
+   * Runs one seed, and checks that it still reaches the situation for which it was chosen. A change
+   * of the protocol or the simulator can turn the seed into an ordinary one.
+   *
+   * @param situation the name of a counter
+   */
+  protected final void runPinnedSeed(long seed, String situation) {
+    assertThat(batch().run(seed, 1, 0, System::nanoTime).reach().of(situation))
+        .as("counter \"%s\" of seed %d. If it is 0, pin a seed that reaches it", situation, seed)
+        .isPositive();
+  }
+
   @Test
   void manySeeds() {
     Long one = Long.getLong("sim.seed");

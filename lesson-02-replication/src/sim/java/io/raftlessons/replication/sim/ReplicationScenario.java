@@ -214,6 +214,7 @@ public final class ReplicationScenario implements Scenario {
       service.end();
       service.comesToTheSame(healed, () -> ids);
       service.wasLinearizable();
+      service.goesOnWithoutMinority(ids);
     }
   }
 }

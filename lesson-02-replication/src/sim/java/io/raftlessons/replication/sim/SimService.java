@@ -7,6 +7,7 @@ import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
+import io.raftlessons.sim.LastingFault;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
@@ -30,11 +31,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>When all faults have ended, a new command succeeds, and all members reach the same log and
  *       the same state.
  *   <li>In the end all keys are read, and the history of all clients is linearizable.
+ *   <li>After a {@link LastingFault}, the majority commits a new command.
  * </ul>
  */
 public final class SimService implements Clients.Group {
   private static final long MILLI = 1_000_000;
   private static final long LIVENESS_BOUND = 20_000 * MILLI;
+
+  /** How long a client waits for an answer before it proposes another command. */
+  private static final long RETRY = 200 * MILLI;
 
   private final SimWorld world;
   private final SimRandom random;
@@ -123,6 +128,36 @@ public final class SimService implements Clients.Group {
       throw new Violation("Liveness", "a read gets no answer:" + world.describe());
     }
     HistoryCheck.check(clients.history(), clients::completion, world.reach());
+  }
+
+  /**
+   * Causes a {@link LastingFault} in some runs, and checks that the majority commits a new command.
+   * This must be the last check of a run.
+   */
+  public void goesOnWithoutMinority(Collection<String> voters) {
+    LastingFault.cause(world, voters).ifPresent(this::majorityCommits);
+  }
+
+  private void majorityCommits(LastingFault fault) {
+    long until = world.now() + LIVENESS_BOUND;
+    boolean[] committed = new boolean[1];
+    while (!committed[0]) {
+      if (world.now() >= until) {
+        throw new Violation(
+            "Liveness",
+            "the majority commits no command while " + fault.words() + ":" + world.describe());
+      }
+      for (String id : fault.majority()) {
+        if (world.leads(id)) {
+          propose(
+              id,
+              KeyValueCommands.openSession(),
+              (applied, failure) -> committed[0] |= applied != null);
+        }
+      }
+      world.runUntil(world.now() + RETRY, () -> committed[0]);
+    }
+    world.reach().count("commit without a minority");
   }
 
   private long acknowledged() {

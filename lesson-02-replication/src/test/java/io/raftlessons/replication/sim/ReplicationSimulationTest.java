@@ -39,6 +39,11 @@ public class ReplicationSimulationTest extends SimulationSuite {
   protected List<String> mustReach() {
     return List.of(
         "election won",
+        "fault: a minority stays down",
+        "fault: a minority receives no messages",
+        "fault: a minority cannot send messages",
+        "lasting fault of the leader",
+        "commit without a minority",
         "two candidates in a term",
         "entry committed",
         "entry of an earlier term committed",

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * The simulation of lesson 3. Some servers form a group, and others wait to be added. Clients write
  * and read, and operators ask for changes and leadership transfers during the whole run. After all
  * faults, the current members must serve clients, change their configuration and transfer
- * leadership.
+ * leadership. Some runs end with a minority of the voters that stays down or cut off.
  */
 public final class MembershipScenario implements Scenario {
   private static final long MILLI = 1_000_000;
@@ -295,6 +295,9 @@ public final class MembershipScenario implements Scenario {
       world.runUntil(nemesis.stop() + (lateHandOvers ? LATE_HAND_OVER : 0));
       long healed = world.now();
       service.goesOn(healed);
+      if (first != First.ON_ALL_DISKS && !committed.isMember("n1")) {
+        world.reach().count("group works without its only bootstrapped server");
+      }
       removeVictim();
       configurationChanges();
       leadershipIsTransferred();
@@ -312,6 +315,11 @@ public final class MembershipScenario implements Scenario {
       group.end();
       service.wasLinearizable();
       answers.check();
+      Set<String> voters = MembershipChecks.voters(committed.latest());
+      // During a change of the voters, a minority of the old voters may be needed by the new ones.
+      if (voters.stream().allMatch(id -> checks.voters(id).equals(voters))) {
+        service.goesOnWithoutMinority(voters);
+      }
     }
 
     /**

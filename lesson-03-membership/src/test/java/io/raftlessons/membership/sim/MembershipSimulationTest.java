@@ -34,26 +34,18 @@ public class MembershipSimulationTest extends SimulationSuite {
    */
   @Test
   void serverThatCatchesUpDoesNotLeadFormerGroup() {
-    batch().run(2_010_858, 1, 0, System::nanoTime);
+    runPinnedSeed(
+        2_010_858, "new disk reached a configuration with its former disk as the only voter");
   }
 
   /**
-   * In these seeds, only one server is bootstrapped. This server then loses the end of its log or
-   * leaves the group, so another server has to lead.
+   * In these seeds, only one server is bootstrapped. This server then leaves the group, so another
+   * server has to lead.
    */
   @ParameterizedTest
-  @ValueSource(longs = {2_003_534, 2_004_033})
+  @ValueSource(longs = {4, 2_004_033})
   void groupDoesNotDependOnOnlyBootstrappedServer(long seed) {
-    batch().run(seed, 1, 0, System::nanoTime);
-  }
-
-  /**
-   * In this seed, a disk is emptied twice. In between, its server knows only the first
-   * configuration, which contains the server.
-   */
-  @Test
-  void diskCanBeEmptiedTwice() {
-    batch().run(2_031_814, 1, 0, System::nanoTime);
+    runPinnedSeed(seed, "group works without its only bootstrapped server");
   }
 
   @Points(value = 30, section = Section.SIMULATION)
@@ -88,6 +80,11 @@ public class MembershipSimulationTest extends SimulationSuite {
   protected List<String> mustReach() {
     return List.of(
         "election won",
+        "fault: a minority stays down",
+        "fault: a minority receives no messages",
+        "fault: a minority cannot send messages",
+        "lasting fault of the leader",
+        "commit without a minority",
         "two candidates in a term",
         "entry committed",
         "truncation of one entry",

@@ -228,10 +228,14 @@ final class SnapshotFaults implements Check {
       return;
     }
     world.crash(id);
+    boolean crashPlanned = world.disk(id).isCrashPlanned();
     world.disk(id).crashAt(Long.MAX_VALUE); // a planned crash must not happen here
     try {
       if (flip(world.disk(id), which, byteAt, bit)) {
         world.reach().count("fault: snapshot damaged");
+        if (crashPlanned) {
+          world.reach().count("snapshot damaged while a crash was planned");
+        }
         damaged.add(id);
         setting.disks().lost(id);
       }

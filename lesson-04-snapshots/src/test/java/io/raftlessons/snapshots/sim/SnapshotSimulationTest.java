@@ -1,14 +1,11 @@
 package io.raftlessons.snapshots.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Exercise;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
 import io.raftlessons.sim.Scenario;
-import io.raftlessons.sim.SimBatch;
 import io.raftlessons.sim.SimulationSuite;
 import io.raftlessons.snapshots.SnapshotParts;
 import java.util.List;
@@ -38,9 +35,7 @@ public class SnapshotSimulationTest extends SimulationSuite {
    */
   @Test
   void damageDoesNotTriggerPlannedCrash() {
-    SimBatch.Result result = batch().run(3_127_470, 1, 0, System::nanoTime);
-    assertThat(result.reach().of("fault: crash at a disk operation")).isPositive();
-    assertThat(result.reach().of("fault: snapshot damaged")).isPositive();
+    runPinnedSeed(3_127_470, "snapshot damaged while a crash was planned");
   }
 
   @Override
@@ -56,6 +51,8 @@ public class SnapshotSimulationTest extends SimulationSuite {
   @Override
   protected List<String> mustReachSoon() {
     return List.of(
+        "commit without a minority",
+        "lasting fault of the leader",
         "snapshot taken",
         "snapshot taken while another one is received",
         "snapshot on demand",
