@@ -65,9 +65,6 @@ final class RunNodeCommand extends BaseCommand {
               Settings.S3_ENDPOINT_URL.variable());
       config = config.withoutSnapshotsInS3();
     }
-    StartProgress progress = new StartProgress();
-    progress.explainAfter(config.get(Settings.READY_TIMEOUT));
-    progress.begin("checking its ports and its data directory");
     // Check these before the node joins. Otherwise the cluster would have a member that cannot run.
     ReachablePorts.warning(config);
     PortCheck.requireFree(config, config.thisNode());
@@ -77,6 +74,8 @@ final class RunNodeCommand extends BaseCommand {
     InetSocketAddress port =
         new InetSocketAddress(config.bindAddress(), config.port(config.thisNode(), Listener.NODE));
     Closeable lock = directory.lock();
+    StartProgress progress = new StartProgress();
+    progress.explainAfter(config.get(Settings.READY_TIMEOUT));
     try (NodeCalls calls = new NodeCalls(tls);
         CreationClaim claim =
             new CreationClaim(ClusterConfig.nodeName(config.thisNode()), port, tls)) {
@@ -84,6 +83,7 @@ final class RunNodeCommand extends BaseCommand {
     } catch (IOException e) {
       throw new CommandException(LocalFiles.reason(e), e);
     } finally {
+      progress.end();
       release(lock);
     }
   }

@@ -40,6 +40,11 @@ public final class StartProgress {
     step = () -> notReady.get().map(why -> "waiting for the cluster (" + why + ")");
   }
 
+  /** Notes that the node has ended, so that no start remains to be explained. */
+  public void end() {
+    step = Optional::empty;
+  }
+
   /** Returns the present step; empty if the node is ready. */
   Optional<String> step() {
     return step.get();
