@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
@@ -272,16 +273,25 @@ final class Launcher implements AutoCloseable {
 
   /**
    * Waits until nodes that have started late have their partitions. A long closure postpones such a
-   * move, so the cluster counts as ready after twenty election timeouts in any case.
+   * move, so the cluster counts as ready after {@link #spreadLimit} in any case.
    */
   private void awaitSpread() {
-    long end = System.nanoTime() + 20 * config.get(Settings.ELECTION_TIMEOUT).toNanos();
+    long end = System.nanoTime() + spreadLimit(config).toNanos();
     await(
         this::views,
         views -> ClusterViews.areSpread(views) || System.nanoTime() > end,
         nodes.values(),
-        "the partitions did not move to their home nodes in time. Set a longer "
-            + Settings.READY_TIMEOUT.flag());
+        "the partitions did not move to their home nodes");
+  }
+
+  /**
+   * Returns how long a start waits for the balance. The limit is shorter than {@code
+   * ready-timeout}, because that timeout would stop a cluster that already serves its clients.
+   */
+  static Duration spreadLimit(ClusterConfig config) {
+    return Comparators.min(
+        config.get(Settings.ELECTION_TIMEOUT).multipliedBy(20),
+        config.get(Settings.READY_TIMEOUT).dividedBy(2));
   }
 
   /**
