@@ -68,7 +68,10 @@ public final class Capacity {
   /** How full the cluster may become through ended calls. It is below {@link #WARNING}. */
   private static final double FULLEST_BY_OUTPUTS = 0.75;
 
-  /** The same with the running calls, and for the outputs that must not be deleted yet. */
+  /**
+   * How full the cluster may become through ended calls if the running calls are counted, too. It
+   * is also the limit for the outputs that must not be deleted yet.
+   */
   private static final double FULLEST_FOR_A_WHILE = 0.95;
 
   /** The part of the room that ended calls always get, so that a full cluster answers retries. */

@@ -16,7 +16,6 @@ import tools.jackson.databind.json.JsonMapper;
  * of all members, also of those that are not running. Thread-safe.
  */
 final class MemberValues {
-
   /** The pause before a retry. It is no time limit, and the retries never end. */
   private static final long RETRY_NANOS = 1_000_000_000;
 

@@ -117,7 +117,8 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     }
     Reply reply = operation.apply(request);
     long wanted = request.getRetention();
-    // The ingress has refused a retention that is too long. That of version 0.5 has not.
+    // From version 0.6 on, the ingress refuses a retention that is too long. Records of version 0.5
+    // can contain such a retention, and must replay with the retention of the cluster.
     boolean isOwn = wanted > 0 && (room.getVersion06() || wanted < keys.retention());
     remember(
         hash, isOwn ? Expiry.at(keys.time() + wanted) : Expiry.since(keys.time()), asked, reply);

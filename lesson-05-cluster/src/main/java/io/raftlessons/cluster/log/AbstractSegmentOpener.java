@@ -68,7 +68,8 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
   private @Nullable Sequencer sequencer;
 
   /**
-   * The running time at which enough nodes had the first records; {@code Long.MAX_VALUE} before.
+   * The {@link LogStep#runningTime} at which enough nodes had the first records of the new segment;
+   * {@code Long.MAX_VALUE} until then.
    */
   private long enoughAt = Long.MAX_VALUE;
 

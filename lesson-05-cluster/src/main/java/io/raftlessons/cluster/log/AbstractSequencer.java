@@ -74,7 +74,7 @@ public abstract class AbstractSequencer implements Sequencer {
   /** The value of {@link #confirmedAt}, cached by {@link #countAnswers}. */
   private long lastConfirmedAt = Long.MIN_VALUE;
 
-  /** The running time at which {@link #lastConfirmedAt} rose last. */
+  /** The {@link LogStep#runningTime} at which {@link #lastConfirmedAt} rose last. */
   private long quorumHeardAt;
 
   /** The {@link LogStep#runningTime} of the last {@link #send}. */

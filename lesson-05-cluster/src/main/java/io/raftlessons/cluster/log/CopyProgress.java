@@ -38,7 +38,7 @@ final class CopyProgress {
   /** Whether the first answer, which needs a sync, took longer than an election timeout. */
   boolean beganLate;
 
-  /** The running time of the last answer. */
+  /** The {@link LogStep#runningTime} of the last answer. */
   private long answeredAt = NEVER;
 
   /** How long the node has answered in time, minus how long it has not; never negative. */

@@ -148,7 +148,7 @@ public final class PartitionLog {
   /** The id of the last segment whose writer has asked this node to take over; "" if none has. */
   private String handedOver = "";
 
-  /** Whether the current attempt has sealed a copy. */
+  /** Whether the current attempt to open a segment has sealed a copy. */
   private boolean hasSealed;
 
   /** The version of the chain for which this node has given way to an attempt of the writer. */
@@ -244,7 +244,7 @@ public final class PartitionLog {
       watch.restart(step.runningTime());
       giveWay();
     } else if (message.hasSeal() || !chain.contains(message.getSegment())) {
-      // Only once, because the leader's attempt may never succeed (SW-1).
+      // This node gives way only once, because the leader's attempt may never succeed (SW-1).
       if (leader().equals(Optional.of(from)) && gaveWay < chain.version() && giveWay()) {
         gaveWay = chain.version();
         watch.restart(step.runningTime());

@@ -207,14 +207,7 @@ public final class NodeBuilder {
     // The registered services
     PartitionedServices registered =
         new PartitionedServices(
-            host,
-            raft,
-            group,
-            partitions,
-            machine.services(),
-            client,
-            setup.attempts(),
-            setup.partitions().log().electionTimeoutNanos());
+            host, raft, group, partitions, machine.services(), client, setup.attempts());
     open.add(registered::close);
 
     // The calls of clients

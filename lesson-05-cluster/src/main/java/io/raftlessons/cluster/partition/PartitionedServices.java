@@ -80,8 +80,8 @@ public final class PartitionedServices {
       Partitions all,
       ServiceMachines machines,
       ServiceClient client,
-      AttemptOptions options,
-      long electionTimeoutNanos) {
+      AttemptOptions options) {
+    long electionTimeoutNanos = all.electionTimeout().toNanos();
     this.raft = raft;
     this.machines = machines;
     partitions = all.list();
@@ -117,7 +117,7 @@ public final class PartitionedServices {
               client,
               () -> all.logTime().orElseGet(host::wallClockMillis),
               options.withMaxAttempts(maxAttempts),
-              all.electionTimeout().toNanos());
+              electionTimeoutNanos);
       invoker.start();
       partition.handover().drains(invoker);
       processors.add(processor);

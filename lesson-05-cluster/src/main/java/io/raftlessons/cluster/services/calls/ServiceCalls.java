@@ -475,8 +475,8 @@ public final class ServiceCalls {
                               ? CallException.causeOf(failure) instanceof CallException
                               : !answered(reply, answer);
                       if (again) {
-                        // With the same limit, a partition that is always slower would never
-                        // answer.
+                        // The limit grows, because a partition that always needs longer than the
+                        // first limit would otherwise fail every attempt.
                         long next = Math.max(limit, 2 * (loop.now() - begin));
                         loop.schedule(
                             PAUSE_NANOS, () -> attempt(group, command, next, deadline, answer));

@@ -36,7 +36,10 @@ final class Attempt {
   /** The code of the terminal error if a message is too long: Content Too Large. */
   private static final int TOO_LONG = 413;
 
-  /** How long a slot is expected from a service that was asked to suspend. Nothing fails later. */
+  /**
+   * How long the invoker counts on the slot of an attempt that it has asked to suspend. The attempt
+   * does not fail if the service takes longer.
+   */
   private static final long SUSPENDS_WITHIN_NANOS = 1_000_000_000;
 
   /**
