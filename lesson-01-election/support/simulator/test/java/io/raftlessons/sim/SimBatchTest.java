@@ -45,17 +45,17 @@ class SimBatchTest {
 
   @Test
   void failureReportContainsSeedCommandAndDiagram() {
-    AssertionError failure = failure(batch(BrokenParts.ALONE));
+    AssertionError failure = failure(batch(BrokenParts.MANY_VOTES));
     assertThat(failure.getCause()).isInstanceOf(Violation.class);
     assertThat(failure)
         .hasMessageStartingWith("election, seed ")
-        .hasMessageContaining("ElectionSafety")
-        .hasMessageContaining("has two leaders")
+        .hasMessageContaining("OneVotePerTerm")
+        .hasMessageContaining(" voted for ")
         .hasMessageContaining("again: the same")
         .hasMessageContaining("repeat: repeat with -Dsim.seed=");
     List<String> lines = message(failure).lines().toList();
     assertThat(lines).anyMatch(line -> line.trim().startsWith("ms ") && line.contains("n2"));
-    assertThat(lines).anyMatch(line -> line.contains("* LEADER t"));
+    assertThat(lines).anyMatch(line -> line.contains("* CANDIDATE t"));
   }
 
   @Test

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -146,7 +145,7 @@ public final class MembershipChecks implements Check {
     if (changed) {
       countsWhatIsInTheLog(id, member);
       Configuration latest = member.counts.latest();
-      if (voters(latest).equals(Set.of(id))
+      if (List.copyOf(voters(latest)).equals(List.of(id))
           && formerDisks.isMeant(id, member.counts.latestIndex(), latest)) {
         reach.count("new disk reached a configuration with its former disk as the only voter");
       }
