@@ -56,6 +56,8 @@
     <test.seconds>0</test.seconds>
     <!-- Log level for the messages that say how many runs a simulation or exploration had. -->
     <sim.log>INFO</sim.log>
+    <!-- If false, the module docs/site runs its program. -->
+    <site.skip>true</site.skip>
 
     <!-- Network protocol -->
     <grpc.version>1.85.1</grpc.version>
@@ -87,12 +89,6 @@
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <asm.version>9.10.1</asm.version>
-    <playwright.version>1.62.0</playwright.version>
-    <!-- The course in the browser -->
-    <teavm.version>0.16.0</teavm.version>
-    <ecj.version>3.36.0</ecj.version>
-    <commonmark.version>0.33.0</commonmark.version>
-    <codemirror.version>5.65.21</codemirror.version>
   </properties>
 
   <dependencyManagement>
@@ -136,7 +132,6 @@
         </exclusions>
       </dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
-      <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version></dependency>
       <dependency>
         <!-- The embedded S3 server. It stores objects in files, so the libraries of its other back ends are excluded. -->
         <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version>
@@ -256,6 +251,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.7.0</version></plugin>
         <plugin><groupId>com.google.cloud.tools</groupId><artifactId>jib-maven-plugin</artifactId><version>3.5.2</version></plugin>
         <plugin>
@@ -402,7 +398,7 @@
         <executions><execution><id>exercises</id><configuration>
           <targetClasses combine.self="override"><param>io.raftlessons.${mutate}.*Reference*</param></targetClasses>
           <targetTests combine.self="override"><param>io.raftlessons.*Test*</param></targetTests>
-          <excludedTestClasses><param>*SimulationTest*</param><param>*ExplorationTest*</param><param>io.raftlessons.browser.*</param></excludedTestClasses>
+          <excludedTestClasses><param>*SimulationTest*</param><param>*ExplorationTest*</param></excludedTestClasses>
           <includedGroups><param>graded</param></includedGroups>
           <!-- The earlier lessons, which Maven builds too, have no such classes. -->
           <failWhenNoMutations>false</failWhenNoMutations>
@@ -521,28 +517,25 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -q -Ppage -pl lesson-05-cluster -am test
-           Writes docs/play.html, which contains the servers of all lessons as JavaScript. -->
+      <!-- The profile "page" of lesson 5 describes the command. -->
       <id>page</id>
-      <properties>
-        <test.quiet>false</test.quiet>
-        <test.classes>**/PlayPageCommand.java</test.classes>
-        <test.heap>2g</test.heap>
-        <test.jit/>
-      </properties>
+      <properties><test.classes>none</test.classes></properties>
     </profile>
     <profile>
       <!-- mvn -q -Psite test
-           Writes the course as a web site to lesson-05-cluster/target/course, and as course.zip. SiteCommand describes the options. -->
+           Writes the course as a web site to lesson-05-cluster/target/course, and as course.zip. docs/site/README.md describes the options. -->
       <id>site</id>
+      <modules><module>docs/site</module></modules>
       <properties>
-        <test.quiet>false</test.quiet>
-        <test.classes>**/SiteCommand.java</test.classes>
-        <surefire.timeout>0</surefire.timeout>
-        <test.forks>1</test.forks>
-        <test.heap>4g</test.heap>
-        <test.jit>-XX:+UseSerialGC</test.jit>
+        <test.classes>none</test.classes>
+        <site.skip>false</site.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- With -Dsite.sources, any other command compiles and tests the site's module too, but writes no site. -->
+      <id>site-sources</id>
+      <activation><property><name>site.sources</name></property></activation>
+      <modules><module>docs/site</module></modules>
     </profile>
     <profile>
       <!-- mvn -q -Pbench -pl lesson-05-cluster -am test

@@ -59,8 +59,6 @@
     </plugin>
     <plugin>
       <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-      <!-- No other lesson uses the tests of this one. -->
-      <executions><execution><id>test-jar</id><phase>none</phase></execution></executions>
       <configuration><archive><manifest><mainClass>io.raftlessons.cluster.Main</mainClass><addDefaultImplementationEntries>true</addDefaultImplementationEntries><addClasspath>true</addClasspath><classpathPrefix>lib/</classpathPrefix></manifest>
         <!-- Netty loads native code. Without this line, Java 24 and later print a warning. -->
         <manifestEntries><Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access></manifestEntries></archive></configuration>
@@ -157,59 +155,29 @@
     </profile>
     <profile>
       <!-- mvn -q -Pbrowser -pl lesson-05-cluster -am test -Dtest='*BrowserTest'
-           Tests the trace page in Chromium. Only this profile needs Playwright, which is a large download. -->
+           Tests the trace, play and cluster pages in Chromium. The option -pl leaves out their module docs/site, so this profile starts a second Maven. -->
       <id>browser</id>
-      <dependencies>
-        <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
-      </dependencies>
       <build><plugins><plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions><execution><id>browser</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-          <configuration><sources><source>tools/browser/java</source></sources></configuration></execution></executions>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions><execution><id>browser</id><phase>test</phase><goals><goal>exec</goal></goals>
+          <configuration>
+            <executable>${maven.home}/bin/mvn</executable><workingDirectory>${project.basedir}/..</workingDirectory>
+            <commandlineArgs>-B -q "-Dmaven.repo.local=${settings.localRepository}" -Dsite.sources -Dtest=io.raftlessons.browser.*Test test</commandlineArgs>
+          </configuration></execution></executions>
       </plugin></plugins></build>
     </profile>
     <profile>
-      <!-- The profile "page" of the parent describes the command. Only this profile needs TeaVM. -->
+      <!-- mvn -q -Ppage -pl lesson-05-cluster -am test
+           Writes docs/play.html. The option -pl leaves out the module docs/site, so this profile starts a second Maven. -->
       <id>page</id>
-      <dependencies>
-        <dependency><groupId>org.teavm</groupId><artifactId>teavm-classlib</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.teavm</groupId><artifactId>teavm-tooling</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
-      </dependencies>
-      <build>
-        <plugins><plugin>
-          <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-          <executions><execution><id>page</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>tools/page/java</source></sources></configuration></execution></executions>
-        </plugin></plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- The profile "site" of the parent describes the command. With -Dsite.sources, any other command compiles the site's code too. -->
-      <id>site</id>
-      <activation><property><name>site.sources</name></property></activation>
-      <dependencies>
-        <dependency><groupId>org.teavm</groupId><artifactId>teavm-classlib</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.teavm</groupId><artifactId>teavm-tooling</artifactId><version>${teavm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId><version>${asm.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>${ecj.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId><version>${commonmark.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-heading-anchor</artifactId><version>${commonmark.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>${codemirror.version}</version><scope>test</scope></dependency>
-        <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
-      </dependencies>
-      <build>
-        <plugins><plugin>
-          <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-          <executions><execution><id>site</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>tools/page/java</source><source>tools/browser/java</source><source>tools/site/java</source></sources></configuration></execution>
-            <!-- An element testResources would replace the resources of the parent. -->
-            <execution><id>site-resources</id><phase>generate-test-resources</phase><goals><goal>add-test-resource</goal></goals>
-              <configuration><resources><resource><directory>tools/site/resources</directory></resource></resources></configuration></execution></executions>
-        </plugin></plugins>
-      </build>
+      <build><plugins><plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions><execution><id>page</id><phase>test</phase><goals><goal>exec</goal></goals>
+          <configuration>
+            <executable>${maven.home}/bin/mvn</executable><workingDirectory>${project.basedir}/..</workingDirectory>
+            <commandlineArgs>-B -q "-Dmaven.repo.local=${settings.localRepository}" -Psite -Dsite.command=play test</commandlineArgs>
+          </configuration></execution></executions>
+      </plugin></plugins></build>
     </profile>
   </profiles>
 </project>

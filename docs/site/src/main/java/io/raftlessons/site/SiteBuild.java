@@ -1,0 +1,78 @@
+package io.raftlessons.site;
+
+import io.raftlessons.course.UsageException;
+import io.raftlessons.site.compiler.CompilerBuild;
+import io.raftlessons.site.lesson.build.LessonProgram;
+import io.raftlessons.site.pages.Site;
+import io.raftlessons.site.raft.RaftProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Compiles the programs of the site to JavaScript, and writes its pages. */
+final class SiteBuild {
+  /** The choice that means every program. */
+  static final String ALL = "all";
+
+  /** Writes the files of a program into {@link SiteFiles#PROGRAMS}. */
+  private interface ProgramBuild {
+    void write() throws IOException;
+  }
+
+  private SiteBuild() {}
+
+  private static Map<String, ProgramBuild> programs() {
+    Map<String, ProgramBuild> programs = new LinkedHashMap<>();
+    programs.put("compiler", CompilerBuild::write);
+    programs.put(RaftProgram.NAME, RaftProgram::write);
+    IntStream.rangeClosed(1, LessonProgram.LESSONS)
+        .forEach(n -> programs.put(LessonProgram.name(n), () -> LessonProgram.write(n)));
+    return programs;
+  }
+
+  /**
+   * Writes the site.
+   *
+   * @param chosen {@link #ALL}, or the names of the programs to compile, separated by commas. The
+   *     site takes the other programs from earlier builds
+   */
+  static void write(String chosen) throws IOException {
+    Map<String, ProgramBuild> programs = programs();
+    List<String> names =
+        chosen.equals(ALL)
+            ? List.copyOf(programs.keySet())
+            : Stream.of(chosen.split(","))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+    for (String name : names) {
+      if (!programs.containsKey(name)) {
+        throw UsageException.unknown("program", name, programs.keySet());
+      }
+    }
+    Files.createDirectories(SiteFiles.PROGRAMS);
+    for (String name : names) {
+      System.out.printf(
+          "Compiling %s to JavaScript (%d of %d) ...%n",
+          name, names.indexOf(name) + 1, names.size());
+      long began = System.nanoTime();
+      programs.getOrDefault(name, () -> {}).write();
+      Path script = SiteFiles.script(name);
+      System.out.printf(
+          "  %d KiB in %d s%n",
+          Files.size(script) / 1024, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+    }
+    Path zip = Site.write(SiteFiles.PROGRAMS, SiteFiles.SITE);
+    System.out.printf(
+        "The site: %s%nAs one file: %s (%d KiB)%n",
+        SiteFiles.SITE.resolve("index.html").toAbsolutePath().toUri(),
+        zip.toAbsolutePath(),
+        Files.size(zip) / 1024);
+  }
+}

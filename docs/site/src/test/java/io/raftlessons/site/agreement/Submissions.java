@@ -1,0 +1,122 @@
+package io.raftlessons.site.agreement;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.bugs.Bug;
+import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.emptypage.lab.Variant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Chooses the submissions on which the browser and the JVM must agree. */
+public final class Submissions {
+  /**
+   * Contains a directory for each program, and in it a directory of files for each submission. The
+   * name of a right solution begins with {@code right-}. The name of a wrong one ends with the
+   * exercise or the stage that is graded.
+   */
+  private static final Path WRITTEN =
+      Path.of("../docs/site/src/test/resources/io/raftlessons/site/agreement");
+
+  private static final String MY_RAFT = "io/raftlessons/emptypage/MyRaft.java";
+
+  /** The time limit of the shrinker would make a report depend on the speed of the machine. */
+  private static final String FEW_SEEDS = "-Dgrade.seeds=5 -Dsim.shrink=false";
+
+  private static final String NO_LONG_RUNS = " -Dgrade.short=true";
+
+  /** A quick comparison grades the whole lesson for one in this many known bugs. */
+  private static final int BUGS_PER_LONG_RUN = 13;
+
+  /** A quick comparison takes one in this many designs for the empty page. */
+  private static final int DESIGNS_PER_SAMPLE = 6;
+
+  /** Whether to take all submissions with all tests, and not a sample that is graded quickly. */
+  private final boolean all;
+
+  public Submissions(boolean all) {
+    this.all = all;
+  }
+
+  /** Returns the starter, the solution, the written submissions, empty methods and known bugs. */
+  public List<Submission> ofLesson(Lesson lesson) throws IOException {
+    StudentFiles files = new StudentFiles(lesson);
+    List<Submission> chosen = new ArrayList<>();
+    chosen.add(new Submission("starter", files.starters(), "", false));
+    chosen.add(new Submission("solution", files.solution(), all ? "" : FEW_SEEDS, true));
+    for (Path directory : list(WRITTEN.resolve("lesson-" + lesson.number()))) {
+      Map<String, String> texts = files.solution();
+      texts.putAll(read(directory));
+      chosen.add(written(directory, texts, FEW_SEEDS));
+    }
+    for (Assignment exercise : Assignment.of(lesson)) {
+      String id = exercise.id();
+      chosen.add(
+          new Submission("empty " + id, files.withEmpty(exercise), id + NO_LONG_RUNS, false));
+    }
+    List<Bug> bugs = files.bugs();
+    for (int i = 0; i < bugs.size(); i++) {
+      Bug bug = bugs.get(i);
+      Set<String> exercises = files.changedBy(bug);
+      boolean whole = all || exercises.size() > 1 || i % BUGS_PER_LONG_RUN == 0;
+      String arguments = whole ? FEW_SEEDS : exercises.iterator().next() + NO_LONG_RUNS;
+      chosen.add(new Submission("bug " + bug.id(), files.with(bug), arguments, false));
+    }
+    return chosen;
+  }
+
+  /** Returns the starter, the written submissions, and the designs that lesson 2 tests. */
+  public List<Submission> ofEmptyPage() throws IOException {
+    Path lesson = Lesson.all().get(1).directory();
+    List<Submission> chosen = new ArrayList<>();
+    String starter = TextFile.readString(lesson.resolve("src/exercise/java").resolve(MY_RAFT));
+    chosen.add(new Submission("starter", Map.of(MY_RAFT, starter), "", false));
+    for (Path directory : list(WRITTEN.resolve("raft"))) {
+      chosen.add(written(directory, read(directory), ""));
+    }
+    for (String name : all ? List.of("InboxRaft", "WholeLogRaft") : List.of("InboxRaft")) {
+      Path file = lesson.resolve("src/test/java").resolve(MY_RAFT).resolveSibling(name + ".java");
+      String text = TextFile.readString(file).replace(name, "MyRaft");
+      chosen.add(new Submission(name, Map.of(MY_RAFT, text), all ? "" : "2", true));
+    }
+    List<Variant> designs = Variant.all();
+    for (int i = 0; i < designs.size(); i += all ? 1 : DESIGNS_PER_SAMPLE) {
+      Variant design = designs.get(i);
+      boolean right = design.failedStage() == 0;
+      int stage = right ? i / DESIGNS_PER_SAMPLE % 3 + 1 : design.failedStage();
+      Map<String, String> files = Map.of(MY_RAFT, design.source("MyRaft"));
+      chosen.add(new Submission(design.name(), files, all ? "" : Integer.toString(stage), right));
+    }
+    return chosen;
+  }
+
+  private static Submission written(Path directory, Map<String, String> files, String ifRight) {
+    String name = String.valueOf(directory.getFileName());
+    boolean right = name.startsWith("right-");
+    return new Submission(name, files, right ? ifRight : name.replaceFirst(".*-", ""), right);
+  }
+
+  /** Reads the files of a directory. The path of a file follows from its package. */
+  private static Map<String, String> read(Path directory) throws IOException {
+    Map<String, String> files = new TreeMap<>();
+    for (Path file : list(directory)) {
+      String text = TextFile.readString(file);
+      String inPackage = text.substring("package ".length(), text.indexOf(';'));
+      files.put(inPackage.replace('.', '/') + "/" + file.getFileName(), text);
+    }
+    return files;
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    }
+  }
+}
