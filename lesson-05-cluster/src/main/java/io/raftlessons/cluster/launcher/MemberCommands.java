@@ -148,7 +148,7 @@ final class MemberCommands extends BaseCommand {
     long latest = cluster.members(READ_LIMIT).configurationIndex();
     if (latest != index) {
       throw new CommandException(
-          "the configuration is that of index %d and no longer that of index %d"
+          "the configuration is that of index %d and no longer that of index %d. Look at 'cluster members' again"
               .formatted(latest, index));
     }
   }
