@@ -69,14 +69,14 @@
     <aws-sdk.version>2.56.0</aws-sdk.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- HTTP, JSON, command line, certificates, logs, metrics -->
-    <javalin.version>7.2.3</javalin.version>
-    <jetty.version>12.1.12</jetty.version>
-    <jackson.version>3.2.2</jackson.version>
+    <javalin.version>7.2.4</javalin.version>
+    <jetty.version>12.1.15</jetty.version>
+    <jackson.version>3.2.4</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <!-- Libraries that several of the others use in different versions -->
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -86,7 +86,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <asm.version>9.10.1</asm.version>
   </properties>
