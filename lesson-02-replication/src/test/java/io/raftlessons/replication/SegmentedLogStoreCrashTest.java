@@ -8,6 +8,7 @@ import io.raftlessons.sim.SimDisk;
 import io.raftlessons.sim.SimDisk.CrashMode;
 import java.io.IOException;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 class SegmentedLogStoreCrashTest {
   @Test
+  @Tag("slow")
   void syncedEntriesSurviveManyCrashes() throws IOException {
     long torn = 0;
     long advanced = 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.sim.SimBatch;
 import io.raftlessons.sim.Violation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ class ReadSimulationTest {
    * above would prove little.
    */
   @Test
+  @Tag("slow")
   void staleLeaseReadIsFoundBeyondAllowedDrift() {
     ReadScenario scenario = ReadScenario.beyondTheBound();
     Violation seen = null;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.DB;
@@ -114,6 +115,7 @@ class MapDbStableStoreTest {
    * an IOException.
    */
   @Test
+  @Tag("slow")
   void damagedByteIsHarmlessOrReported() throws IOException {
     try (MapDbStableStore store = new MapDbStableStore(file)) {
       store.save(state(1));

@@ -139,6 +139,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
    * that the peer had refused the first one.
    */
   @Test
+  @Tag("slow")
   void peerThatIsAddedWhileMessagesAreSentRefusesNoConnection() throws InterruptedException {
     NetworkTransport a = start("a");
     NetworkTransport b = start("b");

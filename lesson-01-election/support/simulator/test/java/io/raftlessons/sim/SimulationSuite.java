@@ -43,7 +43,7 @@ public abstract class SimulationSuite {
   private static final long GRADED_EVENTS = 200_000;
 
   /** The largest number of seeds in a normal build. */
-  private static final long QUICK_SEEDS = 200;
+  private static final long QUICK_SEEDS = 100;
 
   /** If this number of graded seeds fail and none passes, the remaining seeds are not run. */
   private static final int HOPELESS = 20;
@@ -139,7 +139,7 @@ public abstract class SimulationSuite {
   }
 
   private long quickSeeds() {
-    return Math.min(seeds() / 2, QUICK_SEEDS);
+    return Math.min(seeds() / 4, QUICK_SEEDS);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TextMapTest {
@@ -14,6 +15,7 @@ class TextMapTest {
   private static final String[] CHARACTERS = {"\0", "a", "é", "\uFFFD", "😀"};
 
   @Test
+  @Tag("slow")
   void mapBehavesLikeATreeMapAndOldVersionsDoNotChange() {
     for (int seed = 0; seed < 100; seed++) {
       Random random = new Random(seed);

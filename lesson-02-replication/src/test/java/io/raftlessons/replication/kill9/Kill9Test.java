@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ class Kill9Test {
   @TempDir Path directory;
 
   @Test
+  @Tag("slow")
   void storesOfTheClusterSurviveAKill() throws IOException, InterruptedException {
     for (Kill9Store store : Kill9Store.values()) {
       for (int trial = 0; store.mustComeBack() && trial < 2; trial++) {

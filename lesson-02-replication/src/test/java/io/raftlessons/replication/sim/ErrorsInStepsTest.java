@@ -8,6 +8,7 @@ import io.raftlessons.replication.ReferenceReads;
 import io.raftlessons.replication.ReferenceReplication;
 import io.raftlessons.sim.SimBatch;
 import io.raftlessons.sim.SimulationSuite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates servers whose steps throw errors, as they do when memory runs out. */
@@ -15,6 +16,7 @@ class ErrorsInStepsTest {
   private static final int SEEDS = 60;
 
   @Test
+  @Tag("slow")
   void groupLosesNothingWhenServersStopAtErrors() {
     ReplicationScenario scenario =
         new ReplicationScenario(

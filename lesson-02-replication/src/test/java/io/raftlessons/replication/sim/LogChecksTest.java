@@ -16,6 +16,7 @@ import io.raftlessons.sim.BrokenParts;
 import io.raftlessons.sim.SimBatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the simulation detects servers that break a rule of Figure 3, within a few seeds. */
@@ -55,6 +56,7 @@ class LogChecksTest {
    * entries.
    */
   @Test
+  @Tag("slow")
   void voteForAnOlderLogIsDetected() {
     String message = failure(BLIND, ReferenceReplication::new);
     assertThat(message).containsAnyOf("LeaderCompleteness", "StateMachineSafety", "is committed");
@@ -82,6 +84,7 @@ class LogChecksTest {
       };
 
   @Test
+  @Tag("slow")
   void commitOfAnEntryOfAnEarlierTermIsDetected() {
     assertThat(failure(ReferenceElection::new, EARLIER_TERMS_COUNT)).contains("OwnTermCommits: ");
   }

@@ -15,6 +15,7 @@ import io.raftlessons.sim.SimWorld;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates state machines that are slower than the log. */
@@ -68,6 +69,7 @@ class SlowMachinesTest {
   }
 
   @Test
+  @Tag("slow")
   void slowStateMachinesLoseNothingAndMemoryStaysWithinItsLimit() {
     ReplicationScenario scenario =
         new ReplicationScenario(ElectionParts.ELECTION, this::create, ReplicationParts.READS)

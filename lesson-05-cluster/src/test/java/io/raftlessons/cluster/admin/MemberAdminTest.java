@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +188,7 @@ class MemberAdminTest {
   /** Otherwise, the node would make the change long after the user has given up. */
   @Test
   @Timeout(15)
+  @Tag("slow")
   void nodeLooksOnlyBrieflyForALeader() throws Exception {
     assertThat(status("/members/node-2/remove?seconds=600")).isEqualTo(503);
   }
@@ -194,6 +196,7 @@ class MemberAdminTest {
   /** A page of another site can send GET requests. */
   @Test
   @Timeout(15)
+  @Tag("slow")
   void readsLeaveRoomForChanges() throws Exception {
     URI uri = URI.create("http://127.0.0.1:%d/members?seconds=600".formatted(admin.port()));
     HttpClient client = HttpClient.newHttpClient();

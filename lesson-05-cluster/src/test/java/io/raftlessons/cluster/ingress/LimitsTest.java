@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which requests the ingress refuses, and what it answers if the group does not respond. */
@@ -316,6 +317,7 @@ class LimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void closeAbortsCallsThatTakeTooLong() {
     IngressFixture http = new IngressFixture(64, 64, Duration.ofSeconds(60));
     assertThat(http.post("/Counter/k/add", "1").statusCode()).isEqualTo(200);

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,6 +219,7 @@ class ChangeCommandsTest {
 
   /** A node looks for a leader for 5 seconds, and asks ten times per second. */
   @Test
+  @Tag("slow")
   void commandIsRepeatedUntilThereIsALeader() {
     cluster.thenIsGone();
     for (int asked = 0; asked < 120; asked++) {

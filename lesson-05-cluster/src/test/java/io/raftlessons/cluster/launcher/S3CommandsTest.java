@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -136,6 +137,7 @@ class S3CommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void restoreUsesAnOlderSnapshotIfTheNewestIsLost() throws Exception {
     try (EmbeddedS3 store = startS3Store()) {
       assertThat(store.credentials()).isEqualTo(USER);

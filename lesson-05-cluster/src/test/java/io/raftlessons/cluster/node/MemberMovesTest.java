@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class MemberMovesTest {
 
   /** Node 3 stays down, because two of three nodes are enough to elect a leader. */
   @Test
+  @Tag("slow")
   void nodesWithNewPortsFindEachOtherAndUpdateTheConfiguration() throws Exception {
     Commands before = new Commands(data);
     StoppedNodes.bootstrap(config(before, 1), identity, 1);

@@ -37,6 +37,7 @@ import java.util.Optional;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -177,6 +178,7 @@ class NodeProcessTest {
 
   /** If a node waited for the end of a long upload, the launcher would have to kill it. */
   @Test
+  @Tag("slow")
   void nodeStopsEvenIfItsS3StoreHangs() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Map<String, String> environment = cluster.environment;

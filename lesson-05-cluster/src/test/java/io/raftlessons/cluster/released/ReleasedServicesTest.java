@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class ReleasedServicesTest {
   }
 
   @Test
+  @Tag("slow")
   void callsGoOnIfTheUpgradeIsInterruptedAfterEachStep() throws Exception {
     for (KindCase step : List.of(KindCase.DIVIDE, KindCase.RECEIVE, KindCase.TOLD)) {
       try (ReopenedCluster cluster = open(command -> command.getKindCase() == step)) {

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Increments and reads a counter through a group with random faults. */
@@ -67,6 +68,7 @@ class RouterSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void acknowledgedAddsTakeEffectOnceDespiteEvictedSessions() {
     long unknown = 0;
     for (long seed : LongStream.range(0, 40).toArray()) {

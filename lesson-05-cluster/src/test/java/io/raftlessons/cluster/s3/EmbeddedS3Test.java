@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -138,6 +139,7 @@ class EmbeddedS3Test {
 
   /** If comparison and replacement were two separate steps, increments would be lost. */
   @Test
+  @Tag("slow")
   void concurrentConditionalWritesLoseNoIncrement() throws Exception {
     int each = 25;
     objects.putIfAbsent("counter", text("0"));

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -83,6 +84,7 @@ class TwoWritersTest {
    * version. The numbered lists must not.
    */
   @Test
+  @Tag("slow")
   void onlyTheCopyGoesBackOnAStoreWithoutAtomicReplacement() throws Exception {
     for (int seed = 0; seed < SEEDS; seed++) {
       new Run(seed, 0.02, true).run();

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServiceSnapshotsTest {
@@ -74,6 +75,7 @@ class ServiceSnapshotsTest {
   }
 
   @Test
+  @Tag("slow")
   void everyFlippedBitIsFoundAndTheStateKept() throws IOException {
     byte[] snapshot = new RandomHistory(2).play(40).snapshot();
     ServiceMachine machine = restored(snapshot);
