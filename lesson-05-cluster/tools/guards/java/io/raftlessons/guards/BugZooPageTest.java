@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.TermRuleBugs;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Budget;
 import io.raftlessons.course.bugs.Bug;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Generates {@code docs/bug-zoo.md}, which lists the known bugs of all lessons. */
@@ -21,12 +18,12 @@ class BugZooPageTest {
       """
       # Known bugs
 
-      Each row is a known bug: a small change that breaks the reference. Many of these bugs were in released versions of
-      Raft implementations. The file behind the id contains the change, says where the bug comes from, and explains why the
-      broken code is needed.
+      A known bug is a small change that breaks the reference. Many of these bugs were in released versions of Raft
+      implementations. Each id links to the file of the bug. The file contains the change, the broken rule, the tests that
+      must fail, where the bug comes from, and why the broken code is needed. Ids in parentheses name the same bug.
 
-      This command puts one bug after the other into the code and runs the tests in its row. They must pass without the bug
-      and fail with it:
+      `./lab bug E01` shows how the tests fail with one bug. This command checks for each bug that its tests pass without
+      the bug and fail with it:
 
       ```
       ./mvnw -q -Pzoo test
@@ -36,9 +33,9 @@ class BugZooPageTest {
       [architecture.md](architecture.md#working-on-the-project). Put bugs that students should not see into
       `src/test/bugs/private/`, which git ignores.
 
-      Many bugs also make the lesson's simulation fail. The last column says within how many seeds that must happen. This is
-      about five times the number of seeds that it took. If no simulated run has shown the bug, the column says why. This
-      command checks these numbers, and runs all graded tests of lesson 2 with each of its bugs:
+      Many bugs also make the lesson's simulation fail. The field `seeds` of the file says within how many seeds that must
+      happen, which is about five times the number that it took. If no simulated run has shown the bug, the field says why.
+      This command checks these numbers, and runs all graded tests of lesson 2 with each of its bugs:
 
       ```
       ./mvnw -q -Pmatrix -pl lesson-02-replication -am test
@@ -89,10 +86,7 @@ class BugZooPageTest {
       List<Bug> bugs = lesson.publicBugs();
       if (!bugs.isEmpty()) {
         page.append("\n## ").append(lesson.name()).append("\n\n");
-        page.append(
-            "| bug | what it does | rule | file | tests that fail | fails within seeds |\n");
-        page.append("|---|---|---|---|---|---|\n");
-        bugs.forEach(bug -> page.append(row(lesson, bug)));
+        bugs.forEach(bug -> page.append(line(lesson, bug)));
       }
     }
     List<Bug> cells = TermRuleBugs.all();
@@ -107,30 +101,11 @@ class BugZooPageTest {
     return page.toString();
   }
 
-  private static String row(Lesson lesson, Bug bug) {
+  private static String line(Lesson lesson, Bug bug) {
     String also = bug.also().isEmpty() ? "" : " (" + String.join(", ", bug.also()) + ")";
-    String tests =
-        bug.expect().stream().map(test -> "`" + test + "`").collect(Collectors.joining("<br>"));
+    String title = bug.title().replace("\n", " ").replaceAll("\\.$", "");
     return String.format(
-        "| [%s](../%s/src/test/bugs/%s.bug)%s | %s | %s | `%s` | %s | %s |\n",
-        bug.id(),
-        lesson.name(),
-        bug.id(),
-        also,
-        cell(bug.title()),
-        cell(bug.rule()),
-        bug.file(),
-        tests,
-        seeds(bug.budget()));
-  }
-
-  private static String seeds(Budget budget) {
-    return budget.seeds() == 0
-        ? "none: " + cell(budget.because())
-        : String.format(Locale.ROOT, "%,d", budget.seeds());
-  }
-
-  private static String cell(String text) {
-    return text.replace("\n", " ").replace("|", "\\|").replaceAll("\\.$", "");
+        "* [%s](../%s/src/test/bugs/%s.bug)%s: %s\n",
+        bug.id(), lesson.name(), bug.id(), also, title);
   }
 }
