@@ -118,8 +118,9 @@ public final class RaftBuilder {
   }
 
   /**
-   * Runs the state machine, callbacks and observers on the raft loop. That is faster, but they must
-   * never block. {@link RealHost#direct} has the rules.
+   * Runs the state machine, callbacks and observers on the raft loop. They must never block. This
+   * saves the waking of threads, which is not faster under every load. {@link RealHost#direct} has
+   * the rules.
    */
   public RaftBuilder direct() {
     direct = true;
