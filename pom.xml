@@ -394,7 +394,7 @@
           <threads>2</threads>
           <timestampedReports>false</timestampedReports>
         </configuration>
-        <!-- Changes the methods that students write, and runs only the graded rule tests and scenarios. See docs/instructor.md. -->
+        <!-- Changes the methods that students write, and runs only the graded rule tests and scenarios. See docs/course/grading.md. -->
         <executions><execution><id>exercises</id><configuration>
           <targetClasses combine.self="override"><param>io.raftlessons.${mutate}.*Reference*</param></targetClasses>
           <targetTests combine.self="override"><param>io.raftlessons.*Test*</param></targetTests>
