@@ -189,7 +189,7 @@ class HashicorpMapTest {
         keys.addAll(row.here());
       }
     }
-    keys.removeAll(Set.of("snapshot_sending_ID", "snapshot_refused_ID"));
+    keys.removeAll(Set.of("snapshot_sending_ID", "snapshot_refused_ID", "unreachable_peers"));
     assertThat(group.leader().stats().keySet()).isEqualTo(keys);
   }
 
