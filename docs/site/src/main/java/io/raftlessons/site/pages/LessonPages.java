@@ -85,7 +85,9 @@ final class LessonPages {
       String title = shown.get(0).title();
       if (workbench.isPresent()) {
         String beside =
-            workbench.get().html(addresses, Diagrams.playsNamedIn(shown, workbench.get()));
+            workbench
+                .get()
+                .html(addresses, Diagrams.playsNamedIn(shown, workbench.get()), workbenches);
         folder.add(
             address,
             layout.page(

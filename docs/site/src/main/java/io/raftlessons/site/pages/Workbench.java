@@ -48,6 +48,8 @@ record Workbench(
                   "programs.js",
                   "compiler.js",
                   "work.js",
+                  "zip.js",
+                  "backup.js",
                   "files-dialog.js",
                   "java-types.js",
                   "completion.js",
@@ -147,12 +149,20 @@ record Workbench(
         .collect(joining("\n"));
   }
 
+  /** Returns the program, the name and the path in a clone of each file. */
+  private Stream<Map<String, String>> fileLocations() {
+    String root = lesson.name() + "/" + SOURCES;
+    return starters.keySet().stream()
+        .map(name -> new TreeMap<>(Map.of("program", program, "name", name, "path", root + name)));
+  }
+
   /**
    * Returns the HTML of the workbench.
    *
    * @param scenarios the plays that the texts name, by their names
+   * @param course the workbenches of all lessons, whose files the page downloads together
    */
-  String html(Addresses addresses, Map<String, Object> scenarios) {
+  String html(Addresses addresses, Map<String, Object> scenarios, List<Workbench> course) {
     List<Object> files = new ArrayList<>();
     starters.forEach(
         (name, text) -> files.add(new TreeMap<>(Map.of("name", name, "starter", text))));
@@ -164,6 +174,8 @@ record Workbench(
             lesson.name() + "/" + SOURCES,
             "files",
             files,
+            "courseFiles",
+            course.stream().flatMap(Workbench::fileLocations).toList(),
             "tasks",
             tasks.stream().map(task -> task.data(addresses)).toList(),
             "scenarios",

@@ -168,7 +168,7 @@ class SiteTest {
     folder.write(clone.resolve("site"));
     assertThat(
             List.of(
-                workbench.html(addresses, Map.of()),
+                workbench.html(addresses, Map.of(), List.of(workbench)),
                 Files.readString(clone.resolve("site").resolve(Addresses.of(path)))))
         .allSatisfy(html -> assertThat(html).contains("void tick() {}").doesNotContain("solved"));
   }

@@ -2,20 +2,23 @@
 'use strict';
 
 class FilesDialog {
-  static MAX_UPLOAD_BYTES = 200_000;
+  static MAX_FILE_BYTES = 200_000;
+  static MAX_ZIP_BYTES = 5_000_000;
 
   /**
    * @param {WorkFile[]} files
    * @param {string} sources the source root in a clone
+   * @param {Backup} backup
    * @param {(file: WorkFile) => void} onReplaced
    */
-  constructor(files, sources, onReplaced) {
-    Object.assign(this, {files, sources, onReplaced});
+  constructor(files, sources, backup, onReplaced) {
+    Object.assign(this, {files, sources, backup, onReplaced});
     $('open-files').onclick = () => {
       this.#show('');
       $('files-dialog').showModal();
     };
     $('close-files').onclick = () => $('files-dialog').close();
+    $('download-all').onclick = () => this.#show(backup.downloadAll());
     $('upload').onclick = () => $('upload-input').click();
     $('upload-input').onchange = async ({target}) => {
       const messages = [];
@@ -36,18 +39,21 @@ class FilesDialog {
       this.#show(message);
       $('close-files').focus();
     };
-    const versions = file.versions.map(({text, time, reason}) => el('li', {},
-      el('span', {}, `${new Date(time).toLocaleString()}, before ${reason} (${text.trimEnd().split('\n').length} lines)`),
-      button('Restore', replacing(text, 'you restored another version', `${file.title} is restored.`))));
+    const restorable = (text, origin) => el('li', {},
+      el('span', {}, `${origin} (${text.trimEnd().split('\n').length} lines)`),
+      button('Restore', replacing(text, 'you restored another version', `${file.title} is restored.`)));
+    const versions = file.versions.map(({text, time, reason}) => restorable(text, `${new Date(time).toLocaleString()}, before ${reason}`));
+    const elsewhere = file.textsElsewhere.map(({path, value}) => restorable(value, path ? `The course at ${path}` : 'An older version of the site'));
     return el('section', {ariaLabel: file.title},
       el('h3', {}, file.title),
       el('p', {className: 'soft'}, 'In a clone, save it as ', el('code', {}, this.sources + file.name)),
       el('p', {className: 'actions'},
-        button('Download', () => download(file), 'primary'),
+        button('Download', () => this.backup.download(file)),
         button('Reset', replacing(file.starter, 'the reset', `${file.title} is reset. You can restore your earlier version.`))),
       file.unsaved && el('p', {className: 'note'}, 'The storage of this browser is full or turned off, so this file or its earlier versions are lost when you leave the page. ',
         'Download the file. To download an earlier version, restore it first.'),
-      versions.length > 0 && [el('h4', {}, 'Earlier versions'), el('ul', {}, versions)]);
+      versions.length > 0 && [el('h4', {}, 'Earlier versions'), el('ul', {}, versions)],
+      elsewhere.length > 0 && [el('h4', {}, 'Also saved in this browser'), el('ul', {}, elsewhere)]);
   }
 
   #replace(file, text, reason) {
@@ -56,19 +62,24 @@ class FilesDialog {
     this.onReplaced(file);
   }
 
-  /** Puts an uploaded file into the editor, and returns a sentence about the result. @param {File} upload */
+  /** Takes an uploaded Java file or zip file, and returns a sentence about the result. @param {File} upload */
   async #upload(upload) {
-    if (upload.size > FilesDialog.MAX_UPLOAD_BYTES) {
-      const wanted = `Choose ${this.files.map(file => file.title).join(' or ')}.`;
-      return `${upload.name} has more than ${FilesDialog.MAX_UPLOAD_BYTES / 1000} kB. ${wanted}`;
-    }
-    let text;
     try {
-      text = decode(new Uint8Array(await upload.arrayBuffer()));
+      const isZip = zip.isZip(new Uint8Array(await upload.slice(0, 4).arrayBuffer()));
+      const maxBytes = isZip ? FilesDialog.MAX_ZIP_BYTES : FilesDialog.MAX_FILE_BYTES;
+      if (upload.size > maxBytes) {
+        return `${upload.name} has more than ${maxBytes / 1000} kB. Choose ${namesOf(this.files)} or ${Backup.ZIP_NAME}.`;
+      }
+      const bytes = new Uint8Array(await upload.arrayBuffer());
+      return isZip ? await this.backup.upload(bytes) : this.#uploadJava(upload, decode(bytes));
     } catch (failure) {
-      return `${upload.name} cannot be read: ${failure.message}`;
+      return `${upload.name} cannot be read, so your code is unchanged: ${failure.message}`;
     }
-    // A browser renames a second download, so the class that the file declares decides, and not its name.
+  }
+
+  /** Puts the text of an uploaded file into the editor, and returns a sentence about the result. */
+  #uploadJava(upload, text) {
+    // A browser renames a second download, so the declared class selects the file to replace, and the file name only breaks a tie.
     const code = withoutCommentsAndStrings(text);
     const className = file => file.title.replace('.java', '');
     const declares = file => new RegExp(`\\bclass\\s+${className(file)}\\b`).test(code);
@@ -78,13 +89,6 @@ class FilesDialog {
     this.#replace(file, text, 'the upload');
     return `${upload.name} is in the editor as ${file.title}.`;
   }
-}
-
-/** @param {WorkFile} file */
-function download(file) {
-  const href = URL.createObjectURL(new Blob([file.text], {type: 'application/octet-stream'}));
-  el('a', {href, download: file.title}).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
 /** Decodes a file by the rules of the class TextFile, which ./lab uses. @param {Uint8Array} bytes */

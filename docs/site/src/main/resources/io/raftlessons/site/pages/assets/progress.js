@@ -24,6 +24,13 @@ const progress = {
     this.show();
   },
 
+  /** Replaces the verdicts of a program by uploaded ones. Ignores every part that is not a verdict or a score. */
+  restore(program, uploaded) {
+    const tasks = Object.entries(uploaded?.tasks ?? {}).filter(([, state]) => ['passed', 'failed', 'not started'].includes(state));
+    this.forget(program);
+    this.record(program, Object.fromEntries(tasks), typeof uploaded?.score === 'string' ? uploaded.score : undefined);
+  },
+
   show() {
     for (const element of all('[data-task]')) {
       element.dataset.state = this.of(element.dataset.program).tasks[element.dataset.task] ?? '';

@@ -1,8 +1,15 @@
-// Keeps values in the browser's localStorage, which other sites of the same host may share.
+// Keeps values in the browser's localStorage, which all sites of one host share.
 'use strict';
 
+/** The beginning of the keys of version 0.5 of the site, and of a site on a disk. */
+const SHARED_PREFIX = 'raft-in-five-lessons:';
+
 const store = {
-  PREFIX: 'raft-in-five-lessons:',
+  /**
+   * The beginning of this site's keys. On a web server it contains the site's path, so that two courses keep separate files.
+   * On a disk it contains no path, so that the student can move the folder or unpack a newer one.
+   */
+  PREFIX: location.protocol === 'file:' ? SHARED_PREFIX : `${SHARED_PREFIX}${new URL(ROOT || '.', location.href).pathname} `,
 
   /** The values that the browser has refused to store. They last until the page is closed. */
   unsaved: new Map(),
@@ -11,9 +18,47 @@ const store = {
   get(key, otherwise) {
     if (this.unsaved.has(key)) return this.unsaved.get(key);
     try {
-      return JSON.parse(localStorage.getItem(this.PREFIX + key)) ?? otherwise;
+      return JSON.parse(localStorage.getItem(this.PREFIX + key) ?? this.adopt(key)) ?? otherwise;
     } catch {
       return otherwise;
+    }
+  },
+
+  /**
+   * Copies the JSON that version 0.5 has stored to this site's key, and returns it. Returns null if there is none.
+   * The original stays, because it may belong to another course of this host.
+   */
+  adopt(key) {
+    const json = localStorage.getItem(SHARED_PREFIX + key);
+    try {
+      if (json !== null) localStorage.setItem(this.PREFIX + key, json);
+    } catch {
+      // The storage is full. The original is still readable, and the next call tries again.
+    }
+    return json;
+  },
+
+  /**
+   * Returns the values that the other courses of this host have stored under a key.
+   * @returns {{path: string, value: *}[]} The path is empty for a value of version 0.5.
+   */
+  elsewhere(key) {
+    try {
+      return Object.keys(localStorage).sort()
+        .filter(name => name.startsWith(SHARED_PREFIX) && name.endsWith(key) && name !== this.PREFIX + key)
+        .map(name => ({path: name.slice(SHARED_PREFIX.length, -key.length).trim(), value: JSON.parse(localStorage.getItem(name))}));
+    } catch {
+      return [];
+    }
+  },
+
+  /** Asks the browser not to delete the storage on its own, and returns whether the browser agrees. */
+  async persist() {
+    try {
+      return await navigator.storage.persist();
+    } catch {
+      // A page without HTTPS has no navigator.storage, and a browser whose storage is turned off throws.
+      return false;
     }
   },
 

@@ -27,18 +27,40 @@ class WorkFile {
     store.watch(() => this.#follow());
   }
 
+  /** Returns whether the browser has refused to store the text or the earlier versions of a file. */
+  static isUnsaved(name) {
+    return store.unsaved.has(`file:${name}`) || store.unsaved.has(`versions:${name}`);
+  }
+
+  /** Does what {@link replace} does, for a file that is not in the editor of this page. */
+  static replaceStored(name, text, reason) {
+    const old = store.get(`file:${name}`);
+    if (old !== undefined) WorkFile.#addVersion(name, old, reason);
+    store.set(`file:${name}`, text);
+  }
+
+  static #addVersion(name, text, reason) {
+    const others = store.get(`versions:${name}`, []).filter(version => version.text !== text);
+    store.set(`versions:${name}`, [{text, time: Date.now(), reason}, ...others].slice(0, WorkFile.MAX_VERSIONS));
+  }
+
   get text() {
     return this.doc.getValue();
   }
 
   /** Whether the browser has refused to store the present text or the earlier versions. */
   get unsaved() {
-    return store.unsaved.has(`file:${this.name}`) || store.unsaved.has(`versions:${this.name}`);
+    return WorkFile.isUnsaved(this.name);
   }
 
   /** The replaced texts, newest first. @returns {Version[]} */
   get versions() {
     return store.get(`versions:${this.name}`, []);
+  }
+
+  /** The different texts that other courses of this host have for this file. A site that has moved finds its work there. */
+  get textsElsewhere() {
+    return store.elsewhere(`file:${this.name}`).filter(({value}) => value !== this.text && value !== this.starter);
   }
 
   /**
@@ -67,9 +89,7 @@ class WorkFile {
   }
 
   #keep(text, reason) {
-    if (text === this.starter) return;
-    const others = this.versions.filter(version => version.text !== text);
-    store.set(`versions:${this.name}`, [{text, time: Date.now(), reason}, ...others].slice(0, WorkFile.MAX_VERSIONS));
+    if (text !== this.starter) WorkFile.#addVersion(this.name, text, reason);
   }
 
   #save() {

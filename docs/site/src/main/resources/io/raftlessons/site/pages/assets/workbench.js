@@ -16,8 +16,8 @@ class Workbench {
   /** Whether a check is running. Checks must not pile up in the compiler while the student types. */
   #checking = false;
 
-  /** @param {{program: string, sources: string, files: object[], tasks: Task[], scenarios: object}} data */
-  constructor({program, sources, files, tasks, scenarios}) {
+  /** @param {{program: string, sources: string, files: object[], courseFiles: CourseFile[], tasks: Task[], scenarios: object}} data */
+  constructor({program, sources, files, courseFiles, tasks, scenarios}) {
     Object.assign(this, {program, tasks, scenarios});
     this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
     this.compiler = new Compiler(program);
@@ -27,7 +27,7 @@ class Workbench {
     this.results = new Results(this);
     this.runner = new Runner(this);
     this.viewer = new Viewer(program);
-    new FilesDialog(this.files, sources, file => {
+    new FilesDialog(this.files, sources, new Backup(courseFiles, this.files), file => {
       progress.forget(program);
       this.editor.show(file);
     });

@@ -1,0 +1,109 @@
+// Protects the work of all lessons from a browser that deletes its storage, as Safari does after
+// seven days without a visit. Asks for persistent storage, and downloads and uploads all files as one zip file.
+'use strict';
+
+/** @typedef {{program: string, name: string, path: string}} CourseFile a student's file, with its path in a clone */
+
+class Backup {
+  static ZIP_NAME = 'my-raft-lessons.zip';
+
+  /** The entry of the zip file that holds the verdicts, by program. */
+  static PROGRESS = 'progress.json';
+
+  /** The browser's answer to the request for persistent storage, or undefined before the request. */
+  #persistent;
+
+  /**
+   * @param {CourseFile[]} courseFiles the files of all lessons
+   * @param {WorkFile[]} files the files in the editor of this page
+   */
+  constructor(courseFiles, files) {
+    Object.assign(this, {courseFiles, files});
+    $('backup-download').onclick = () => this.downloadAll();
+    for (const file of files) file.doc.on('change', () => this.#show());
+    store.watch(() => this.#show());
+    this.#show();
+  }
+
+  /** Downloads the files that the student has worked on, and the progress. Returns a sentence about the result. */
+  downloadAll() {
+    const work = this.#work();
+    if (!work.length) return 'You have not changed any file yet.';
+    const verdicts = Object.fromEntries(work.map(({program}) => [program, progress.of(program)]));
+    const entries = [...work.map(({path, text}) => [path, text]), [Backup.PROGRESS, JSON.stringify(verdicts)]];
+    this.#download(Backup.ZIP_NAME, zip.write(entries, new Date()), work);
+    return `${Backup.ZIP_NAME} contains ${namesOf(work)}, and your progress.`;
+  }
+
+  /** @param {WorkFile} file */
+  download(file) {
+    this.#download(file.title, file.text, [file]);
+  }
+
+  /**
+   * Replaces the files that a zip file contains, and the progress of their lessons. Returns a sentence about the result.
+   * Throws before it changes anything if the zip file is damaged.
+   * @param {Uint8Array} bytes
+   */
+  async upload(bytes) {
+    const entries = zip.entries(bytes);
+    // Safari unpacks a download. If the student packs the folder again, the paths have another beginning.
+    const read = async name => {
+      const entry = entries.find(({path}) => baseName(path) === name);
+      return entry && decode(await entry.read(FilesDialog.MAX_FILE_BYTES));
+    };
+    const verdicts = JSON.parse(await read(Backup.PROGRESS) ?? '{}');
+    const found = [];
+    for (const file of this.courseFiles) {
+      const text = await read(baseName(file.name));
+      if (text !== undefined) found.push({...file, text});
+    }
+    if (!found.length) return 'The zip file contains no file of this course, so your code is unchanged.';
+
+    const changed = found.filter(({name, text}) => text !== store.get(`file:${name}`));
+    for (const {name, text} of changed) {
+      const open = this.files.find(file => file.name === name);
+      if (open) open.replace(text, 'the upload');
+      else WorkFile.replaceStored(name, text, 'the upload');
+    }
+    for (const program of new Set(changed.map(file => file.program))) progress.restore(program, verdicts?.[program]);
+    this.#show();
+    const refused = found.filter(({name}) => WorkFile.isUnsaved(name));
+    if (refused.length) return `The storage of this browser is full or turned off, so it has not saved ${namesOf(refused)}. Keep the zip file.`;
+    return `Restored from the zip file: ${namesOf(found)}.`;
+  }
+
+  /** Returns the files that the student has worked on, with their texts. */
+  #work() {
+    return this.courseFiles.map(file => ({...file, text: store.get(`file:${file.name}`)})).filter(({text}) => text !== undefined);
+  }
+
+  #download(name, content, files) {
+    const href = URL.createObjectURL(new Blob([content], {type: 'application/octet-stream'}));
+    el('a', {href, download: name}).click();
+    setTimeout(() => URL.revokeObjectURL(href), 60_000);
+    for (const file of files) store.set(`download:${file.name}`, {time: Date.now(), checksum: crc32(utf8(file.text))});
+    this.#show();
+  }
+
+  /** Shows the time of the last download below the editor, unless the browser has agreed to keep the storage. */
+  async #show() {
+    const work = this.#work();
+    // Firefox passes the request on to the student, so the page asks only when there is work to keep.
+    if (!work.length) return;
+    const downloads = work.map(({name}) => store.get(`download:${name}`));
+    const last = Math.max(...downloads.map(download => download?.time ?? 0));
+    const complete = work.every(({text}, index) => downloads[index]?.checksum === crc32(utf8(text)));
+    const time = new Date(last).toLocaleString([], {dateStyle: 'medium', timeStyle: 'short'});
+    $('last-download').textContent = `Last download: ${last ? time : 'never'}${last && !complete ? ', without your latest changes' : ''}.`;
+    $('backup').classList.toggle('due', !complete);
+    if (this.#persistent) return;
+    // The reminder does not wait for the answer, because the student may never answer Firefox's question.
+    $('backup').hidden = false;
+    this.#persistent = store.persist();
+    $('backup').hidden = await this.#persistent;
+  }
+}
+
+/** Returns the names of some files as a list for a sentence. @param {{name: string}[]} files */
+const namesOf = files => files.map(({name}) => baseName(name)).join(', ');

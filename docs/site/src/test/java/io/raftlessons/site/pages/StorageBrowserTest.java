@@ -1,0 +1,272 @@
+package io.raftlessons.site.pages;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.FilePayload;
+import io.raftlessons.browser.Chromium;
+import io.raftlessons.site.SiteFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests how the built site keeps a student's work. The browser's requests are answered from the
+ * disk, as if one host published the site under several paths.
+ */
+class StorageBrowserTest {
+  private static final String SPRING = "https://course.test/spring/";
+  private static final String AUTUMN = "https://course.test/autumn/";
+  private static final String LESSON = "lesson-01-election/index.html";
+  private static final String EMPTY_PAGE = Addresses.of(Addresses.EMPTY_PAGE);
+  private static final String MY_ELECTION = "io/raftlessons/election/MyElection.java";
+  private static final double TIMEOUT_MILLIS = 90_000;
+
+  /** Keys and values as version 0.5.0 writes them. Never change them. */
+  private static final Map<String, String> STORED_BY_0_5 =
+      Map.of(
+          "raft-in-five-lessons:file:" + MY_ELECTION,
+          "\"// old work\"",
+          "raft-in-five-lessons:versions:" + MY_ELECTION,
+          "[{\"text\":\"// older work\",\"time\":1790000000000,\"reason\":\"the reset\"}]",
+          "raft-in-five-lessons:progress:lesson-1",
+          "{\"tasks\":{\"1.1\":\"passed\",\"1.2\":\"failed\"},\"score\":\"15 of 100 points\"}",
+          "raft-in-five-lessons:hints:1.2",
+          "2",
+          "raft-in-five-lessons:last-task",
+          "{\"program\":\"lesson-1\",\"id\":\"1.2\"}");
+
+  private static Chromium chromium;
+
+  private final List<String> scriptErrors = new ArrayList<>();
+  private BrowserContext context;
+  private Page page;
+
+  @BeforeAll
+  static void startBrowser() {
+    assertThat(SiteFiles.SITE.resolve(LESSON))
+        .as("Build the site first: ./mvnw -q -Psite test")
+        .exists();
+    PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
+    chromium = Chromium.start();
+  }
+
+  @AfterAll
+  static void closeBrowser() {
+    chromium.close();
+  }
+
+  @BeforeEach
+  void openWindow() {
+    context = chromium.newContext(ColorScheme.LIGHT, 1440, 900);
+    context.setDefaultTimeout(TIMEOUT_MILLIS);
+    context.onWebError(error -> scriptErrors.add(error.error()));
+    context.route(url -> url.startsWith("http"), StorageBrowserTest::serve);
+    page = context.newPage();
+  }
+
+  private static void serve(Route route) {
+    String address = URI.create(route.request().url()).getPath().replaceFirst("/[^/]+/", "");
+    // These tests run no Java code, and each start of the compiler would take seconds.
+    if (address.startsWith("programs/")) {
+      route.abort();
+    } else {
+      route.fulfill(new Route.FulfillOptions().setPath(SiteFiles.SITE.resolve(address)));
+    }
+  }
+
+  @AfterEach
+  void closeWindowAndAssertNoScriptFailed() {
+    context.close();
+    assertThat(scriptErrors).isEmpty();
+  }
+
+  @Test
+  void twoCoursesOnOneHostKeepSeparateFilesAndOfferEachOthers() {
+    write(SPRING + LESSON, "// spring");
+    page.navigate(AUTUMN + LESSON);
+    assertThat(text()).contains("class MyElection");
+    write(AUTUMN + LESSON, "// autumn");
+    page.navigate(SPRING + LESSON);
+    assertThat(text()).isEqualTo("// spring");
+    restore("The course at /autumn/");
+    assertThat(text()).isEqualTo("// autumn");
+  }
+
+  @Test
+  void workOfVersion05OpensWholeOnAHostAndOnADisk() {
+    for (String site : List.of(SPRING, SiteFiles.SITE.toAbsolutePath().toUri().toString())) {
+      storeAsVersion05(site);
+      page.reload();
+      assertThat(page.locator("#begin")).containsText("Continue: 1.2");
+      assertThat(page.locator("[data-task='1.1']")).hasAttribute("data-state", "passed");
+      assertThat(page.locator("[data-score='lesson-1']")).hasText("15 of 100 points");
+      page.navigate(site + LESSON);
+      assertThat(text()).isEqualTo("// old work");
+      page.click("#tab-hints");
+      assertThat(page.locator("#panel-hints h2")).hasCount(2);
+      restore("before the reset");
+      page.reload();
+      assertThat(text()).isEqualTo("// older work");
+    }
+  }
+
+  @Test
+  void courseAndACourseOfVersion05DoNotOverwriteEachOther() {
+    storeAsVersion05(SPRING);
+    write(SPRING + LESSON, "// spring");
+    page.navigate(AUTUMN + LESSON);
+    assertThat(text()).isEqualTo("// old work");
+    page.evaluate(
+        "name => localStorage['raft-in-five-lessons:file:' + name] = '\"// later\"'", MY_ELECTION);
+    page.reload();
+    assertThat(text()).isEqualTo("// old work");
+    restore("An older version of the site");
+    assertThat(text()).isEqualTo("// later");
+  }
+
+  @Test
+  void workOfVersion05OpensIfTheStorageIsFull() {
+    storeAsVersion05(SPRING);
+    context.addInitScript("Storage.prototype.setItem = () => { throw new Error('full'); }");
+    page.navigate(SPRING + LESSON);
+    assertThat(text()).isEqualTo("// old work");
+  }
+
+  @Test
+  void pageShowsTheLastDownloadIfTheBrowserRefusesPersistentStorage() {
+    context.addInitScript("StorageManager.prototype.persist = async () => false");
+    page.navigate(SPRING + LESSON);
+    assertThat(page.locator("#backup")).isHidden();
+    write(SPRING + LESSON, "// first");
+    assertThat(page.innerText("#backup")).contains("may delete", "Last download: never.");
+    page.clock().setFixedTime("2031-03-15T12:00:00Z");
+    page.waitForDownload(() -> page.click("#backup-download"));
+    page.reload();
+    assertThat(page.innerText("#backup")).contains("2031").doesNotContain("latest changes");
+    write(SPRING + EMPTY_PAGE, "// second");
+    assertThat(page.locator("#backup")).isVisible();
+    assertThat(page.innerText("#backup")).contains("2031", "without your latest changes");
+  }
+
+  @Test
+  void pageAsksOnceForPersistentStorageAndHasNoReminderIfTheBrowserAgrees() {
+    context.addInitScript(
+        "let asked = 0; StorageManager.prototype.persist = async () => ++asked > 0; window.requests = () => asked");
+    write(SPRING + LESSON, "// first");
+    page.keyboard().type("more");
+    assertThat(page.evaluate("requests()")).isEqualTo(1);
+    assertThat(page.locator("#backup")).isHidden();
+  }
+
+  @Test
+  void pageWithoutHttpsShowsTheReminder() {
+    write("http://course.test/spring/" + LESSON, "// first");
+    assertThat(page.locator("#backup")).isVisible();
+  }
+
+  @Test
+  void zipRestoresFilesAndProgressOfAllLessonsAfterTheStorageIsDeleted() throws IOException {
+    storeAsVersion05(SPRING);
+    write(SPRING + EMPTY_PAGE, "// Größe 课");
+    Path download = downloadAll();
+    try (ZipFile zip = new ZipFile(download.toFile())) {
+      ZipEntry entry =
+          zip.getEntry("lesson-02-replication/" + Workbench.SOURCES + Workbench.MY_RAFT);
+      assertThat(zip.getInputStream(entry)).hasBinaryContent("// Größe 课".getBytes(UTF_8));
+    }
+    page.navigate(SPRING + "index.html");
+    page.evaluate("localStorage.clear()");
+
+    write(SPRING + EMPTY_PAGE, "// begun again");
+    page.navigate(SPRING + LESSON);
+    page.click("#open-files");
+    upload(
+        Files.readAllBytes(download), "Restored from the zip file: MyElection.java, MyRaft.java.");
+    assertThat(text()).isEqualTo("// old work");
+    assertThat(page.locator("a[data-task='1.1']")).hasAttribute("data-state", "passed");
+    page.navigate(SPRING + EMPTY_PAGE);
+    assertThat(text()).isEqualTo("// Größe 课");
+    restore("before the upload");
+    assertThat(text()).isEqualTo("// begun again");
+  }
+
+  @Test
+  void uploadTakesARepackedZipAndRefusesADamagedForeignOrHugeOne() throws IOException {
+    write(SPRING + LESSON, "// mine");
+    byte[] whole = Files.readAllBytes(downloadAll());
+    upload(Arrays.copyOf(whole, whole.length - 30), "the end of the zip file is missing");
+    upload(
+        new String(whole, ISO_8859_1).replace("// mine", "// mind").getBytes(ISO_8859_1),
+        "MyElection.java is damaged");
+    upload(compressed("notes.txt", "text"), "contains no file of this course");
+    upload(compressed("MyElection.java", " ".repeat(1_000_000)), "has more than 200 kB");
+    assertThat(text()).isEqualTo("// mine");
+    upload(compressed("folder/MyElection.java", "// repacked\r\n"), "Restored");
+    assertThat(text()).isEqualTo("// repacked\n");
+  }
+
+  private void storeAsVersion05(String site) {
+    page.navigate(site + "index.html");
+    page.evaluate(
+        "values => { localStorage.clear(); Object.assign(localStorage, values); }", STORED_BY_0_5);
+  }
+
+  /** Opens a page, and replaces the text of its editor. */
+  private void write(String address, String text) {
+    page.navigate(address);
+    page.click("#editor");
+    page.keyboard().press("Control+a");
+    page.keyboard().insertText(text);
+    assertThat(page.locator("#editor")).containsText(text);
+  }
+
+  private String text() {
+    return (String) page.evaluate("workbench.editor.view.getValue()");
+  }
+
+  private void restore(String origin) {
+    page.click("#open-files");
+    page.click("#file-list li:has-text('" + origin + "') button");
+  }
+
+  private Path downloadAll() {
+    page.click("#open-files");
+    return page.waitForDownload(() -> page.click("#download-all")).path();
+  }
+
+  private void upload(byte[] zip, String expectedMessage) {
+    page.setInputFiles("#upload-input", new FilePayload("work.zip", "application/zip", zip));
+    assertThat(page.locator("#files-message")).containsText(expectedMessage);
+  }
+
+  private static byte[] compressed(String path, String text) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+      zip.putNextEntry(new ZipEntry(path));
+      zip.write(text.getBytes(UTF_8));
+    }
+    return bytes.toByteArray();
+  }
+}
