@@ -8,8 +8,10 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Adds the licences of everything that the site contains, and the page that lists them. */
 final class Licenses {
@@ -34,9 +36,51 @@ final class Licenses {
     String main =
         Html.filled(
             "licenses.html",
-            Map.of("ECJ", version(ECJ), "JUNIT", version("org/junit/jupiter/api/Test.class")));
+            Map.of(
+                "ECJ",
+                version(ECJ),
+                "ECJ_CHANGES",
+                addEcjChanges(folder, root),
+                "JUNIT",
+                version("org/junit/jupiter/api/Test.class")));
     String address = "licenses/index.html";
     folder.add(address, layout.page(address, "Licences", "text", main));
+  }
+
+  /**
+   * Adds the source files that replace classes and methods of ecj, and returns links to them.
+   * Section 3.1 of the EPL-2.0 requires that the site's readers can get this source.
+   */
+  private static String addEcjChanges(SiteFolder folder, Path root) throws IOException {
+    Path sources = root.resolve("docs/site/src/main/java");
+    List<Path> changes;
+    try (Stream<Path> files = Files.walk(sources)) {
+      changes =
+          files
+              .filter(Files::isRegularFile)
+              .filter(
+                  file ->
+                      sources
+                          .relativize(file)
+                          .toString()
+                          .replace('\\', '/')
+                          .contains("/org/eclipse/"))
+              .sorted()
+              .toList();
+    }
+    if (changes.isEmpty()) {
+      throw new IllegalStateException(
+          sources
+              + " has no file below org/eclipse. If the substitutes for ecj have moved, change Licenses");
+    }
+    List<String> links = new ArrayList<>();
+    for (Path file : changes) {
+      // A browser shows a text file, but downloads a Java file.
+      String address = "ecj/" + file.getFileName() + ".txt";
+      folder.add("licenses/" + address, Files.readAllBytes(file));
+      links.add("<a href=\"%s\">%s</a>".formatted(address, file.getFileName()));
+    }
+    return String.join(", ", links);
   }
 
   /** Returns the version of the jar that contains a class, as the name of the jar gives it. */
@@ -44,7 +88,10 @@ final class Licenses {
     return jar(classFile).replaceFirst(".*-(\\d[^/]*)\\.jar!/$", "$1");
   }
 
-  /** Reads a file of the jar that contains a class. Many jars have a file of the same name. */
+  /**
+   * Reads a file from the jar that contains a class. A lookup by the file's name alone could find
+   * the file of another jar.
+   */
   private static String besideClass(String classFile, String name) throws IOException {
     try (InputStream in = URI.create(jar(classFile) + name).toURL().openStream()) {
       return new String(in.readAllBytes(), UTF_8);
