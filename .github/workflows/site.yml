@@ -1,5 +1,6 @@
 # Builds the course as a web site, checks that the site and a JVM give the same verdicts, and publishes
-# the site with GitHub Pages. docs/instructor.md says how to turn this on.
+# the site with GitHub Pages. It runs only if the repository variable PUBLISH_SITE is 'true', so that it
+# does not fail in a student's copy. docs/instructor.md says how to turn it on.
 name: site
 
 on:
@@ -17,13 +18,14 @@ concurrency:
 
 jobs:
   build:
+    if: vars.PUBLISH_SITE == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
@@ -32,7 +34,7 @@ jobs:
         run: ./mvnw -B -q -Psite test
       - name: Compare the site with the JVM, in all lessons
         run: ./mvnw -B -q -Psite -Dtest.classes='**/site/**/*Test.java' test
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: lesson-05-cluster/target/course
 
@@ -48,4 +50,4 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
       - id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

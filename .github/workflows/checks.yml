@@ -1,0 +1,67 @@
+# Runs every check of the repository on Linux, and a student's first commands on Windows and macOS.
+# It runs only if the repository variable RUN_CHECKS is 'true', so that it uses no minutes in a student's copy.
+name: checks
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: checks-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  all:
+    if: vars.RUN_CHECKS == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/run
+        env:
+          CI: 'true'
+
+  lab:
+    if: vars.RUN_CHECKS == 'true'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: windows-latest, mvnw: .\mvnw.cmd, lab: .\lab.cmd}
+          - {os: macos-latest, mvnw: ./mvnw, lab: ./lab}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        working-directory: lesson-01-election
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 17
+      # If the wrapper fails, lab uses the runner's own Maven. Only this step would show the failure.
+      - name: Start the Maven wrapper
+        run: ${{ matrix.mvnw }} -B -v
+        working-directory: .
+      # Each command has its own step, because PowerShell reports only the last exit code of a step.
+      - name: Build lesson 1, and run its demo
+        run: ${{ matrix.lab }} reference ElectionDemoTest
+      - name: Start an exercise
+        run: ${{ matrix.lab }} start 1.1
+      - name: Compile and grade the student's file
+        run: ${{ matrix.lab }}
