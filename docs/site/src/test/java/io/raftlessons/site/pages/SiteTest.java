@@ -2,10 +2,8 @@ package io.raftlessons.site.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,15 +172,28 @@ class SiteTest {
         .allSatisfy(html -> assertThat(html).contains("void tick() {}").doesNotContain("solved"));
   }
 
+  /**
+   * A student may have changed MyRaft.java, so only .ci/run compares the starter with that file.
+   */
   @Test
-  void emptyPageBeginsWithTheSameFileAsInAClone() throws IOException {
-    Lesson lesson = Lesson.all().get(1);
-    String inClone =
-        TextFile.readString(lesson.directory().resolve(Workbench.SOURCES + Workbench.MY_RAFT));
-    assumeTrue(inClone.contains("void tick() {}"), "somebody has begun to write MyRaft here");
-    assertThat(Workbench.ofEmptyPage(lesson).starters().get(Workbench.MY_RAFT))
-        .as("starters/MyRaft.txt must be a copy of the unsolved MyRaft.java")
-        .isEqualToNormalizingNewlines(inClone);
+  void starterOfTheEmptyPageCompilesAsARaftServer(@TempDir Path sources) throws IOException {
+    String starter = Workbench.ofEmptyPage(Lesson.all().get(1)).starters().get(Workbench.MY_RAFT);
+    Path file = Files.writeString(sources.resolve("MyRaft.java"), starter);
+    assertThat(starter).contains("class MyRaft implements RaftServer");
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", file.toString()))
+        .as("exit code of javac")
+        .isZero();
+  }
+
+  @Test
+  void licencePageLinksToTheSourceOfTheChangesToEcj() throws IOException {
+    assertThat(found(LINK, PAGES.get("licenses/index.html")))
+        .contains("ecj/ReadManager.java.txt", "ecj/MessagesMethods.java.txt");
+    assertThat(site().resolve("licenses/ecj/ReadManager.java.txt"))
+        .content()
+        .contains("class ReadManager");
   }
 
   @Test
