@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
  * next, and Firefox, which gives each page on a disk its own storage, finds the student's work.
  */
 final class Addresses {
-  /** The chapter that has its own page, because it has its own file and program. */
+  /**
+   * The chapter "Your own Raft". It has its own page, because its editor has another file and
+   * another grader than lesson 2.
+   */
   static final String EMPTY_PAGE = "lesson-02-replication/chapters/2.9-your-own-raft.md";
 
   private static final Pattern LESSON_TEXT =

@@ -16,7 +16,7 @@ final class Layout {
   private final Addresses addresses;
   private final List<Markdown> lessons;
 
-  /** Creates the layout for a course whose lessons have these introductions. */
+  /** Creates a layout whose header links to the given introductions of the lessons. */
   Layout(Addresses addresses, List<Markdown> lessons) {
     this.addresses = addresses;
     this.lessons = lessons;

@@ -25,7 +25,7 @@ final class Markdown {
   private static final Pattern LINK = Pattern.compile("(?<=\\s(?:href|src|srcset)=\")[^\"]*");
   private static final Pattern SECTION = Pattern.compile("<h2 id=\"([^\"]*)\">(.*?)</h2>");
 
-  /** A text with fewer sections needs no table of contents. */
+  /** A text gets a table of contents if it has at least this many sections. */
   private static final int SECTIONS_FOR_CONTENTS = 8;
 
   private final String path;

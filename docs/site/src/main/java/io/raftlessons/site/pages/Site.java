@@ -81,7 +81,10 @@ public final class Site {
     return zip;
   }
 
-  /** Returns the workbenches of lessons 1 to 4 and of the empty page. Lesson 5 needs processes. */
+  /**
+   * Returns the workbenches of lessons 1 to 4 and of the empty page. Lesson 5 has none, because its
+   * exercises start processes.
+   */
   private static List<Workbench> workbenches(List<Lesson> lessons) throws IOException {
     List<Workbench> workbenches = new ArrayList<>();
     for (Lesson lesson : lessons.subList(0, 4)) {

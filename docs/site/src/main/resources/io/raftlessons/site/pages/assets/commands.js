@@ -1,4 +1,4 @@
-// Gives each command in a text the button that does the same here, or says that it needs a clone.
+// Adds a button to each command of a text that works on the site, and marks the other commands as needing a clone.
 'use strict';
 
 /**
@@ -8,7 +8,7 @@
  * @property {string} [href]
  */
 
-/** Matches a command of ./lab in a sentence. The name of a test has a capital letter. */
+/** Matches a command of ./lab in a sentence. A capital letter distinguishes the name of a test from the next word. */
 const LAB_COMMAND = new RegExp(`(\\./lab(?: (?:${[
   '(?:start|hint|solution|watch) \\d\\.\\d',
   'raft(?: run| [123])?',
@@ -62,7 +62,7 @@ function offerToPlay(words, bench) {
   return {label: mine ? 'Play your servers' : 'Play', action: () => bench.play(bench.scenarios[name], mine)};
 }
 
-/** Returns the link or the button of an offer. @param {Offer} offer */
+/** Returns the link or the button that runs a command on this page. @param {Offer} offer */
 function control(offer, content = offer.label) {
   return offer.href
     ? el('a', {className: 'button command', href: offer.href, title: offer.label}, content)

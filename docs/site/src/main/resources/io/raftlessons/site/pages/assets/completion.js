@@ -17,7 +17,7 @@ class Completion {
     if (!this.#types.length) this.#types = JSON.parse(await (await unpacked(`${this.program}-completion`)).text()).types;
   }
 
-  /** Opens the list after a dot. It does not open by itself in a word, where Enter ends the line. */
+  /** Opens the list after a dot. Typing a word does not open the list, because Enter would then choose a name instead of ending the line. */
   afterTyping(view, typed) {
     if (typed === '.' && !/comment|string|number/.test(view.getTokenTypeAt(view.getCursor()) ?? '')) this.show(view);
   }

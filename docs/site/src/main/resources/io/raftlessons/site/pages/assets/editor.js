@@ -77,7 +77,7 @@ class Editor {
     if (at < 0) return;
     const body = file.doc.posFromIndex(file.text.indexOf('{', at)).line + 1;
     this.goTo(file, body + 1);
-    // The first key replaces the comment that asks for the student's code.
+    // The placeholder comment is selected, so that the student's first keystroke replaces it.
     if (file.doc.getLine(body)?.includes('// Write your own code here')) this.view.extendSelection(this.view.getCursor(), {line: body});
     const {clientHeight} = this.view.getScrollInfo();
     this.view.scrollTo(null, this.view.heightAtLine(body + 6, 'local') - clientHeight);

@@ -18,7 +18,7 @@ const javaBlock = text => el('pre', {}, el('code', {}, colouredLines(text).map(l
 
 for (const code of all('code.language-java')) {
   const lines = colouredLines(code.textContent.trimEnd());
-  // The lines of a source file keep their elements, which are anchors.
+  // On the page of a source file, each line is an element that links point to. These elements must stay.
   if (code.childElementCount) lines.forEach((line, index) => fill(code.children[index], line));
   else fill(code, lines.map(line => [line, '\n']));
 }

@@ -3,7 +3,7 @@
 'use strict';
 
 /**
- * The data of the class Completions.
+ * The JSON that the Java class Completions writes.
  * @typedef {{name: string, arguments?: TypeUse[]}} TypeUse
  * @typedef {{name: string, simple: string, kind: string, variables: string[], parents: TypeUse[], doc: string, members: Member[]}} Type
  * @typedef {object} Member
@@ -38,7 +38,7 @@ class JavaScope {
     this.offset = offset;
     this.package = /\bpackage\s+([\w.]+)/.exec(this.code)?.[1];
     this.imports = [...this.code.matchAll(/\bimport\s+([\w.*]+);/g)].map(found => found[1]);
-    this.parents = []; // resolving the parent's name already asks for the parents
+    this.parents = []; // the lookup of the parent's name reads this field, so the field must exist first
     const parent = /\bclass\s+\w+\s+(?:extends|implements)\s+([\w.]+)/.exec(this.code)?.[1];
     this.parents = parent ? this.#ancestors(this.#parseType(parent)) : [];
   }
@@ -77,7 +77,7 @@ class JavaScope {
     const ofClass = declared.filter(found => this.#depthAt(found.index) === 1);
     const inherited = this.parents.length ? this.#members(this.parents[0]) : [];
     const own = [...new Set([...inScope, ...ofClass])].map(found => this.#declaredMember(found));
-    // An inherited method has the documentation that its override lacks.
+    // The list shows an inherited method instead of the student's override, because only the inherited one has documentation.
     return [...own.filter(member => member.kind === 'field' || !inherited.some(other => other.name === member.name)), ...inherited];
   }
 
@@ -143,7 +143,7 @@ class JavaScope {
     return type ? [use, ...type.parents.flatMap(parent => this.#ancestors(this.#bound(parent, type, use)))] : [];
   }
 
-  /** Replaces the variables of a type with the arguments of its use. */
+  /** Replaces type variables with type arguments: for a `List<Entry>`, `E` becomes `Entry`. */
   #bound(reference, type, use) {
     return use.arguments?.[type.variables.indexOf(reference.name)]
       ?? {name: reference.name, arguments: reference.arguments?.map(argument => this.#bound(argument, type, use))};

@@ -116,7 +116,7 @@ class Program {
         this.#worker = undefined;
         reject(reason);
       };
-      // The watchdog counts its own ticks, so the time in which a laptop sleeps does not count.
+      // The watchdog counts timer ticks instead of reading the clock, so that a laptop's sleep does not cause a timeout.
       let silentSeconds = 0;
       watchdog = setInterval(() => {
         if (++silentSeconds >= this.patience) this.#abort(new Stuck(`There was no progress for ${this.patience} s.`));

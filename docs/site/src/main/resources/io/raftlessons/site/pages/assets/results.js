@@ -78,7 +78,7 @@ class Results {
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The grader's note on the next exercise would repeat or contradict the buttons.
     const notes = (result.notes ?? []).filter(note => !((next || result.red?.length) && note.startsWith('Next: exercise')));
-    // There may be a warning for each other exercise, and they must not hide the first failure.
+    // Every other exercise may add a warning. The warnings must not push the first failure out of view.
     const isWarning = note => note.startsWith('warning:');
     const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));
     const [firstFailure, ...otherFailures] = this.#failures(result);

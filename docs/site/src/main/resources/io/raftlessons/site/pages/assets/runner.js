@@ -36,7 +36,7 @@ class Runner {
 
   /** @param {string} args the arguments of ./lab, such as "1.2", or "" for all tasks */
   async run(args) {
-    // Stopping terminates a busy worker, and a new worker is slow. So only a run is stopped, and not a check.
+    // Stopping terminates the worker, and a new one starts slowly. So an earlier run is stopped, but a check for compiler errors may finish.
     if (this.busy) this.grader.stop();
     const run = ++this.#latest;
     const current = () => run === this.#latest;

@@ -19,7 +19,7 @@ class TaskPanels {
   /** The ids of the exercises whose solution the student wanted to see without solving them. */
   #revealed = new Set();
 
-  /** A key of the panels' content. Redrawing unchanged panels would take the focus away. */
+  /** A summary of what the panels show. They are redrawn only if it changes, because a redraw takes the focus away. */
   #shown = '';
 
   /** @param {Workbench} bench */

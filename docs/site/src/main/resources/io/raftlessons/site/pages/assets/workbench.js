@@ -280,7 +280,7 @@ const workbench = new Workbench(JSON.parse($('workbench-data').textContent));
 
 // The programs load after the text and its pictures, so that they do not delay the text.
 addEventListener('load', () => {
-  // The buttons of the commands have moved the text, so the browser's own jump may have missed.
+  // Adding buttons to the commands has moved the text, so the browser's own scroll to the anchor may have missed it.
   if (cameByLink()) $(location.hash.slice(1))?.scrollIntoView();
   workbench.check();
 });

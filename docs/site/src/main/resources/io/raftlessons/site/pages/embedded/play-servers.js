@@ -5,7 +5,7 @@ const answer = (() => {
   let lastId = 0;
 
   addEventListener('message', ({source, origin, data}) => {
-    // Any site can show this page in a frame. A page on a disk has no origin to compare.
+    // Any site can show this page in a frame, so the sender's origin is checked. A page on a disk has no origin to compare.
     if (source !== parent || (location.protocol !== 'file:' && origin !== self.origin)) return;
     if (data.open) {
       openPlay(data.start);

@@ -1,4 +1,4 @@
-// Is appended to each compiled program. Calls the program's functions when programs.js sends a message.
+// Calls a function of a compiled program when programs.js sends a message. The build appends this script to each program.
 (() => {
   /** The page shows only the end of what is printed, and a loop may print without end. */
   const MAX_PRINTED_CHARS = 20000;
