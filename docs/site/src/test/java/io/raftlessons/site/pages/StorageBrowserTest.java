@@ -164,10 +164,10 @@ class StorageBrowserTest {
     page.clock().setFixedTime("2031-03-15T12:00:00Z");
     page.waitForDownload(() -> page.click("#backup-download"));
     page.reload();
-    assertThat(page.innerText("#backup")).contains("2031").doesNotContain("latest changes");
+    assertThat(page.innerText("#backup")).contains("2031").doesNotContain("changed since");
     write(SPRING + EMPTY_PAGE, "// second");
     assertThat(page.locator("#backup")).isVisible();
-    assertThat(page.innerText("#backup")).contains("2031", "without your latest changes");
+    assertThat(page.innerText("#backup")).contains("2031", "changed since");
   }
 
   @Test

@@ -95,7 +95,9 @@ class Backup {
     const last = Math.max(...downloads.map(download => download?.time ?? 0));
     const complete = work.every(({text}, index) => downloads[index]?.checksum === crc32(utf8(text)));
     const time = new Date(last).toLocaleString([], {dateStyle: 'medium', timeStyle: 'short'});
-    $('last-download').textContent = `Last download: ${last ? time : 'never'}${last && !complete ? ', without your latest changes' : ''}.`;
+    $('last-download').textContent = `Last download: ${last ? time : 'never'}${last && !complete ? ', changed since' : ''}.`;
+    // A phone has no room for both the warning and a date.
+    $('backup-warning').classList.toggle('wide', last > 0);
     $('backup').classList.toggle('due', !complete);
     if (this.#persistent) return;
     // The reminder does not wait for the answer, because the student may never answer Firefox's question.
