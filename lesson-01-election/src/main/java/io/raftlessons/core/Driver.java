@@ -209,7 +209,7 @@ public final class Driver {
       fail(earlier);
     }
     if (stopped) {
-      tell();
+      reportFailure();
       return;
     }
     try {
@@ -295,7 +295,7 @@ public final class Driver {
     if (!commit.hold(envelope)) {
       transport.send(envelope);
     } else if (watch.isLate(raft.now()) && !watch.hangs(raft.now())) {
-      sayAlive(envelope);
+      sendKeepAliveReply(envelope);
     }
   }
 
@@ -305,7 +305,7 @@ public final class Driver {
    * The part acknowledges no entries. The part is sent only if the current term is on disk, and
    * only until the disk counts as hung.
    */
-  private void sayAlive(Envelope answer) {
+  private void sendKeepAliveReply(Envelope answer) {
     AppendEntriesReply reply = answer.getAppendEntriesReply();
     if (reply.getSuccess() && !commit.isPending(SaveHardState.class::isInstance)) {
       transport.send(
@@ -393,7 +393,7 @@ public final class Driver {
     try {
       observer.failed(cause);
     } finally {
-      tell();
+      reportFailure();
     }
   }
 
@@ -401,7 +401,7 @@ public final class Driver {
    * Calls {@link #failed}. The callback may throw when memory runs out; then it is called again
    * later, so that in the end every pending future fails.
    */
-  private void tell() {
+  private void reportFailure() {
     Throwable cause = untold;
     if (cause == null) {
       return;
@@ -410,7 +410,7 @@ public final class Driver {
       failed.accept(cause);
       untold = null;
     } catch (Throwable again) {
-      raft.schedule(TELL_AGAIN_NANOS, this::tell);
+      raft.schedule(TELL_AGAIN_NANOS, this::reportFailure);
       throw again;
     }
   }

@@ -92,7 +92,7 @@ public final class RaftCore {
         step -> {
           for (Part part : parts) {
             part.onTime(step);
-            step.tellQueued();
+            step.deliverQueuedEvents();
           }
         });
   }
@@ -173,12 +173,12 @@ public final class RaftCore {
   private Effects run(long now, Consumer<Work> input) {
     Work step = new Work(now);
     input.accept(step);
-    step.tellQueued();
+    step.deliverQueuedEvents();
     do {
       for (Part part : parts) {
         part.endOfStep(step);
       }
-    } while (step.tellQueued());
+    } while (step.deliverQueuedEvents());
     return step.effects();
   }
 
@@ -227,7 +227,7 @@ public final class RaftCore {
       } else if (role == Role.LEADER && TermRule.fromFollower(kind)) {
         heardAt.replace(message.getFrom(), now);
       }
-      tellQueued();
+      deliverQueuedEvents();
       part.onMessage(this, message);
     }
 
@@ -268,7 +268,7 @@ public final class RaftCore {
      * Delivers all queued events, including those that they queue in turn. Returns whether there
      * were any.
      */
-    boolean tellQueued() {
+    boolean deliverQueuedEvents() {
       if (events == null || events.isEmpty()) {
         return false;
       }

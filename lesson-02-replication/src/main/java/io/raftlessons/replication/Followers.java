@@ -171,12 +171,12 @@ final class Followers {
    * up to the limits for each follower. Called at the end of every step, in which members may have
    * joined or left.
    */
-  void sendWhatTheyLack(Step step) {
+  void sendMissingEntries(Step step) {
     update(step);
-    progress.forEach((peer, follower) -> sendWhatItLacks(step, peer, follower));
+    progress.forEach((peer, follower) -> sendMissingEntriesTo(step, peer, follower));
   }
 
-  private void sendWhatItLacks(Step step, String peer, Progress follower) {
+  private void sendMissingEntriesTo(Step step, String peer, Progress follower) {
     if (isTooFarBehind(follower)) {
       if (follower.state() != Progress.State.SNAPSHOT) {
         follower.snapshot();

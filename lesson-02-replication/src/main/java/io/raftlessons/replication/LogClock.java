@@ -97,7 +97,7 @@ final class LogClock {
     } else if (!newGroup && wallClock.getAsLong() - logTime <= MOST_UNCONFIRMED) {
       set(step, Math.max(logTime, wallClock.getAsLong()));
     } else {
-      findOut(step);
+      adoptQuorumClock(step);
     }
   }
 
@@ -161,7 +161,7 @@ final class LogClock {
       renewTarget(step);
     }
     if (!known) {
-      findOut(step);
+      adoptQuorumClock(step);
     }
   }
 
@@ -169,7 +169,7 @@ final class LogClock {
     target = quorumClock(step).orElseGet(wallClock) - step.now() / 1_000_000;
   }
 
-  private void findOut(Step step) {
+  private void adoptQuorumClock(Step step) {
     quorumClock(step).ifPresent(clock -> set(step, Math.max(clock, log.lastTime())));
   }
 

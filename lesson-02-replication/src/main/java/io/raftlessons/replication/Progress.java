@@ -111,7 +111,7 @@ public final class Progress {
   /** Notes that the follower needs a snapshot. */
   void snapshot() {
     state = State.SNAPSHOT;
-    forgetWhatIsUnderWay();
+    resetInflight();
   }
 
   /**
@@ -127,7 +127,7 @@ public final class Progress {
     nextIndex = Math.max(nextIndex, matchIndex + 1);
   }
 
-  private void forgetWhatIsUnderWay() {
+  private void resetInflight() {
     probeSent = false;
     inflight.clear();
     inflightBytes = 0;
@@ -151,7 +151,7 @@ public final class Progress {
       return false;
     }
     state = State.PROBE;
-    forgetWhatIsUnderWay();
+    resetInflight();
     // Figure 2, Leaders: if the logs do not match, decrement nextIndex and retry
     nextIndex = Math.max(matchIndex, Math.min(hint, prevIndex - 1)) + 1;
     return true;

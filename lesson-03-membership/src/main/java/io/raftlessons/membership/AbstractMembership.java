@@ -208,7 +208,7 @@ public abstract class AbstractMembership implements Membership {
     if (step.currentTerm() == 0) {
       step.enterTerm(Bootstrap.TERM);
     }
-    replication.bootstrap(step, Configurations.fromTheStart(configuration).toByteString());
+    replication.bootstrap(step, Configurations.asInitial(configuration).toByteString());
     return Optional.empty();
   }
 
@@ -226,7 +226,7 @@ public abstract class AbstractMembership implements Membership {
   @Override
   public void endOfStep(Step step) {
     if (step.role() == Role.LEADER) {
-      changes.goOn(step);
+      changes.advance(step);
       recorder
           .next(step, history.latest())
           .filter(recorded -> mayChange(step))
@@ -234,7 +234,7 @@ public abstract class AbstractMembership implements Membership {
       if (transfer.underWay()) {
         handOver(step);
       }
-      silence.look(step, history.members());
+      silence.checkContacts(step, history.members());
       refusals.endOfStep(step);
     }
   }
@@ -326,7 +326,7 @@ public abstract class AbstractMembership implements Membership {
    * Tells a voter to start an election at once. From then on, the leader answers no reads by lease.
    */
   protected final void sendTimeoutNow(Step step, String target) {
-    transfer.said(step.currentTerm());
+    transfer.noteTimeoutNowSent(step.currentTerm());
     step.sendNow(target, Envelope.newBuilder().setTimeoutNow(TimeoutNow.getDefaultInstance()));
   }
 
@@ -374,7 +374,7 @@ public abstract class AbstractMembership implements Membership {
 
   @Override
   public void complete(Envelope.Builder message) {
-    message.setReceiverLife(disks.latestLifeOf(message.getTo()));
+    message.setReceiverLife(disks.latestIncarnationOf(message.getTo()));
   }
 
   @Override
@@ -397,7 +397,7 @@ public abstract class AbstractMembership implements Membership {
 
   /** Returns whether a member has sent a message from the disk with its votes. */
   private boolean isFromItsDisk(Step step, Envelope message, Server sender) {
-    if (disks.answersAnother(message)) {
+    if (disks.answersOtherIncarnation(message)) {
       return false;
     }
     boolean ofThisTerm = message.getTerm() == step.currentTerm();
@@ -406,7 +406,7 @@ public abstract class AbstractMembership implements Membership {
     }
     Optional<String> refused = disks.refuse(message, sender, ofThisTerm);
     if (step.role() == Role.LEADER && ofThisTerm && disks.isFromItsAddress(message, ofThisTerm)) {
-      refusals.judged(step, message, refused);
+      refusals.noteVerdict(step, message, refused);
     }
     return refused.isEmpty();
   }

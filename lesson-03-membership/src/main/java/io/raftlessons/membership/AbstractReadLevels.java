@@ -120,7 +120,7 @@ public abstract class AbstractReadLevels implements ReadLevels {
   public void read(Step step, long requestId, ReadLevel level) {
     boolean leads = step.role() == Role.LEADER;
     Optional<Gate.Refusal> closed = transfer.readRefused(step);
-    if (isStranger(step)) {
+    if (isNonMember(step)) {
       String why = step.self() + " is not a member";
       step.emit(new ReadFailed(requestId, Reason.NOT_LEADER, why, step.leader()));
     } else if (closed.isPresent()) {
@@ -143,7 +143,7 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * Returns whether this server is not a member. A leader that was removed still leads until its
    * removal is committed.
    */
-  private boolean isStranger(Step step) {
+  private boolean isNonMember(Step step) {
     return step.role() != Role.LEADER && !electorate.members().contains(step.self());
   }
 
@@ -210,7 +210,7 @@ public abstract class AbstractReadLevels implements ReadLevels {
   @Override
   public void endOfStep(Step step) {
     leaderReads.endOfStep(step);
-    if (isStranger(step)) {
+    if (isNonMember(step)) {
       followerReads.removed(step);
     }
     followerReads.endOfStep(step);

@@ -73,7 +73,7 @@ final class ConfigurationChanges {
   }
 
   /** Makes all changes that are possible now. Called at the end of each step of a leader. */
-  void goOn(Step step) {
+  void advance(Step step) {
     for (Staging server : List.copyOf(staged.values())) {
       if (server.reached() == Reached.NONVOTER) {
         catchUp(step, server);
@@ -116,7 +116,7 @@ final class ConfigurationChanges {
   }
 
   private void nothingToLog(Step step, Request request) {
-    if (asksForMore(request.change(), history.latest())) {
+    if (requestsPromotion(request.change(), history.latest())) {
       catchUp(step, stage(request, history.latestIndex(), Reached.NONVOTER));
     } else {
       step.emit(new ChangeDone(request.id(), history.latestIndex(), history.latest(), false));
@@ -124,13 +124,13 @@ final class ConfigurationChanges {
   }
 
   /** Returns whether the change asks for a vote that the server does not have yet. */
-  private static boolean asksForMore(Change change, Configuration configuration) {
+  private static boolean requestsPromotion(Change change, Configuration configuration) {
     return change instanceof Change.AddVoter
         && !Configurations.isVoter(Configurations.find(configuration, change.id()));
   }
 
   private boolean append(Step step, Request request, Configuration next) {
-    boolean staging = asksForMore(request.change(), next);
+    boolean staging = requestsPromotion(request.change(), next);
     Optional<Proposal.Refused> refusal = propose(step, next, staging ? null : request);
     if (refusal.isPresent()) {
       boolean never = refusal.get().reason() == Proposal.Reason.TOO_LARGE;

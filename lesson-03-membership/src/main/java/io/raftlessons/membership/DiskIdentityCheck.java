@@ -48,13 +48,13 @@ final class DiskIdentityCheck {
       boolean answers = answered || isAnswer(message, ofThisTerm);
       return ofThisTerm
               && message.getAppendEntriesReply().getSuccess()
-              && endOfWhatWasAsked(message) > match
+              && lastIndexOfRequest(message) > match
           ? new Known(
-              storage, message.getLife(), answers, endOfWhatWasAsked(message), message.getLife())
+              storage, message.getLife(), answers, lastIndexOfRequest(message), message.getLife())
           : new Known(storage, message.getLife(), answers, match, matchedInLife);
     }
 
-    boolean lacksWhatItAcknowledged(Envelope message, boolean ofThisTerm) {
+    boolean hasLostAcknowledgedEntries(Envelope message, boolean ofThisTerm) {
       return ofThisTerm
           && message.hasAppendEntriesReply()
           && !message.getAppendEntriesReply().getSuccess()
@@ -98,7 +98,9 @@ final class DiskIdentityCheck {
   boolean isFromItsAddress(Envelope message, boolean ofThisTerm) {
     return ownLife == 0
         || message.getReceiverLife() == ownLife
-        || (message.getReceiverLife() == 0 && ofThisTerm && isPromise(message.getBodyCase()));
+        || (message.getReceiverLife() == 0
+            && ofThisTerm
+            && isVoteOrAcknowledgement(message.getBodyCase()));
   }
 
   /**
@@ -117,7 +119,7 @@ final class DiskIdentityCheck {
    * Returns whether a message answers another server with the same id, or an earlier start of this
    * server. Such a message must not count as a vote or an acknowledgement for this server.
    */
-  boolean answersAnother(Envelope message) {
+  boolean answersOtherIncarnation(Envelope message) {
     boolean answer =
         switch (message.getBodyCase()) {
           case PRE_VOTE_REPLY, REQUEST_VOTE_REPLY, APPEND_ENTRIES_REPLY -> true;
@@ -130,7 +132,7 @@ final class DiskIdentityCheck {
   }
 
   /** Returns the start in the latest message of a member; 0 if there was none. */
-  long latestLifeOf(String member) {
+  long latestIncarnationOf(String member) {
     return latestLife.getOrDefault(member, 0L);
   }
 
@@ -153,7 +155,7 @@ final class DiskIdentityCheck {
     if (expected != 0 && expected != message.getStorage()) {
       // A request is answered normally: its sender may have joined again, and this server may not
       // know it yet.
-      return isPromise(message.getBodyCase())
+      return isVoteOrAcknowledgement(message.getBodyCase())
           ? Optional.of(
               "it joined the group with another disk: this one does not know its votes and"
                   + " acknowledgements")
@@ -169,7 +171,7 @@ final class DiskIdentityCheck {
               + ", but it has been heard with number "
               + StartId.count(before.life()));
     }
-    if (before.lacksWhatItAcknowledged(message, ofThisTerm)) {
+    if (before.hasLostAcknowledgedEntries(message, ofThisTerm)) {
       return Optional.of(
           "its disk was restored to an older state: its log ends at "
               + message.getAppendEntriesReply().getLastIndex()
@@ -192,19 +194,19 @@ final class DiskIdentityCheck {
     return isAnswer(message, ofThisTerm)
         && recorded.getStorage() == 0
         && (now == null || !now.answered())
-        && endOfWhatWasAsked(message) < joinedInThisTerm.getOrDefault(message.getFrom(), 0L);
+        && lastIndexOfRequest(message) < joinedInThisTerm.getOrDefault(message.getFrom(), 0L);
   }
 
   private static boolean isAnswer(Envelope message, boolean ofThisTerm) {
     return ofThisTerm && message.hasAppendEntriesReply();
   }
 
-  private static long endOfWhatWasAsked(Envelope message) {
+  private static long lastIndexOfRequest(Envelope message) {
     AppendEntriesReply reply = message.getAppendEntriesReply();
     return reply.getPrevLogIndex() + reply.getCount();
   }
 
-  private static boolean isPromise(BodyCase kind) {
+  private static boolean isVoteOrAcknowledgement(BodyCase kind) {
     return kind == BodyCase.REQUEST_VOTE_REPLY
         || kind == BodyCase.APPEND_ENTRIES_REPLY
         || kind == BodyCase.INSTALL_SNAPSHOT_REPLY;
@@ -240,7 +242,7 @@ final class DiskIdentityCheck {
    * Returns how many voters have no recorded disk. Nonvoters are not counted: their
    * acknowledgements do not matter yet, and their disk is recorded when they get their vote.
    */
-  static long disksLacking(Configuration configuration) {
+  static long countVotersWithoutDisk(Configuration configuration) {
     long lacking = 0;
     for (Server server : configuration.getServersList()) {
       lacking += lacksDisk(server) ? 1 : 0;

@@ -53,7 +53,7 @@ final class DiskRefusals {
    *
    * @param why the reason; empty if the message was accepted
    */
-  void judged(Step step, Envelope message, Optional<String> why) {
+  void noteVerdict(Step step, Envelope message, Optional<String> why) {
     String member = message.getFrom();
     Starts known = starts.get(member);
     if (why.isPresent()) {
@@ -69,7 +69,7 @@ final class DiskRefusals {
     }
     suspicions.remove(member);
     if (byMember.remove(member) != null) {
-      tell(step);
+      emitRefusals(step);
     }
   }
 
@@ -112,7 +112,7 @@ final class DiskRefusals {
 
   private void report(Step step, String member, String why) {
     if (!why.equals(byMember.put(member, why))) {
-      tell(step);
+      emitRefusals(step);
     }
   }
 
@@ -121,7 +121,7 @@ final class DiskRefusals {
     suspicions.keySet().retainAll(members);
     starts.keySet().retainAll(members);
     if (byMember.keySet().retainAll(members)) {
-      tell(step);
+      emitRefusals(step);
     }
   }
 
@@ -130,11 +130,11 @@ final class DiskRefusals {
     suspicions.clear();
     if (!byMember.isEmpty()) {
       byMember.clear();
-      tell(step);
+      emitRefusals(step);
     }
   }
 
-  private void tell(Step step) {
+  private void emitRefusals(Step step) {
     step.emit(new MembershipEffect.DisksRefused(new TreeMap<>(byMember)));
   }
 }

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * Reports the members from which a leader hears nothing. This is only information for observers.
  */
 final class FollowerContactMonitor {
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final SortedSet<String> silent = new TreeSet<>();
 
   /**
@@ -23,11 +23,11 @@ final class FollowerContactMonitor {
   private final Map<String, Long> knownSince = new TreeMap<>();
 
   FollowerContactMonitor(RaftConfig config) {
-    patienceNanos = config.electionTimeoutNanos();
+    timeoutNanos = config.electionTimeoutNanos();
   }
 
   /** Checks all members. Called at the end of a leader's step. */
-  void look(Step step, SortedSet<String> members) {
+  void checkContacts(Step step, SortedSet<String> members) {
     silent.retainAll(members);
     knownSince.keySet().retainAll(members);
     for (String id : members) {
@@ -36,7 +36,7 @@ final class FollowerContactMonitor {
       }
       knownSince.putIfAbsent(id, step.now());
       long since = step.now() - Math.max(step.heardAt(id), knownSince.get(id));
-      if (since < patienceNanos) {
+      if (since < timeoutNanos) {
         if (silent.remove(id)) {
           step.emit(new HeartbeatResumed(id));
         }

@@ -103,7 +103,7 @@ final class GroupIdentityCheck {
       memberOfOtherGroup.accept(step, sender.getId());
     }
     if (later < 0) {
-      stopIfLeftOut(step, message);
+      stopIfExcludedByRecovery(step, message);
     } else if (message.hasAppendEntries()) {
       refuseLeader(step, message);
     }
@@ -124,7 +124,7 @@ final class GroupIdentityCheck {
    * answer has the term of that server. If the server learned the term of the recovered group, it
    * could win an election in a later one, and the recovered servers would follow it.
    */
-  private void stopIfLeftOut(Step step, Envelope message) {
+  private void stopIfExcludedByRecovery(Step step, Envelope message) {
     boolean countsOnThisDisk =
         message.hasPreVote() || message.hasRequestVote() || message.hasAppendEntries();
     if (countsOnThisDisk && stored.getRecoveredTerm() != 0) {

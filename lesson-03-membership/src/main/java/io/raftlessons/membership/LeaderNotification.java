@@ -15,7 +15,7 @@ public final class LeaderNotification {
   private boolean leads;
 
   /** Notes the current status. Called on the callbacks executor, in order. */
-  void standing(Standing.Status now) {
+  void noteStatus(Standing.Status now) {
     boolean leadsNow = now.role() == Role.LEADER;
     if (leadsNow != leads) {
       leads = leadsNow;

@@ -52,11 +52,14 @@ public final class Observers {
 
   /** Starts to report the changes of this server. */
   public void observe(Replica replica) {
-    replica.observe(this::standing);
-    replica.on(HeartbeatFailed.class, failed -> changes.execute(() -> tell(failed(failed))));
+    replica.observe(this::noteStatus);
+    replica.on(
+        HeartbeatFailed.class, failed -> changes.execute(() -> notifyObservers(failed(failed))));
     replica.on(
         HeartbeatResumed.class,
-        resumed -> changes.execute(() -> tell(new ResumedHeartbeatObservation(resumed.member()))));
+        resumed ->
+            changes.execute(
+                () -> notifyObservers(new ResumedHeartbeatObservation(resumed.member()))));
   }
 
   private static Observation failed(HeartbeatFailed failed) {
@@ -79,15 +82,15 @@ public final class Observers {
   }
 
   /** Notes the current status and reports its changes. Called on the callbacks executor. */
-  void standing(Standing.Status now) {
+  void noteStatus(Standing.Status now) {
     Standing.Status before = standing;
     standing = now;
-    leaderNotification.standing(now);
+    leaderNotification.noteStatus(now);
     if (now.role() != before.role() || !now.failure().equals(before.failure())) {
-      tell(new RaftState(now.role(), now.term(), now.failure()));
+      notifyObservers(new RaftState(now.role(), now.term(), now.failure()));
     }
     if (!now.leader().equals(before.leader())) {
-      tell(new LeaderObservation(now.leader()));
+      notifyObservers(new LeaderObservation(now.leader()));
     }
   }
 
@@ -101,12 +104,12 @@ public final class Observers {
     configuration = now;
     for (Server server : now.getServersList()) {
       if (!before.getServersList().contains(server)) {
-        tell(new PeerObservation(server, false));
+        notifyObservers(new PeerObservation(server, false));
       }
     }
     for (Server server : before.getServersList()) {
       if (Configurations.find(now, server.getId()) == null) {
-        tell(new PeerObservation(server, true));
+        notifyObservers(new PeerObservation(server, true));
       }
     }
   }
@@ -115,7 +118,7 @@ public final class Observers {
    * Calls each observer in a separate task. If one throws an exception, the host logs it, and the
    * others are not affected.
    */
-  private void tell(Observation observation) {
+  private void notifyObservers(Observation observation) {
     for (Registered registered : observers) {
       registered.queue.execute(
           () -> {

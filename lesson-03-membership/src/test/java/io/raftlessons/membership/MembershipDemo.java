@@ -99,7 +99,7 @@ final class MembershipDemo {
   }
 
   private void handOver() {
-    letLead("n2");
+    checkElectionQuorum("n2");
     say.accept("n1 transfers its leadership to n2");
     count();
   }
@@ -111,7 +111,7 @@ final class MembershipDemo {
   }
 
   private void emptyADisk() throws IOException {
-    letLead("n1");
+    checkElectionQuorum("n1");
     count();
     requireNonNull(running.remove("n3")).stop();
     empty(directory.resolve("n3"));
@@ -179,7 +179,7 @@ final class MembershipDemo {
     say.accept(what + ": " + Configurations.text(result.configuration()));
   }
 
-  private void letLead(String id) {
+  private void checkElectionQuorum(String id) {
     await()
         .atMost(SOON)
         .until(

@@ -43,15 +43,15 @@ class ObserversTest {
     return thrown;
   }
 
-  private void standing(Role role, long term, String leader) {
-    callbacks.add(() -> observers.standing(new Standing.Status(role, term, leader)));
+  private void noteStatus(Role role, long term, String leader) {
+    callbacks.add(() -> observers.noteStatus(new Standing.Status(role, term, leader)));
   }
 
   @Test
   void observationsBeyondCapacityAreDroppedAndCounted() {
     Observer slow = new Observer(2, seen -> seen instanceof PeerObservation);
     observers.register(slow);
-    standing(Role.LEADER, 2, "s1");
+    noteStatus(Role.LEADER, 2, "s1");
     observers.configuration(THREE);
     observers.configuration(ONE);
     settle();
@@ -69,7 +69,7 @@ class ObserversTest {
           throw new IllegalStateException(observation.getClass().getSimpleName());
         });
     observers.register(seen::add);
-    standing(Role.LEADER, 2, "s1");
+    noteStatus(Role.LEADER, 2, "s1");
     observers.configuration(THREE);
     assertThat(settle())
         .as("exceptions that reach the host, which logs them")

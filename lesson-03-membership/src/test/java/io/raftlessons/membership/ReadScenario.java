@@ -195,8 +195,8 @@ final class ReadScenario implements Scenario {
     @Override
     public void play() {
       ids.forEach(world::start);
-      world.after(0, this::writeOn);
-      world.after(0, this::readOn);
+      world.after(0, this::writeRepeatedly);
+      world.after(0, this::readRepeatedly);
       world.after(300 * MILLI, this::handOverOn);
       world.after(300 * MILLI, this::cutOffLeadersOn);
       Nemesis nemesis = new Nemesis(world);
@@ -253,7 +253,7 @@ final class ReadScenario implements Scenario {
       return any();
     }
 
-    private void writeOn() {
+    private void writeRepeatedly() {
       if (!active) {
         return;
       }
@@ -265,7 +265,7 @@ final class ReadScenario implements Scenario {
         node.apply(command)
             .whenComplete((applied, failure) -> answered("write acknowledged", failure));
       }
-      world.after(random.between(MILLI / 2, 20 * MILLI), this::writeOn);
+      world.after(random.between(MILLI / 2, 20 * MILLI), this::writeRepeatedly);
     }
 
     /**
@@ -285,7 +285,7 @@ final class ReadScenario implements Scenario {
       world.after(random.between(100 * MILLI, 2_000 * MILLI), this::handOverOn);
     }
 
-    private void readOn() {
+    private void readRepeatedly() {
       if (!active) {
         return;
       }
@@ -301,7 +301,7 @@ final class ReadScenario implements Scenario {
           check(id, level, mustSee(level), node.read(level, machine::count));
         }
       }
-      world.after(random.between(MILLI / 2, 10 * MILLI), this::readOn);
+      world.after(random.between(MILLI / 2, 10 * MILLI), this::readRepeatedly);
     }
 
     private ReadLevel level() {

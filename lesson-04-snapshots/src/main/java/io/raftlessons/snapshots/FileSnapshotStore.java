@@ -154,7 +154,7 @@ public final class FileSnapshotStore implements SnapshotStore {
   void publish(String name, SnapshotMeta meta) throws IOException {
     String id = meta.getId();
     boolean again = disk.exists(path(id));
-    if (again && isThere(meta)) {
+    if (again && hasIntactCopy(meta)) {
       discard(name, id);
       return;
     }
@@ -183,7 +183,7 @@ public final class FileSnapshotStore implements SnapshotStore {
    * Returns whether the store already has this snapshot undamaged, so that the new copy is not
    * needed.
    */
-  private boolean isThere(SnapshotMeta meta) throws IOException {
+  private boolean hasIntactCopy(SnapshotMeta meta) throws IOException {
     SnapshotMeta other;
     try (SnapshotSource source = open(meta.getId())) {
       other = source.meta();

@@ -90,7 +90,7 @@ final class Outgoing {
    * Starts again from the beginning of the snapshot after a pause, because this server cannot read
    * it.
    */
-  void beginAnew(long now) {
+  void restartAfterPause(long now) {
     offset = 0;
     state = State.ASKED;
     askAgainAt = now + nextPause(now);
@@ -178,7 +178,7 @@ final class Outgoing {
     return state == State.LOADING && offset == at && meta.equals(loaded);
   }
 
-  boolean isToBeAskedAgain(long now) {
+  boolean isRetryDue(long now) {
     return (state == State.ASKED || state == State.PAUSED) && now - askAgainAt >= 0;
   }
 

@@ -205,14 +205,14 @@ final class Restores implements Part, LogListener {
         step.emit(new RestoreDone(now.request.id(), now.meta.getIndex()));
       }
     } else if (now != null) {
-      goOn(step, now);
+      advance(step, now);
     } else if (open && step.role() == Role.LEADER) {
       Proposal end = replication.propose(step, Entry.Type.BARRIER, ByteString.EMPTY);
       open = !(end instanceof Proposal.Accepted);
     }
   }
 
-  private void goOn(Step step, Session now) {
+  private void advance(Step step, Session now) {
     long mayEndAt = replication.commitIndex() + BURNED_AT_ONCE;
     while (now.burn > 0 && log.lastIndex() < mayEndAt) {
       if (!append(step, now, Entry.Type.NOOP, ByteString.EMPTY)) {

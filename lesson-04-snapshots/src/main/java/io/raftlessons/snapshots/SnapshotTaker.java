@@ -129,7 +129,8 @@ final class SnapshotTaker {
   private void schedule() {
     long interval = pauseNanos();
     int by = reloads;
-    raft.schedule(interval + pauses.nextLong(interval), () -> loop.execute(() -> look(by)));
+    raft.schedule(
+        interval + pauses.nextLong(interval), () -> loop.execute(() -> checkThreshold(by)));
   }
 
   /**
@@ -145,7 +146,7 @@ final class SnapshotTaker {
     return interval;
   }
 
-  private void look(int by) {
+  private void checkThreshold(int by) {
     if (stopped || by != reloads) {
       return;
     }
@@ -224,9 +225,10 @@ final class SnapshotTaker {
   private void view() {
     try {
       replica.view(
-          view -> loop.execute(() -> write(view)), cause -> loop.execute(() -> notTaken(cause)));
+          view -> loop.execute(() -> write(view)),
+          cause -> loop.execute(() -> failSnapshot(cause)));
     } catch (Throwable notRequested) {
-      notTaken(notRequested);
+      failSnapshot(notRequested);
     }
   }
 
@@ -236,14 +238,14 @@ final class SnapshotTaker {
       view.state().writeTo(sink);
       meta = sink.publish();
     } catch (Throwable e) {
-      notTaken(e);
+      failSnapshot(e);
       return;
     }
     published(meta);
     finish(future -> future.complete(meta));
   }
 
-  private void notTaken(Throwable cause) {
+  private void failSnapshot(Throwable cause) {
     finish(future -> future.completeExceptionally(cause));
     if (!(cause instanceof NothingAppliedException)) {
       failures.failed(cause);

@@ -52,7 +52,7 @@ class GradeListener implements TestExecutionListener {
 
   @Override
   public void reportingEntryPublished(TestIdentifier identifier, ReportEntry entry) {
-    tally(identifier).ifPresent(tally -> tally.said(entry));
+    tally(identifier).ifPresent(tally -> tally.noteEntries(entry));
   }
 
   @Override

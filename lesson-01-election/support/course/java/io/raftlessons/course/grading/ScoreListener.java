@@ -84,7 +84,7 @@ public final class ScoreListener extends GradeListener {
           FileChannel.open(
               directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         lock.lock(); // closing the channel releases the lock
-        tell(collected(grades));
+        report(collected(grades));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -105,7 +105,7 @@ public final class ScoreListener extends GradeListener {
     return kept.stream().skip(1).map(Grade::parse).toList();
   }
 
-  private void tell(List<Grade> grades) throws IOException {
+  private void report(List<Grade> grades) throws IOException {
     Score score =
         Score.of(lesson, TestedImplementation.inWords(), GradedTests.of(lesson), grades)
             .with(

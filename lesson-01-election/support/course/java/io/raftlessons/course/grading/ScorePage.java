@@ -70,11 +70,11 @@ final class ScorePage {
             line.test().points(),
             state.split(" ")[0],
             state,
-            escape(said(line)),
+            escape(resultText(line)),
             grade.trace().isEmpty() ? "" : trace(grade.trace())));
   }
 
-  private static String said(Line line) {
+  private static String resultText(Line line) {
     Grade grade = line.grade();
     String share =
         grade.total() > 1 ? grade.clean() + " of " + grade.total() + " seeds clean. " : "";

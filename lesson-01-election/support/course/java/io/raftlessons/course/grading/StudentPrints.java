@@ -16,17 +16,17 @@ public final class StudentPrints {
       new ByteArrayOutputStream() {
         @Override
         public synchronized void write(int b) {
-          forgetHalf();
+          dropOlderHalf();
           super.write(b);
         }
 
         @Override
         public synchronized void write(byte[] text, int from, int length) {
-          forgetHalf();
+          dropOlderHalf();
           super.write(text, from, length);
         }
 
-        private void forgetHalf() {
+        private void dropOlderHalf() {
           if (count > MAX_BYTES) {
             int kept = MAX_BYTES / 2;
             System.arraycopy(buf, count - kept, buf, 0, kept);

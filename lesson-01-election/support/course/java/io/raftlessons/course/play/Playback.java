@@ -74,7 +74,7 @@ final class Playback {
       long ran = runMillis(lines.get(last));
       long longer = runMillis(others.get(last)) - ran;
       // A scene looks at the servers after each line, so it would notice the parts of a run.
-      if (ran == 0 || longer <= 0 || scene != null || !goesOn()) {
+      if (ran == 0 || longer <= 0 || scene != null || !canContinue()) {
         return false;
       }
       lines.set(last, others.get(last));
@@ -92,7 +92,7 @@ final class Playback {
   }
 
   private void playRest(List<String> all) {
-    for (int i = lines.size(); i < all.size() && goesOn(); i++) {
+    for (int i = lines.size(); i < all.size() && canContinue(); i++) {
       lines.add(all.get(i));
       traces.add(new ArrayList<>(play(i, all.get(i).strip())));
       events.add(run.events());
@@ -100,7 +100,7 @@ final class Playback {
     }
   }
 
-  private boolean goesOn() {
+  private boolean canContinue() {
     return stop == null && broken == null;
   }
 
@@ -134,7 +134,7 @@ final class Playback {
   }
 
   private void followScene() {
-    if (scene != null && lines.size() >= scene.setup().size() && goesOn()) {
+    if (scene != null && lines.size() >= scene.setup().size() && canContinue()) {
       while (step < scene.steps().size() && scene.steps().get(step).done().test(situation())) {
         step++;
         stepBegan = lines.size();

@@ -97,7 +97,7 @@ public final class TestRun implements TestExecutionListener {
 
   @Override
   public void reportingEntryPublished(TestIdentifier identifier, ReportEntry entry) {
-    tally.said(entry);
+    tally.noteEntries(entry);
   }
 
   @Override

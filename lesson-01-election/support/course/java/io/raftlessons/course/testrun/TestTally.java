@@ -43,12 +43,12 @@ public final class TestTally {
     startedAt = System.nanoTime();
   }
 
-  public void said(ReportEntry entry) {
-    said(entry.getKeyValuePairs());
+  public void noteEntries(ReportEntry entry) {
+    noteEntries(entry.getKeyValuePairs());
   }
 
   /** Notes the entries that the test has published. */
-  public void said(Map<String, String> entries) {
+  public void noteEntries(Map<String, String> entries) {
     said.putAll(entries);
   }
 

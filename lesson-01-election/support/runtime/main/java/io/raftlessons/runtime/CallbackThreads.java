@@ -81,7 +81,7 @@ final class CallbackThreads implements Executor {
         }
         if (!watched && othersWait()) {
           watched = true;
-          lookLater(turn, 0, 0);
+          scheduleBlockCheck(turn, 0, 0);
         }
         return;
       }
@@ -108,9 +108,9 @@ final class CallbackThreads implements Executor {
     }
   }
 
-  private void lookLater(@Nullable Worker seen, long progress, int looks) {
+  private void scheduleBlockCheck(@Nullable Worker seen, long progress, int looks) {
     CompletableFuture.delayedExecutor(LOOK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(() -> look(seen, progress, looks));
+        .execute(() -> checkForBlock(seen, progress, looks));
   }
 
   /**
@@ -120,7 +120,7 @@ final class CallbackThreads implements Executor {
    * @param progress its progress at that check
    * @param looks how many checks in a row found it without progress
    */
-  private void look(@Nullable Worker seen, long progress, int looks) {
+  private void checkForBlock(@Nullable Worker seen, long progress, int looks) {
     synchronized (lock) {
       watched = othersWait();
       if (!watched) {
@@ -137,7 +137,7 @@ final class CallbackThreads implements Executor {
         }
         start();
       }
-      lookLater(turn, turn == null ? 0 : turn.progress(), same ? looks + 1 : 0);
+      scheduleBlockCheck(turn, turn == null ? 0 : turn.progress(), same ? looks + 1 : 0);
     }
   }
 

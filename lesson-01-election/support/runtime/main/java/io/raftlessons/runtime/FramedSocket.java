@@ -81,7 +81,7 @@ final class FramedSocket {
     maxMessageBytes = bytes;
   }
 
-  long silentNanos() {
+  long idleNanos() {
     return System.nanoTime() - heardAt;
   }
 

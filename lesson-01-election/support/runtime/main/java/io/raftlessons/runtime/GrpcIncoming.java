@@ -57,7 +57,7 @@ final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLay
   }
 
   @Override
-  public void sayAlive() {
+  public void sendKeepAlive() {
     if (call.isReady()) {
       call.sendMessage(FrameAck.getDefaultInstance());
     }

@@ -130,7 +130,7 @@ final class PeerService {
         options.aliveInterval().toNanos(),
         () -> {
           start(thread);
-          new ArrayList<>(streams.values()).forEach(stream -> stream.call.sayAlive());
+          new ArrayList<>(streams.values()).forEach(stream -> stream.call.sendKeepAlive());
         });
   }
 

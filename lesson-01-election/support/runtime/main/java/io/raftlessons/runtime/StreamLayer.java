@@ -50,7 +50,7 @@ interface StreamLayer {
     void accept(long process);
 
     /** Tells the sender that this server is alive, unless the sender does not read. */
-    void sayAlive();
+    void sendKeepAlive();
 
     /**
      * Ends the stream, and tells the sender why.

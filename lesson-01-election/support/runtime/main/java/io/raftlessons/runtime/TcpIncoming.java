@@ -86,12 +86,12 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
   }
 
   @Override
-  public void sayAlive() {
+  public void sendKeepAlive() {
     if (socket.isReady()) {
       socket.send(TcpAnswer.getDefaultInstance());
     }
     // After a pause of this process, unread bytes may wait. So one late check proves nothing.
-    boolean silent = socket.silentNanos() > options.aliveTimeout().toNanos();
+    boolean silent = socket.idleNanos() > options.aliveTimeout().toNanos();
     if (silent && wasSilent) {
       disconnect();
     }

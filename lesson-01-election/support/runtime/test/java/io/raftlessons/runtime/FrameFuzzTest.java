@@ -211,7 +211,7 @@ class FrameFuzzTest {
     public void accept(long process) {}
 
     @Override
-    public void sayAlive() {}
+    public void sendKeepAlive() {}
 
     @Override
     public void close(StreamEnd end, long process) {

@@ -150,7 +150,7 @@ final class ExploredGroup
       broken.initCause(contradiction);
       throw broken;
     }
-    flight.removeIf(this::saysNothing);
+    flight.removeIf(this::isObsolete);
   }
 
   private void deliver(Envelope message) {
@@ -182,7 +182,7 @@ final class ExploredGroup
    * receiver already has that term on disk. A granted vote belongs to the second case as soon as
    * its candidate has stopped campaigning, because a server campaigns only once per term.
    */
-  private boolean saysNothing(Envelope message) {
+  private boolean isObsolete(Envelope message) {
     ExploredServer receiver = receiver(message);
     long term = receiver.durable().getCurrentTerm();
     boolean onlyTellsTerm =

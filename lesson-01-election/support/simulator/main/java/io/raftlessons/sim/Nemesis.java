@@ -33,7 +33,7 @@ public final class Nemesis {
   /** Starts to cause faults. About a third of the runs begin with an unreliable network. */
   public void start() {
     if (random.chance(0.3)) {
-      badWeather();
+      degradeNetwork();
     }
     next();
   }
@@ -55,7 +55,7 @@ public final class Nemesis {
       if (troubled.contains(id)) {
         world.crash(id);
       }
-      mend(id);
+      repairDisk(id);
       world.start(id);
     }
     return Math.max(quietAt, world.now() + world.network().weather().maxLateness);
@@ -90,10 +90,10 @@ public final class Nemesis {
       case 5 -> cutOneWay();
       case 6 -> isolate(any(), LONGEST_CUT);
       case 7 -> pause(any());
-      case 8 -> badWeather();
-      case 9 -> goodWeather();
+      case 8 -> degradeNetwork();
+      case 9 -> restoreNetwork();
       case 10 -> slowDisk(any());
-      default -> diskTrouble(any());
+      default -> injectDiskFault(any());
     }
   }
 
@@ -248,7 +248,7 @@ public final class Nemesis {
     }
   }
 
-  private void badWeather() {
+  private void degradeNetwork() {
     double loss = random.chance(0.5) ? random.nextDouble() * 0.4 : 0;
     double duplication = random.chance(0.5) ? random.nextDouble() * 0.3 : 0;
     double reordering = random.chance(0.5) ? random.nextDouble() : 0;
@@ -264,7 +264,7 @@ public final class Nemesis {
     }
   }
 
-  private void goodWeather() {
+  private void restoreNetwork() {
     if (happens("reliable network")) {
       world.network().weather().clear();
     }
@@ -287,7 +287,7 @@ public final class Nemesis {
    * A disk that hangs, fails, is full or cannot be read stays in this state until the server
    * restarts.
    */
-  private void diskTrouble(String id) {
+  private void injectDiskFault(String id) {
     int which = random.nextInt(4);
     String trouble =
         List.of("hung disk", "failing disk", "full disk", "unreadable disk").get(which);
@@ -311,13 +311,13 @@ public final class Nemesis {
         () -> {
           if (happens) {
             world.crash(id);
-            mend(id);
+            repairDisk(id);
           }
           startLater(happens, id);
         });
   }
 
-  private void mend(String id) {
+  private void repairDisk(String id) {
     troubled.remove(id);
     SimDisk.Faults faults = world.diskFaults(id);
     faults.slowSyncProbability = 0;

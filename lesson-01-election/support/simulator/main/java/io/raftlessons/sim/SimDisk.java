@@ -215,7 +215,7 @@ public final class SimDisk implements Disk {
   /**
    * @throws Crash if the machine has gone down and {@link #crash} has not restarted it yet
    */
-  void demandPower() {
+  void requirePower() {
     device.up();
   }
 

@@ -60,7 +60,7 @@ final class SimErrors {
    */
   void at(String where, SimHost host, @Nullable SimLoop running) {
     if (active && running != null && running == host.raftLoop() && random.chance(probability)) {
-      host.struck();
+      host.markErrorThrown();
       throw new Injected(where);
     }
   }

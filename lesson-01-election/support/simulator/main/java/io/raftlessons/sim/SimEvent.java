@@ -28,7 +28,7 @@ final class SimEvent implements Comparable<SimEvent> {
   }
 
   /** Postpones the event. It keeps its number, and so its place in the order of posting. */
-  void putOff(long time) {
+  void postpone(long time) {
     at = time;
   }
 

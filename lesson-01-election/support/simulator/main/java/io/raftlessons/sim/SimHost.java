@@ -38,7 +38,7 @@ public final class SimHost implements Host {
   private boolean dead;
 
   /** Whether an error was thrown into a step of this server. */
-  private boolean struck;
+  private boolean errorThrown;
 
   SimHost(SimWorld world, String id, int index, SimDisk disk, SimRandom random, long driftPpm) {
     this.world = world;
@@ -65,14 +65,14 @@ public final class SimHost implements Host {
   /**
    * @throws SimDisk.Crash if this server's machine went down during a call on its disk
    */
-  void demandPower() {
+  void requirePower() {
     if (!dead) {
-      disk.demandPower();
+      disk.requirePower();
     }
   }
 
-  void struck() {
-    struck = true;
+  void markErrorThrown() {
+    errorThrown = true;
   }
 
   /** Returns the raft loop; null if the server has not asked for it yet. */
@@ -87,7 +87,7 @@ public final class SimHost implements Host {
    * @param what the action that the server takes nevertheless
    */
   void mustNotAfterError(String what) {
-    if (struck) {
+    if (errorThrown) {
       world.violated(
           new Violation("StopsAtAnError", id + " " + what + " after an error in a step"));
     }

@@ -455,14 +455,14 @@ public final class SimWorld {
       mayThrow("after a step", host);
     }
 
-    private void crashIfStillThere() {
+    private void crashIfRunning() {
       if (!host.dead()) {
         crash(host.id());
       }
     }
 
     private void restart(long pause) {
-      crashIfStillThere();
+      crashIfRunning();
       after(pause, () -> start(host.id()));
     }
 
@@ -473,7 +473,7 @@ public final class SimWorld {
         violated(broken); // a check found it while the server started
       } else if (cause instanceof IOException && diskErrors(host) > diskErrorsBefore) {
         reach.count("server stopped by a failing disk");
-        after(0, this::crashIfStillThere);
+        after(0, this::crashIfRunning);
       } else if (cause instanceof SimErrors.Injected && errors != null) {
         reach.count("server stopped by an error");
         long pause = errors.nanosToRestart();

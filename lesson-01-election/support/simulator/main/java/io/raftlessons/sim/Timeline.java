@@ -92,7 +92,7 @@ final class Timeline implements SimDisk.Clock {
       return;
     }
     if (loop != null && loop.busyUntil() > event.at()) {
-      event.putOff(loop.busyUntil());
+      event.postpone(loop.busyUntil());
       queue.add(event);
       return;
     }
@@ -111,7 +111,7 @@ final class Timeline implements SimDisk.Clock {
     try {
       task.run();
       if (loop != null) {
-        loop.host().demandPower(); // the server may have caught the Crash
+        loop.host().requirePower(); // the server may have caught the Crash
       }
     } catch (SimDisk.Crash down) {
       if (loop == null) {

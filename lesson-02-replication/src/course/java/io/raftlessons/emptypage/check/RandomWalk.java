@@ -38,7 +38,7 @@ final class RandomWalk {
     switch (Math.floorMod(seed, 5)) {
       case 0 -> partitions();
       case 1 -> successiveLeaders();
-      case 2 -> rivals();
+      case 2 -> alternateLeaders();
       case 3 -> staleTail();
       default -> overwrittenLeader();
     }
@@ -122,7 +122,7 @@ final class RandomWalk {
   /**
    * Lets two servers lead in turns. Each reaches few others, so they overwrite each other's logs.
    */
-  private void rivals() {
+  private void alternateLeaders() {
     for (int turn = 0; turn < 6; turn++) {
       int leader = oneIn(8) ? anyServer() : turn % 2;
       elect(leader, all());

@@ -62,7 +62,7 @@ public final class Grading {
       }
       verdicts.add(verdict);
     }
-    told().flatMap(Verdict::story).ifPresent(this::tell);
+    told().flatMap(Verdict::story).ifPresent(this::printStory);
     if (solution.hasPrinted()) {
       out.accept("");
       out.accept(
@@ -111,7 +111,7 @@ public final class Grading {
             .formatted(goal.number(), goal.title(), result, points, goal.points()));
   }
 
-  private void tell(Story story) {
+  private void printStory(Story story) {
     out.accept("");
     story.lines().forEach(out);
     if (!story.moves().isEmpty()) {

@@ -54,7 +54,7 @@ final class Search<S> {
    * many of them are the last ones in a row.
    */
   private record Way(BitSet unknown, int row) {
-    boolean isAsGoodAs(BitSet otherUnknown, int otherRow) {
+    boolean dominates(BitSet otherUnknown, int otherRow) {
       if (row > otherRow) {
         return false;
       }
@@ -152,7 +152,7 @@ final class Search<S> {
   }
 
   private Verdict search() {
-    placeWhatChangesNothing();
+    placeReadOnlyCalls();
     Event candidate = answered.next;
     while (answered.next != null) {
       if (budgetSpent) {
@@ -163,7 +163,7 @@ final class Search<S> {
       }
       if (candidate == null) {
         remember();
-        candidate = takeBack();
+        candidate = backtrack();
         if (candidate == null && order.isEmpty()) {
           return new Verdict(Verdict.Outcome.VIOLATION, furthest);
         }
@@ -198,7 +198,7 @@ final class Search<S> {
    */
   private boolean tryNext(Event call) {
     S after = step(state, call.operation);
-    if (after == null || (call.isUnknown() && isNeedless(call, after))) {
+    if (after == null || (call.isUnknown() && isRedundant(call, after))) {
       return false;
     }
     int row = call.isUnknown() ? row() + 1 : 0;
@@ -207,11 +207,11 @@ final class Search<S> {
       return false;
     }
     place(call, after, row, true);
-    placeWhatChangesNothing();
+    placeReadOnlyCalls();
     if (isNew()) {
       return true;
     }
-    takeBack();
+    backtrack();
     return false;
   }
 
@@ -222,7 +222,7 @@ final class Search<S> {
     call.place();
   }
 
-  private void placeWhatChangesNothing() {
+  private void placeReadOnlyCalls() {
     Event call = answered.next;
     while (call != null && call.isCall && !budgetSpent) {
       Event following = call.next;
@@ -241,17 +241,17 @@ final class Search<S> {
     return last == null ? 0 : last.row;
   }
 
-  private boolean isNeedless(Event call, S after) {
+  private boolean isRedundant(Event call, S after) {
     if (after.equals(state) || (call.twin != null && !call.twin.placed)) {
       return true;
     }
     Placed<S> last = order.peek();
     boolean undoes =
         last != null && last.row > 0 && after.equals(step(last.before, call.operation));
-    return undoes || (onlyGrows && !mayPrecedeAllThatIsLeft(after));
+    return undoes || (onlyGrows && !mayPrecedeRemainingCalls(after));
   }
 
-  private boolean mayPrecedeAllThatIsLeft(S after) {
+  private boolean mayPrecedeRemainingCalls(S after) {
     for (Event event = answered.next; event != null; event = event.next) {
       if (!event.isCall && !model.mayPrecede(after, event.operation)) {
         return false;
@@ -265,7 +265,7 @@ final class Search<S> {
     List<Way> ways = reached.computeIfAbsent(place, p -> new ArrayList<>(1));
     int row = row();
     for (Way way : ways) {
-      if (way.isAsGoodAs(unknownPlaced, row)) {
+      if (way.dominates(unknownPlaced, row)) {
         return false;
       }
     }
@@ -277,7 +277,7 @@ final class Search<S> {
    * Undoes the last choice and everything that followed from it. Returns the next event to try
    * instead, or null.
    */
-  private @Nullable Event takeBack() {
+  private @Nullable Event backtrack() {
     Placed<S> last;
     do {
       last = order.poll();

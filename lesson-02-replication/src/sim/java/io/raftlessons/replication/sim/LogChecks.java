@@ -227,7 +227,7 @@ public final class LogChecks implements Check {
     }
     boolean leads = ledThisTerm || server.role == Role.LEADER;
     if (leads && committed.size() > committedBefore) {
-      byAnEntryOfItsOwn(id, server);
+      checkCommitIsOfOwnTerm(id, server);
     }
   }
 
@@ -333,7 +333,7 @@ public final class LogChecks implements Check {
           committedCommands++;
         }
         committedIn.add(server.term);
-        laterLeadersHaveIt(i, mark, server.term);
+        checkLeaderCompleteness(i, mark, server.term);
         reach.count("entry committed");
         if (mark.term() < server.term) {
           reach.count("entry of an earlier term committed");
@@ -351,7 +351,7 @@ public final class LogChecks implements Check {
    * Checks that the newest committed entry is of the leader's own term. An entry of an earlier term
    * may still be overwritten, even if a majority has it (§5.4.2).
    */
-  private void byAnEntryOfItsOwn(String id, Server server) {
+  private void checkCommitIsOfOwnTerm(String id, Server server) {
     long term = committed.get(committed.size() - 1).term();
     if (term != server.term) {
       throw new Violation(
@@ -366,7 +366,7 @@ public final class LogChecks implements Check {
    * Checks the leaders of later terms that were elected before this entry was known to be
    * committed.
    */
-  private void laterLeadersHaveIt(int i, Mark mark, long committedBy) {
+  private void checkLeaderCompleteness(int i, Mark mark, long committedBy) {
     servers.forEach(
         (id, server) -> {
           boolean later = server.role == Role.LEADER && server.term > committedBy;

@@ -210,11 +210,11 @@ public final class ReplicationScenario implements Scenario {
       world.runUntil(nemesis.stop());
       clocks.stop();
       long healed = world.now();
-      service.goesOn(healed);
+      service.checkLiveness(healed);
       service.end();
-      service.comesToTheSame(healed, () -> ids);
-      service.wasLinearizable();
-      service.goesOnWithoutMinority(ids);
+      service.checkConvergence(healed, () -> ids);
+      service.checkLinearizability();
+      service.checkLivenessWithoutMinority(ids);
     }
   }
 }

@@ -46,7 +46,7 @@ final class SimReads {
   }
 
   /** Starts one read or several at once, and schedules the next call of this method. */
-  void readOn() {
+  void readRepeatedly() {
     if (!active) {
       return;
     }
@@ -55,7 +55,7 @@ final class SimReads {
     for (int i = 0; i < burst; i++) {
       read(server);
     }
-    world.after(random.between(MILLI, 80 * MILLI), this::readOn);
+    world.after(random.between(MILLI, 80 * MILLI), this::readRepeatedly);
   }
 
   void stop() {

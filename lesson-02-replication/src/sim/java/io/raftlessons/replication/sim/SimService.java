@@ -78,8 +78,8 @@ public final class SimService implements Clients.Group {
 
   /** Lets the clients begin to call. */
   public void begin() {
-    world.after(0, this::writeOn);
-    world.after(0, reading::readOn);
+    world.after(0, this::writeRepeatedly);
+    world.after(0, reading::readRepeatedly);
   }
 
   /**
@@ -87,7 +87,7 @@ public final class SimService implements Clients.Group {
    *
    * @param healed when the last fault ended
    */
-  public void goesOn(long healed) {
+  public void checkLiveness(long healed) {
     long before = acknowledged();
     if (!world.runUntil(healed + LIVENESS_BOUND, () -> acknowledged() > before)) {
       throw new Violation(
@@ -98,6 +98,11 @@ public final class SimService implements Clients.Group {
       throw new Violation(
           "Liveness", "no read succeeds although all faults have ended:" + world.describe());
     }
+  }
+
+  /** Calls {@link #checkLiveness}. */
+  public void goesOn(long healed) {
+    checkLiveness(healed);
   }
 
   /** Stops the clients. */
@@ -112,7 +117,7 @@ public final class SimService implements Clients.Group {
    *
    * @param members returns the current members
    */
-  public void comesToTheSame(long healed, Supplier<? extends Collection<String>> members) {
+  public void checkConvergence(long healed, Supplier<? extends Collection<String>> members) {
     if (!world.runUntil(healed + LIVENESS_BOUND, () -> allTheSame(members.get()))) {
       throw new Violation(
           "Liveness",
@@ -121,8 +126,13 @@ public final class SimService implements Clients.Group {
     statesAreTheSame(members.get());
   }
 
+  /** Calls {@link #checkConvergence}. */
+  public void comesToTheSame(long healed, Supplier<? extends Collection<String>> members) {
+    checkConvergence(healed, members);
+  }
+
   /** Reads all keys, and checks that the history of all clients is linearizable. */
-  public void wasLinearizable() {
+  public void checkLinearizability() {
     clients.readEverything();
     if (!world.runUntil(world.now() + LIVENESS_BOUND, clients::hasReadEverything)) {
       throw new Violation("Liveness", "a read gets no answer:" + world.describe());
@@ -130,11 +140,16 @@ public final class SimService implements Clients.Group {
     HistoryCheck.check(clients.history(), clients::completion, world.reach());
   }
 
+  /** Calls {@link #checkLinearizability}. */
+  public void wasLinearizable() {
+    checkLinearizability();
+  }
+
   /**
    * Causes a {@link LastingFault} in some runs, and checks that the majority commits a new command.
    * This must be the last check of a run.
    */
-  public void goesOnWithoutMinority(Collection<String> voters) {
+  public void checkLivenessWithoutMinority(Collection<String> voters) {
     LastingFault.cause(world, voters).ifPresent(this::majorityCommits);
   }
 
@@ -165,7 +180,7 @@ public final class SimService implements Clients.Group {
   }
 
   /** Makes one call or several at once, and schedules the next call of this method. */
-  private void writeOn() {
+  private void writeRepeatedly() {
     if (!writing) {
       return;
     }
@@ -174,7 +189,7 @@ public final class SimService implements Clients.Group {
     for (int i = 0; i < burst; i++) {
       clients.act(target);
     }
-    world.after(random.between(MILLI / 2, 40 * MILLI), this::writeOn);
+    world.after(random.between(MILLI / 2, 40 * MILLI), this::writeRepeatedly);
   }
 
   /** Makes clients send each call only once from now on. See {@link #replaced}. */

@@ -51,16 +51,16 @@ public abstract class GroupServer extends LogServer {
         .leadershipTransferToServer(id)
         .whenComplete(
             (done, failure) ->
-                tellOperator("transfer to " + id, failure == null ? "done" : outcome(failure)));
+                traceOutcome("transfer to " + id, failure == null ? "done" : outcome(failure)));
   }
 
   private void answer(String change, CompletableFuture<ChangeResult> result) {
     result.whenComplete(
         (done, failure) ->
-            tellOperator(change, done != null ? "done at " + done.index() : outcome(failure)));
+            traceOutcome(change, done != null ? "done at " + done.index() : outcome(failure)));
   }
 
-  private void tellOperator(String wish, String outcome) {
+  private void traceOutcome(String wish, String outcome) {
     tell("tells the operator who wants to " + wish + ": " + outcome);
   }
 

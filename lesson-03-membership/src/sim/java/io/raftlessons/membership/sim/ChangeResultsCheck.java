@@ -63,7 +63,7 @@ final class ChangeResultsCheck implements Check {
     open.add(call);
     answer.whenComplete(
         (result, failure) ->
-            told(
+            checkAnswer(
                 call,
                 () -> {
                   if (result != null) {
@@ -78,7 +78,7 @@ final class ChangeResultsCheck implements Check {
    * Checks an answer. A violation is reported to the simulation, because an exception would only
    * fail a future that nobody looks at.
    */
-  private void told(Open call, Runnable check) {
+  private void checkAnswer(Open call, Runnable check) {
     open.removeIf(other -> other == call);
     try {
       check.run();
@@ -159,14 +159,14 @@ final class ChangeResultsCheck implements Check {
       }
       case LOGGED ->
           require(
-              there.stream().anyMatch(c -> seems(change, Configurations.find(c, change.id()))),
+              there.stream().anyMatch(c -> leadsTo(change, Configurations.find(c, change.id()))),
               change,
               "is not in the log",
               failed);
       case NONVOTER -> {
         Configuration joined = committed.at(index);
         Server now = joined == null ? null : Configurations.find(joined, change.id());
-        require(seems(change, now), change, "has not made the server a member", failed);
+        require(leadsTo(change, now), change, "has not made the server a member", failed);
       }
       case PROMOTION_LOGGED ->
           require(
@@ -178,7 +178,7 @@ final class ChangeResultsCheck implements Check {
   }
 
   /** Returns whether the first log entry of a change leads to this state of the server. */
-  private static boolean seems(Change change, @Nullable Server server) {
+  private static boolean leadsTo(Change change, @Nullable Server server) {
     return change instanceof Change.AddVoter add
         ? server != null && server.getAddress().equals(add.address())
         : has(change, server);
@@ -199,7 +199,7 @@ final class ChangeResultsCheck implements Check {
     long term = before == null || before.role() != Role.LEADER ? -1 : before.currentTerm();
     answer.whenComplete(
         (result, failure) ->
-            told(
+            checkAnswer(
                 call,
                 () -> {
                   if (failure instanceof MembershipException known) {
@@ -228,7 +228,7 @@ final class ChangeResultsCheck implements Check {
     open.removeIf(call -> call.server().equals(server));
   }
 
-  boolean allTold() {
+  boolean allAnswered() {
     return open.isEmpty();
   }
 

@@ -66,7 +66,7 @@ final class CopiedDisks {
   }
 
   void begin() {
-    world.after(random.between(100 * MILLI, 2_000 * MILLI), this::copySome);
+    world.after(random.between(100 * MILLI, 2_000 * MILLI), this::copyDisks);
   }
 
   void stop() {
@@ -80,7 +80,7 @@ final class CopiedDisks {
    * configuration, it would become leader. So no member is copied while any server may use such a
    * configuration.
    */
-  private void copySome() {
+  private void copyDisks() {
     if (!active) {
       return;
     }
@@ -93,7 +93,7 @@ final class CopiedDisks {
             .anyMatch(configuration -> MembershipChecks.voters(configuration).size() < 2);
     long pause = random.between(10 * MILLI, 200 * MILLI);
     if (members.isEmpty() || loneVoter) {
-      world.after(pause, this::copySome);
+      world.after(pause, this::copyDisks);
     } else if (world.fault("copies of the disks of " + members + " are started elsewhere")) {
       world.reach().count("fault: copies of disks started");
       for (String id : members) {

@@ -70,14 +70,14 @@ public final class DiskLossFaults {
    * Looks at one server, empties its disk if that is allowed, and schedules the next call of this
    * method.
    */
-  void loseOn() {
+  void loseDisksRepeatedly() {
     if (!active) {
       return;
     }
     String id = world.ids().get(random.nextInt(world.ids().size()));
     long pause = random.between(10 * MILLI, 400 * MILLI);
     boolean wanted = random.chance(0.5);
-    goOn();
+    emptyDiskOfRemovedVictim();
     if (wanted && mayBeEmptied(id)) {
       if (world.fault("the disk of " + id + ", which is no longer a member, is emptied")) {
         world.reach().count("fault: disk of a removed server emptied");
@@ -90,7 +90,7 @@ public final class DiskLossFaults {
         empty(id, pause, true);
       }
     }
-    world.after(random.between(50 * MILLI, 500 * MILLI), this::loseOn);
+    world.after(random.between(50 * MILLI, 500 * MILLI), this::loseDisksRepeatedly);
   }
 
   void stop() {
@@ -132,7 +132,7 @@ public final class DiskLossFaults {
   }
 
   /** Empties the disk of the victim if the victim was removed, so that it may be added again. */
-  void goOn() {
+  void emptyDiskOfRemovedVictim() {
     if (!victim.isEmpty() && mayBeEmptied(victim)) {
       bad.remove(victim);
       empty(victim, 0, false);
@@ -158,7 +158,7 @@ public final class DiskLossFaults {
   private boolean isKnownToALeader(String id) {
     for (String other : world.ids()) {
       RaftCore core = world.core(other);
-      if (core != null && core.role() == Role.LEADER && checks.belongs(other, id)) {
+      if (core != null && core.role() == Role.LEADER && checks.isMemberAt(other, id)) {
         return true;
       }
     }

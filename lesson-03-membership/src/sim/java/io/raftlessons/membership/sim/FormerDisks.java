@@ -30,7 +30,7 @@ final class FormerDisks {
   }
 
   /** Returns whether this configuration is older than the server's disk. */
-  boolean isMeant(String server, long index, Configuration configuration) {
+  boolean predatesDisk(String server, long index, Configuration configuration) {
     Integer before = emptiedAt.get(server);
     return before != null && appended.lastIndexOf(new Appended(index, configuration)) < before;
   }

@@ -73,7 +73,7 @@ final class LeaseChecks implements Check {
       long served = reads.served().byLease();
       if (served > byLease.getOrDefault(id, 0L)) {
         reach.count("read by lease");
-        letRead(id, core.currentTerm());
+        checkLeaseRead(id, core.currentTerm());
       }
       byLease.put(id, served);
     }
@@ -98,9 +98,10 @@ final class LeaseChecks implements Check {
    *
    * @throws Violation if another server may have been elected
    */
-  void letRead(String leader, long term) {
+  void checkLeaseRead(String leader, long term) {
     Set<String> all = voters.apply(leader);
-    long still = all.stream().filter(v -> v.equals(leader) || keepsStill(v, leader, term)).count();
+    long still =
+        all.stream().filter(v -> v.equals(leader) || withholdsVote(v, leader, term)).count();
     if (still <= all.size() / 2) {
       throw new Violation(
           "LeaseHolds",
@@ -119,7 +120,7 @@ final class LeaseChecks implements Check {
     }
   }
 
-  private boolean keepsStill(String voter, String leader, long term) {
+  private boolean withholdsVote(String voter, String leader, long term) {
     Map<String, Heard> byLeader = heard.get(voter);
     Heard last = byLeader == null ? null : byLeader.get(leader);
     long timeout = RaftConfig.defaults(voter).electionTimeoutNanos();

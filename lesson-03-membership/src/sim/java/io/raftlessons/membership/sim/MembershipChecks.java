@@ -135,7 +135,7 @@ public final class MembershipChecks implements Check {
         changed = true;
       } else if (effect instanceof RoleChanged change && change.role() == Role.LEADER) {
         // Figure 2, candidates: a majority must have voted for the new leader.
-        promises.letLead(id, voters(member.counts.latest()), change.term());
+        promises.checkElectionQuorum(id, voters(member.counts.latest()), change.term());
       } else {
         campaigns(id, member, effect);
       }
@@ -143,10 +143,10 @@ public final class MembershipChecks implements Check {
     member.role = core.role();
     member.term = core.currentTerm();
     if (changed) {
-      countsWhatIsInTheLog(id, member);
+      checkUsesLatestConfiguration(id, member);
       Configuration latest = member.counts.latest();
       if (List.copyOf(voters(latest)).equals(List.of(id))
-          && formerDisks.isMeant(id, member.counts.latestIndex(), latest)) {
+          && formerDisks.predatesDisk(id, member.counts.latestIndex(), latest)) {
         reach.count("new disk reached a configuration with its former disk as the only voter");
       }
     }
@@ -232,7 +232,7 @@ public final class MembershipChecks implements Check {
   private void committed(String id, Member member, long index, boolean led, long term) {
     if (led) {
       // Figure 2, leaders: a majority must have stored the entries.
-      promises.letCommit(id, voters(member.counts.latest()), index, term);
+      promises.checkCommitQuorum(id, voters(member.counts.latest()), index, term);
     }
     member
         .log
@@ -244,8 +244,8 @@ public final class MembershipChecks implements Check {
   private void campaigns(String id, Member member, Effect effect) {
     boolean campaigns =
         effect instanceof RoleChanged change && change.role() == Role.CANDIDATE
-            || effect instanceof Effect.SendNow send && asks(send.envelope())
-            || effect instanceof Effect.SendAfterSync later && asks(later.envelope());
+            || effect instanceof Effect.SendNow send && isVoteRequest(send.envelope())
+            || effect instanceof Effect.SendAfterSync later && isVoteRequest(later.envelope());
     if (campaigns && !mayCampaign(id, member)) {
       throw new Violation(
           "OnlyVotersCampaign",
@@ -268,16 +268,16 @@ public final class MembershipChecks implements Check {
 
   private boolean votesIn(Map.Entry<Long, Configuration> configuration, String id) {
     return voters(configuration.getValue()).contains(id)
-        && !formerDisks.isMeant(id, configuration.getKey(), configuration.getValue());
+        && !formerDisks.predatesDisk(id, configuration.getKey(), configuration.getValue());
   }
 
-  private static boolean asks(Envelope message) {
+  private static boolean isVoteRequest(Envelope message) {
     return message.getBodyCase() == BodyCase.PRE_VOTE
         || message.getBodyCase() == BodyCase.REQUEST_VOTE;
   }
 
   /** Checks that the server uses the newest configuration in its log (§6). */
-  private void countsWhatIsInTheLog(String id, Member member) {
+  private void checkUsesLatestConfiguration(String id, Member member) {
     Map.Entry<Long, Configuration> latest = member.log.lastEntry();
     Map.Entry<Long, Configuration> done = member.log.floorEntry(member.commitIndex);
     ConfigurationChanged true_ =
@@ -321,9 +321,9 @@ public final class MembershipChecks implements Check {
   void emptied(String id, boolean member) {
     formerDisks.emptied(id);
     if (member) {
-      promises.worthNothing(id);
+      promises.discountMember(id);
     } else {
-      promises.joinsAnew(id);
+      promises.allowRejoin(id);
     }
   }
 
@@ -361,7 +361,7 @@ public final class MembershipChecks implements Check {
   }
 
   /** Returns whether {@code id} is a member according to the configuration of server {@code at}. */
-  boolean belongs(String at, String id) {
+  boolean isMemberAt(String at, String id) {
     Member member = members.get(at);
     return member != null && Configurations.find(member.counts.latest(), id) != null;
   }

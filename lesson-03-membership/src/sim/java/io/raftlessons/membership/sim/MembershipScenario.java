@@ -193,7 +193,7 @@ public final class MembershipScenario implements Scenario {
               random.split(),
               checks,
               committed,
-              answers::allTold,
+              answers::allAnswered,
               membersLoseDisks,
               this::mayBeLost);
       operator =
@@ -271,8 +271,8 @@ public final class MembershipScenario implements Scenario {
       world.ids().forEach(world::start);
       bootstrapRunning();
       service.begin();
-      world.after(0, operator::operateOn);
-      world.after(0, disks::loseOn);
+      world.after(0, operator::callRepeatedly);
+      world.after(0, disks::loseDisksRepeatedly);
       group.begin();
       if (copies != null) {
         copies.begin();
@@ -294,31 +294,31 @@ public final class MembershipScenario implements Scenario {
       world.network().detain(BodyCase.TIMEOUT_NOW, 0);
       world.runUntil(nemesis.stop() + (lateHandOvers ? LATE_HAND_OVER : 0));
       long healed = world.now();
-      service.goesOn(healed);
+      service.checkLiveness(healed);
       if (first != First.ON_ALL_DISKS && !committed.isMember("n1")) {
         world.reach().count("group works without its only bootstrapped server");
       }
       removeVictim();
       configurationChanges();
       leadershipIsTransferred();
-      service.goesOn(world.now());
+      service.checkLiveness(world.now());
       if (slowServerJoins) {
         slowServerJoins(world.ids().get(world.ids().size() - 1));
       }
       if (membersLoseDisks) {
-        diskIsSetBack();
+        restartWithStaleDisk();
       }
       group.healed();
-      service.goesOn(world.now());
+      service.checkLiveness(world.now());
       service.end();
-      service.comesToTheSame(world.now(), committed::members);
+      service.checkConvergence(world.now(), committed::members);
       group.end();
-      service.wasLinearizable();
+      service.checkLinearizability();
       answers.check();
       Set<String> voters = MembershipChecks.voters(committed.latest());
       // During a change of the voters, a minority of the old voters may be needed by the new ones.
       if (voters.stream().allMatch(id -> checks.voters(id).equals(voters))) {
-        service.goesOnWithoutMinority(voters);
+        service.checkLivenessWithoutMinority(voters);
       }
     }
 
@@ -351,7 +351,7 @@ public final class MembershipScenario implements Scenario {
     }
 
     /** Calls the leader until the condition is true. A call that fails is repeated. */
-    private void insist(
+    private void retryUntil(
         String what, Function<SimMember, CompletableFuture<?>> call, BooleanSupplier done) {
       long until = world.now() + LIVENESS_BOUND;
       while (!done.getAsBoolean()) {
@@ -370,11 +370,11 @@ public final class MembershipScenario implements Scenario {
     private void removeVictim() {
       String victim = disks.victim();
       if (!victim.isEmpty()) {
-        insist(
+        retryUntil(
             victim + " is not removed",
             leader -> change(leader, new Change.RemoveServer(victim)),
             () -> {
-              disks.goOn();
+              disks.emptyDiskOfRemovedVictim();
               return disks.victim().isEmpty();
             });
       }
@@ -386,7 +386,7 @@ public final class MembershipScenario implements Scenario {
 
     private void configurationChanges() {
       boolean[] done = new boolean[1];
-      insist(
+      retryUntil(
           "no change of the configuration succeeds",
           leader -> change(leader, operator.harmless(leader.id())).thenRun(() -> done[0] = true),
           () -> done[0]);
@@ -395,7 +395,7 @@ public final class MembershipScenario implements Scenario {
     /** Checks that a leadership transfer ends, whether or not it succeeds. */
     private void leadershipIsTransferred() {
       boolean[] ended = new boolean[1];
-      insist(
+      retryUntil(
           "no leadership transfer ends",
           leader ->
               operator
@@ -412,14 +412,14 @@ public final class MembershipScenario implements Scenario {
       if (MembershipChecks.voters(committed.latest()).equals(Collections.singleton(id))) {
         return;
       }
-      insist(
+      retryUntil(
           id + " is not removed",
           leader -> change(leader, new Change.RemoveServer(id)),
           () -> !committed.isMember(id));
       world.diskFaults(id).slowSyncProbability = 1;
       world.diskFaults(id).slowSyncNanos = 200 * MILLI;
       long before = foundTooSlow();
-      insist(
+      retryUntil(
           id + " neither becomes a voter nor is found to be too slow",
           leader -> change(leader, new Change.AddVoter(id, id)),
           () ->
@@ -442,8 +442,8 @@ public final class MembershipScenario implements Scenario {
      * start. Then the member is removed and added again with an empty disk, as the error message
      * demands.
      */
-    private void diskIsSetBack() {
-      world.runUntil(world.now() + LIVENESS_BOUND, answers::allTold);
+    private void restartWithStaleDisk() {
+      world.runUntil(world.now() + LIVENESS_BOUND, answers::allAnswered);
       SimMember leader = leader();
       String victim = leader == null ? "" : victim(leader.id());
       if (victim.isEmpty()) {
@@ -462,7 +462,7 @@ public final class MembershipScenario implements Scenario {
       }
       world.reach().count("restored disk refused");
       removeVictim();
-      insist(
+      retryUntil(
           victim + " is not a voter again",
           now -> change(now, new Change.AddVoter(victim, victim)),
           () -> MembershipChecks.voters(committed.latest()).contains(victim));

@@ -51,7 +51,7 @@ final class Operator {
    * Makes a random call to a server, or rarely many at once, and schedules the next call of this
    * method.
    */
-  void operateOn() {
+  void callRepeatedly() {
     if (!active) {
       return;
     }
@@ -60,7 +60,7 @@ final class Operator {
     for (int i = 0; i < burst; i++) {
       act(server);
     }
-    world.after(random.between(5 * MILLI, 200 * MILLI), this::operateOn);
+    world.after(random.between(5 * MILLI, 200 * MILLI), this::callRepeatedly);
   }
 
   void stop() {

@@ -198,13 +198,13 @@ public final class RecoveryScenario implements Scenario {
       nemesis.start();
       world.runUntil(world.now() + random.between(500, 4_000) * MILLI);
       world.runUntil(nemesis.stop());
-      service.goesOn(world.now());
+      service.checkLiveness(world.now());
       await("a server that was left out still runs", () -> leftOut.size() == lostServers());
       addNewServer();
-      service.goesOn(world.now());
+      service.checkLiveness(world.now());
       service.end();
-      service.comesToTheSame(world.now(), () -> members);
-      service.wasLinearizable();
+      service.checkConvergence(world.now(), () -> members);
+      service.checkLinearizability();
     }
 
     private int lostServers() {

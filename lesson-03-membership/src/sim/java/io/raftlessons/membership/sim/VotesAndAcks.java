@@ -68,7 +68,7 @@ final class VotesAndAcks {
    *
    * @throws Violation if fewer than a majority of these voters have acknowledged the entries
    */
-  void letCommit(String leader, Set<String> voters, long index, long term) {
+  void checkCommitQuorum(String leader, Set<String> voters, long index, long term) {
     long have = count(voters, v -> v.equals(leader) || hasAcknowledged(v, term, index));
     if (have <= voters.size() / 2) {
       throw new Violation(
@@ -84,7 +84,7 @@ final class VotesAndAcks {
    *
    * @throws Violation if fewer than a majority of these voters have voted for it
    */
-  void letLead(String candidate, Set<String> voters, long term) {
+  void checkElectionQuorum(String candidate, Set<String> voters, long term) {
     long have = count(voters, v -> v.equals(candidate) || hasVoted(v, term, candidate));
     if (have <= voters.size() / 2) {
       throw new Violation(
@@ -103,12 +103,12 @@ final class VotesAndAcks {
    * Notes that a member's disk was emptied. The votes and acknowledgements of this member do not
    * count until it has left the group.
    */
-  void worthNothing(String member) {
+  void discountMember(String member) {
     worthless.add(member);
   }
 
   /** Notes that the disk of a removed server was emptied, so that the server may join again. */
-  void joinsAnew(String server) {
+  void allowRejoin(String server) {
     worthless.remove(server);
     acknowledged.remove(server);
   }

@@ -32,7 +32,7 @@ class DiskLossFaultsTest {
             world, new SimRandom(1), checks, committed, () -> true, true, id -> true);
     disks.lost("n2");
 
-    disks.goOn();
+    disks.emptyDiskOfRemovedVictim();
 
     assertThat(disks.isLost("n2")).isFalse();
   }

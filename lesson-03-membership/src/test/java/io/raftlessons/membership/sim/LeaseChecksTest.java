@@ -35,7 +35,7 @@ class LeaseChecksTest {
   }
 
   private void isBroken() {
-    assertThatThrownBy(() -> checks.letRead("leader", TERM))
+    assertThatThrownBy(() -> checks.checkLeaseRead("leader", TERM))
         .isInstanceOf(Violation.class)
         .hasMessageStartingWith("LeaseHolds: leader answers a read by its lease of term 5, ");
   }
@@ -45,7 +45,7 @@ class LeaseChecksTest {
     isBroken();
     heartbeat(TERM, TERM);
     now += (long) (TIMEOUT / 1.001) - 1;
-    checks.letRead("leader", TERM);
+    checks.checkLeaseRead("leader", TERM);
     now += 2;
     isBroken();
   }
@@ -54,7 +54,7 @@ class LeaseChecksTest {
   void lateMessageOfEarlierTermChangesNothing() {
     heartbeat(TERM, TERM);
     heartbeat(TERM - 2, TERM);
-    checks.letRead("leader", TERM);
+    checks.checkLeaseRead("leader", TERM);
   }
 
   @Test
@@ -73,6 +73,6 @@ class LeaseChecksTest {
   @Test
   void singleVoterAlwaysHasLease() {
     voters.removeAll(List.of("a", "b"));
-    checks.letRead("leader", TERM);
+    checks.checkLeaseRead("leader", TERM);
   }
 }

@@ -42,7 +42,7 @@ class VotesAndAcksTest {
   }
 
   private void commits(long index) {
-    promises.letCommit("leader", GROUP, index, 2);
+    promises.checkCommitQuorum("leader", GROUP, index, 2);
   }
 
   @Test
@@ -62,31 +62,33 @@ class VotesAndAcksTest {
   void leadershipNeedsVotesOfMajorityInSameTerm() {
     votes("a", 1, true);
     votes("a", 2, false);
-    assertThatThrownBy(() -> promises.letLead("leader", GROUP, 2))
+    assertThatThrownBy(() -> promises.checkElectionQuorum("leader", GROUP, 2))
         .hasMessage(
             "OnlyVotersElect: leader became leader of term 2, but only 1 of the voters [a,"
                 + " b, leader] voted for it");
     votes("b", 2, true);
-    promises.letLead("leader", GROUP, 2);
-    assertThatThrownBy(() -> promises.letLead("b", GROUP, 2)).isInstanceOf(Violation.class);
+    promises.checkElectionQuorum("leader", GROUP, 2);
+    assertThatThrownBy(() -> promises.checkElectionQuorum("b", GROUP, 2))
+        .isInstanceOf(Violation.class);
   }
 
   @Test
   void answersFromEmptiedDiskDoNotCount() {
     acknowledges("a", 2, 7);
-    promises.worthNothing("a");
+    promises.discountMember("a");
     acknowledges("a", 2, 8);
     votes("a", 3, true);
     commits(7); // earlier acknowledgements still count
     assertThatThrownBy(() -> commits(8)).isInstanceOf(Violation.class);
-    assertThatThrownBy(() -> promises.letLead("leader", GROUP, 3)).isInstanceOf(Violation.class);
+    assertThatThrownBy(() -> promises.checkElectionQuorum("leader", GROUP, 3))
+        .isInstanceOf(Violation.class);
   }
 
   @Test
   void onlyNewAcknowledgementsCountAfterJoiningAgain() {
     acknowledges("a", 2, 7);
-    promises.worthNothing("a");
-    promises.joinsAnew("a");
+    promises.discountMember("a");
+    promises.allowRejoin("a");
     assertThatThrownBy(() -> commits(7)).isInstanceOf(Violation.class);
     acknowledges("a", 2, 8);
     commits(8);
@@ -95,8 +97,8 @@ class VotesAndAcksTest {
   @Test
   void voteFromFormerDiskStillCountsForItsCandidate() {
     votes("a", 2, true);
-    promises.joinsAnew("a");
+    promises.allowRejoin("a");
     votes("a", "b", 2, true);
-    promises.letLead("leader", GROUP, 2);
+    promises.checkElectionQuorum("leader", GROUP, 2);
   }
 }

@@ -35,7 +35,7 @@ final class SnapshotCalls implements Check {
         .whenComplete(
             (meta, failure) -> {
               open.removeIf(other -> other == call);
-              told(failure);
+              checkAnswer(failure);
             });
   }
 
@@ -48,7 +48,7 @@ final class SnapshotCalls implements Check {
         });
   }
 
-  private void told(@Nullable Throwable failure) {
+  private void checkAnswer(@Nullable Throwable failure) {
     if (failure == null) {
       world.reach().count("snapshot on demand");
     } else if (failure instanceof IllegalStateException
@@ -70,7 +70,7 @@ final class SnapshotCalls implements Check {
    * of a restore cannot take a snapshot. If such a server is not a member or is cut off, it may
    * wait for ever.
    */
-  boolean allTold(Collection<String> servers) {
+  boolean allAnswered(Collection<String> servers) {
     return open.stream().noneMatch(call -> servers.contains(call.server()));
   }
 }

@@ -193,9 +193,9 @@ final class SnapshotChecks implements Check {
       if (effect instanceof TrimLog trim) {
         cut(server, run, trim.index());
       } else if (effect instanceof ResetLog) { // Figure 13, step 7
-        neverAGap(server, run, LogChecks.restored(effects));
+        checkNoGap(server, run, LogChecks.restored(effects));
       } else if (effect instanceof StoreChunk chunk) {
-        comes(server, run, chunk);
+        checkReceivedChunk(server, run, chunk);
       } else if (effect instanceof Restore restore) { // Figure 13, step 8
         restores(server, run, restore.meta());
       } else if (effect instanceof ConfigurationChanged now) {
@@ -213,12 +213,12 @@ final class SnapshotChecks implements Check {
   }
 
   private void cut(String server, RunningServer run, long index) {
-    neverAGap(server, run, index);
+    checkNoGap(server, run, index);
     reach.count("log shortened");
     run.uncut = 0;
   }
 
-  private static void neverAGap(String server, RunningServer run, long before) {
+  private static void checkNoGap(String server, RunningServer run, long before) {
     if (before > run.newest()) {
       throw new Violation(
           "NeverAGap",
@@ -228,7 +228,7 @@ final class SnapshotChecks implements Check {
     }
   }
 
-  private void comes(String server, RunningServer run, StoreChunk chunk) {
+  private void checkReceivedChunk(String server, RunningServer run, StoreChunk chunk) {
     boolean first = chunk.offset() == 0;
     if (first && run.receiving != null) {
       boolean same = run.receiving.equals(chunk.meta());

@@ -89,12 +89,15 @@ final class SnapshotFaults implements Check {
       return;
     }
     switch (random.nextInt(12)) {
-      case 0, 1, 2 -> keepAway();
-      case 3, 4 -> lay(Trap.SENDS, "the next server that sends a snapshot crashes meanwhile");
-      case 5, 6 -> lay(Trap.RECEIVES, "the next server that receives a snapshot crashes meanwhile");
-      case 7 -> lay(Trap.RESTORES, "the next server that restores a snapshot crashes meanwhile");
-      case 8 -> lay(Trap.HAS_RECEIVED, "the next server that has sent a whole snapshot crashes");
-      case 9 -> lay(Trap.CUTS, "the next server that shortens its log crashes meanwhile");
+      case 0, 1, 2 -> isolateServer();
+      case 3, 4 -> setTrap(Trap.SENDS, "the next server that sends a snapshot crashes meanwhile");
+      case 5, 6 ->
+          setTrap(Trap.RECEIVES, "the next server that receives a snapshot crashes meanwhile");
+      case 7 ->
+          setTrap(Trap.RESTORES, "the next server that restores a snapshot crashes meanwhile");
+      case 8 ->
+          setTrap(Trap.HAS_RECEIVED, "the next server that has sent a whole snapshot crashes");
+      case 9 -> setTrap(Trap.CUTS, "the next server that shortens its log crashes meanwhile");
       default -> damage();
     }
     world.after(random.between(20 * MILLI, 600 * MILLI), this::next);
@@ -108,7 +111,7 @@ final class SnapshotFaults implements Check {
    * Cuts off a server. Often this is the leader, after it has got many commands that will never be
    * committed.
    */
-  private void keepAway() {
+  private void isolateServer() {
     String away = random.chance(0.5) ? leader() : any();
     int burst = random.chance(0.5) ? random.nextInt(80) : 0;
     long pause = random.between(100 * MILLI, 1_200 * MILLI);
@@ -152,7 +155,7 @@ final class SnapshotFaults implements Check {
     return any();
   }
 
-  private void lay(Trap next, String words) {
+  private void setTrap(Trap next, String words) {
     long pause = random.between(0, 400 * MILLI);
     if (world.fault(words)) {
       trap = next;
@@ -172,9 +175,9 @@ final class SnapshotFaults implements Check {
         };
     if (springs && trap == Trap.HAS_RECEIVED) {
       slow(server);
-      goesDown(leader());
+      springTrap(leader());
     } else if (springs) {
-      goesDown(server);
+      springTrap(server);
     }
   }
 
@@ -196,11 +199,11 @@ final class SnapshotFaults implements Check {
   @Override
   public void sent(Envelope message) {
     if (trap == Trap.SENDS && message.getInstallSnapshot().getOffset() > 0) {
-      goesDown(message.getFrom());
+      springTrap(message.getFrom());
     }
   }
 
-  private void goesDown(String server) {
+  private void springTrap(String server) {
     world.reach().count("fault: crash of a server that " + trap.name().toLowerCase(Locale.ROOT));
     trap = Trap.NONE;
     long pause = pauseAfterTrap;
@@ -222,7 +225,7 @@ final class SnapshotFaults implements Check {
     int which = random.nextInt(3);
     long byteAt = random.nextLong(1 << 20);
     int bit = 1 << random.nextInt(8);
-    if (!isWell(id)
+    if (!hasHealthyDisk(id)
         || !setting.disks().mayBeLost(id)
         || !world.fault("a snapshot of " + id + " is damaged")) {
       return;
@@ -245,7 +248,7 @@ final class SnapshotFaults implements Check {
     world.start(id);
   }
 
-  private boolean isWell(String id) {
+  private boolean hasHealthyDisk(String id) {
     SimDisk.Faults faults = world.diskFaults(id);
     return faults.readErrorProbability == 0
         && faults.syncErrorProbability == 0

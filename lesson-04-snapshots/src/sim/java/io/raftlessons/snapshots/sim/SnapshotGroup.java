@@ -216,15 +216,15 @@ final class SnapshotGroup implements SimGroup {
   @Override
   public void healed() {
     if (somebodyRestores) {
-      restores.goesThrough();
+      restores.checkRestoreSucceeds();
     }
-    String late = someoneComesLate || slow != null ? whoCanBeSpared() : "";
+    String late = someoneComesLate || slow != null ? dispensableFollower() : "";
     if (late.isEmpty()) {
       return;
     }
     world.note(late + " is cut off until it needs a snapshot");
     cutOff(late);
-    goOnWithout(late, setting.logs().lastIndex(late));
+    compactLogsPast(late, setting.logs().lastIndex(late));
     if (slow != null) {
       hasNoRoom(late, slow);
     }
@@ -239,7 +239,7 @@ final class SnapshotGroup implements SimGroup {
   }
 
   /** Lets the others write and take snapshots until no log reaches back to this index. */
-  private void goOnWithout(String late, long index) {
+  private void compactLogsPast(String late, long index) {
     long until = world.now() + LIVENESS_BOUND;
     long behind = index + bounds.trailing();
     for (int taken = 0; taken < files.retain(); taken++) {
@@ -262,7 +262,7 @@ final class SnapshotGroup implements SimGroup {
             () -> world.reach().of("snapshot refused by a full disk") > refused);
     if (asked) {
       long committed = setting.logs().committed();
-      goOnWithout(late, committed);
+      compactLogsPast(late, committed);
       for (String id : world.ids()) {
         if (leads(id) && slow.cutTo(id) < committed) {
           throw new Violation(
@@ -285,12 +285,12 @@ final class SnapshotGroup implements SimGroup {
     calls.ofAllBut(late, setting.members());
     List<String> others = new ArrayList<>(setting.committed().members());
     others.remove(late);
-    if (!world.runUntil(until, () -> calls.allTold(others))) {
+    if (!world.runUntil(until, () -> calls.allAnswered(others))) {
       throw new Violation("Liveness", "a call for a snapshot gets no answer:" + world.describe());
     }
   }
 
-  private String whoCanBeSpared() {
+  private String dispensableFollower() {
     if (MembershipChecks.voters(setting.committed().latest()).size() < 3) {
       return "";
     }
@@ -314,7 +314,7 @@ final class SnapshotGroup implements SimGroup {
   @Override
   public void end() {
     Collection<String> members = setting.committed().members();
-    if (!world.runUntil(world.now() + LIVENESS_BOUND, () -> calls.allTold(members))) {
+    if (!world.runUntil(world.now() + LIVENESS_BOUND, () -> calls.allAnswered(members))) {
       throw new Violation(
           "EverybodyIsTold", "a call for a snapshot gets no answer:" + world.describe());
     }

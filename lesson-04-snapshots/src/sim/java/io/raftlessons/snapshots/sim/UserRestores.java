@@ -85,14 +85,14 @@ final class UserRestores implements Check {
   void begin() {
     active = true;
     setting.service().callOnce();
-    world.after(random.between(100 * MILLI, 800 * MILLI), this::restoreOn);
+    world.after(random.between(100 * MILLI, 800 * MILLI), this::restoreRepeatedly);
   }
 
   void stop() {
     active = false;
   }
 
-  private void restoreOn() {
+  private void restoreRepeatedly() {
     if (!active) {
       return;
     }
@@ -101,14 +101,14 @@ final class UserRestores implements Check {
     long ahead = random.chance(0.3) ? random.between(0, 60) : -1;
     boolean broken = random.chance(0.15);
     long patience = random.between(1, random.chance(0.3) ? 30 : 3_000);
-    Mishap mishap = mishap(server);
+    Mishap mishap = randomMishap(server);
     if (open == null && world.operation()) {
       restore(server, index, ahead, broken, Duration.ofMillis(patience), mishap);
     }
-    world.after(random.between(50 * MILLI, 700 * MILLI), this::restoreOn);
+    world.after(random.between(50 * MILLI, 700 * MILLI), this::restoreRepeatedly);
   }
 
-  private Mishap mishap(String server) {
+  private Mishap randomMishap(String server) {
     int after = random.nextInt(3_000);
     long pause = random.between(0, 400 * MILLI);
     String asked = world.ids().get(random.nextInt(world.ids().size()));
@@ -170,7 +170,7 @@ final class UserRestores implements Check {
             (applied, failure) -> {
               if (!call.ended) {
                 end(call);
-                told(call, applied, failure);
+                checkAnswer(call, applied, failure);
               }
             });
   }
@@ -195,7 +195,7 @@ final class UserRestores implements Check {
     open = null;
   }
 
-  private void told(Call call, @Nullable Applied applied, @Nullable Throwable failure) {
+  private void checkAnswer(Call call, @Nullable Applied applied, @Nullable Throwable failure) {
     if (applied != null) {
       call.outcome = Outcome.RESTORED;
       call.replacement.done(world.now());
@@ -235,7 +235,7 @@ final class UserRestores implements Check {
   }
 
   /** Checks that a restore succeeds after all faults. */
-  void goesThrough() {
+  void checkRestoreSucceeds() {
     demand(() -> open == null, "a restore does not end");
     long until = world.now() + LIVENESS_BOUND;
     long before = world.reach().of("restore done");
@@ -269,7 +269,7 @@ final class UserRestores implements Check {
   /** Checks that every restored state was requested by a call that has not failed. */
   void end() {
     for (Call call : calls) {
-      if (call.outcome == Outcome.UNKNOWN && !isThere(call.state)) {
+      if (call.outcome == Outcome.UNKNOWN && !isRestored(call.state)) {
         call.outcome = Outcome.NOTHING;
         call.replacement.failed(world.now());
       }
@@ -285,7 +285,7 @@ final class UserRestores implements Check {
     }
   }
 
-  private boolean isThere(byte[] state) {
+  private boolean isRestored(byte[] state) {
     return states.replacements().stream().anyMatch(other -> Arrays.equals(other, state));
   }
 }

@@ -125,11 +125,12 @@ final class ServiceJson {
   }
 
   static ObjectNode invocations(Answers<Invocation> invocations) {
-    return withSilent(list("invocations", invocations.found(), ServiceJson::status), invocations);
+    return withMissingPartitions(
+        list("invocations", invocations.found(), ServiceJson::status), invocations);
   }
 
   /** Adds which partitions are missing in an answer, if any are. */
-  static ObjectNode withSilent(ObjectNode json, Answers<?> answers) {
+  static ObjectNode withMissingPartitions(ObjectNode json, Answers<?> answers) {
     if (!answers.silent().isEmpty()) {
       answers.silent().forEach(json.putArray("silent_partitions")::add);
     }

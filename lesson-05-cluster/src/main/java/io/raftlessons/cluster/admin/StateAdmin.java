@@ -65,7 +65,7 @@ final class StateAdmin {
             }
           }
         });
-    AdminServer.json(ctx, ServiceJson.withSilent(answer, all));
+    AdminServer.json(ctx, ServiceJson.withMissingPartitions(answer, all));
   }
 
   private static void addValues(VirtualObject object, ObjectNode json) {

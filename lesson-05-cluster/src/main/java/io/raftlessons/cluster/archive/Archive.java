@@ -207,7 +207,7 @@ public final class Archive {
         () -> {
           node = server;
           looksToWait = LOOKS_BEFORE_START;
-          loop.schedule(options.pause().toNanos(), this::look);
+          loop.schedule(options.pause().toNanos(), this::checkProgress);
         });
   }
 
@@ -249,7 +249,7 @@ public final class Archive {
     return done;
   }
 
-  private void look() {
+  private void checkProgress() {
     if (closed) {
       return;
     }
@@ -262,7 +262,7 @@ public final class Archive {
     } else {
       attempt(requireNonNull(node).isLeader().getAsBoolean());
     }
-    loop.schedule(options.pause().toNanos(), this::look);
+    loop.schedule(options.pause().toNanos(), this::checkProgress);
   }
 
   private void attempt(boolean uploads) {

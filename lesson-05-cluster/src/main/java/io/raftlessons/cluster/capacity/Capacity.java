@@ -105,7 +105,7 @@ public final class Capacity {
   private final KeyCapacity keys;
 
   /** Whether all members understand a {@link Room}. */
-  private volatile boolean describesRoom;
+  private volatile boolean usesRulesOf05;
 
   /** Whether all members understand the fields of a {@link Room} that version 0.6 has added. */
   private volatile boolean usesRulesOf06;
@@ -143,8 +143,8 @@ public final class Capacity {
   }
 
   /** Lets the state machines decide what they refuse, because all members understand a room. */
-  public void describeRoom() {
-    describesRoom = true;
+  public void useRulesOf05() {
+    usesRulesOf05 = true;
   }
 
   /** Adds the fields of version 0.6 to each room, because all members understand them. */
@@ -159,7 +159,7 @@ public final class Capacity {
 
   /** Returns what the next record says about the room; empty while a member would ignore it. */
   public Optional<Room> room() {
-    if (!describesRoom) {
+    if (!usesRulesOf05) {
       return Optional.empty();
     }
     double ratio = ratio();
@@ -171,11 +171,13 @@ public final class Capacity {
             .setRefuseKeysOfHandlers(keys.count() >= FULL_FOR_HANDLERS * keys.limit(now.bytes(), 0))
             .setRefuseData(ratio >= 1)
             .setRefuseCalls(ratio >= FULL_FOR_CALLS)
-            .setShrinkOutputs(lasting(ratio) >= FULL_FOR_OUTPUTS || ratio >= OVERFULL_FOR_OUTPUTS)
+            .setShrinkOutputs(
+                ratioWithoutRunningCalls(ratio) >= FULL_FOR_OUTPUTS
+                    || ratio >= OVERFULL_FOR_OUTPUTS)
             .setReplyBytes((long) (now.bytes() * REPLY_SHARE / state.partitions()));
     if (usesRulesOf06) {
       double withoutEnded = ratio - (double) state.ended().getAsLong() / now.bytes();
-      double lasting = lasting(withoutEnded);
+      double lasting = ratioWithoutRunningCalls(withoutEnded);
       double left = Math.min(FULLEST_BY_OUTPUTS - lasting, FULLEST_FOR_A_WHILE - withoutEnded);
       room.setVersion06(true)
           .setOutputBytes(outputBytes(left))
@@ -199,7 +201,7 @@ public final class Capacity {
     if (smallest > 0) {
       double ratio = ratio();
       // The journals must not keep their own handlers from ending.
-      command.setHeap(smallest).setFull(lasting(ratio) >= 1 || ratio >= OVERFULL);
+      command.setHeap(smallest).setFull(ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL);
     }
   }
 
@@ -248,7 +250,7 @@ public final class Capacity {
   }
 
   /** Returns a value of {@link #ratio} without the calls that have not ended. */
-  private double lasting(double ratio) {
+  private double ratioWithoutRunningCalls(double ratio) {
     return ratio - (double) state.running().getAsLong() / limit().bytes();
   }
 
@@ -267,7 +269,7 @@ public final class Capacity {
    * #room}. It cannot know whether the command is a repetition.
    */
   public Optional<byte[]> refusal(byte[] command) {
-    if (describesRoom) {
+    if (usesRulesOf05) {
       return Optional.empty();
     }
     double ratio = ratio();

@@ -67,7 +67,7 @@ public final class BodyBuffer extends Handler.Wrapper {
         last = chunk.isLast();
         chunk.release();
       }
-      passOn();
+      passToHandler();
     }
 
     private void refuse(boolean slow) {
@@ -80,7 +80,7 @@ public final class BodyBuffer extends Handler.Wrapper {
           source);
     }
 
-    private void passOn() {
+    private void passToHandler() {
       try {
         if (!BodyBuffer.super.handle(this, response, callback)) {
           Response.writeError(this, response, callback, HttpStatus.NOT_FOUND_404);

@@ -63,8 +63,8 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
   }
 
   /** Returns whether the log has had a record with a {@link Room}. Until then, no gate is used. */
-  public boolean isInUse() {
-    return keys.isInUse();
+  public boolean usesRulesOf05() {
+    return keys.usesRulesOf05();
   }
 
   /**
@@ -75,7 +75,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
   public void advance(long logTimeMillis, Room newRoom) {
     room = newRoom;
     if (room.getRetention() == 0) {
-      keys = isInUse() ? keys.advance(logTimeMillis, keys.retention()) : keys;
+      keys = usesRulesOf05() ? keys.advance(logTimeMillis, keys.retention()) : keys;
       return;
     }
     keys = keys.advance(logTimeMillis, room.getRetention());
@@ -93,7 +93,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
 
   /** Returns whether a record at this time would let keys expire or move them into the table. */
   public boolean isOutdated(long logTimeMillis, Room newRoom) {
-    return isInUse()
+    return usesRulesOf05()
         ? keys.isOutdated(logTimeMillis, newRoom.getRetention())
         : machine.heapBytes() > 0;
   }

@@ -70,7 +70,8 @@ public final class KeyTable {
     this.firstEnd = firstEnd;
   }
 
-  public boolean isInUse() {
+  /** Returns whether the log has switched to the rules of version 0.5, which set a retention. */
+  public boolean usesRulesOf05() {
     return retention > 0;
   }
 

@@ -242,10 +242,10 @@ public final class PartitionLog {
     if (message.hasStore() && chain.isLast(message.getSegment())) {
       isStarting = false;
       watch.restart(step.runningTime());
-      giveWay();
+      abandonOpening();
     } else if (message.hasSeal() || !chain.contains(message.getSegment())) {
       // This node gives way only once, because the leader's attempt may never succeed (SW-1).
-      if (leader().equals(Optional.of(from)) && gaveWay < chain.version() && giveWay()) {
+      if (leader().equals(Optional.of(from)) && gaveWay < chain.version() && abandonOpening()) {
         gaveWay = chain.version();
         watch.restart(step.runningTime());
       }
@@ -260,7 +260,7 @@ public final class PartitionLog {
    *
    * @return whether an attempt was ended
    */
-  private boolean giveWay() {
+  private boolean abandonOpening() {
     if (opener == null || hasSealed || chain.isLast(handedOver) || isWriter()) {
       return false;
     }

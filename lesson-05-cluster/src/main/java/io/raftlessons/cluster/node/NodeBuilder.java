@@ -238,7 +238,7 @@ public final class NodeBuilder {
 
   private ClusterVersion watchVersion(Metadata metadata) {
     ClusterVersion version = new ClusterVersion(metadata, host.loop("router"));
-    version.whenReached05(capacity::describeRoom);
+    version.whenReached05(capacity::useRulesOf05);
     version.whenRaised(capacity::useRulesOf06);
     host.loop("apply").execute(() -> machine.watch(ClusterVersion.KEY, version::stored));
     return version;

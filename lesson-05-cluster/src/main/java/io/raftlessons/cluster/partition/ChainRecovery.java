@@ -84,7 +84,7 @@ public final class ChainRecovery {
    *     without the nodes added meanwhile
    */
   CompletableFuture<Void> recoverAll() {
-    return recoverSurely()
+    return recoverWithRetries()
         .thenRun(
             () -> {
               try {
@@ -97,7 +97,7 @@ public final class ChainRecovery {
             });
   }
 
-  private CompletableFuture<Void> recoverSurely() {
+  private CompletableFuture<Void> recoverWithRetries() {
     List<CompletableFuture<Rest>> rests =
         IntStream.range(0, durable.length).mapToObj(this::deliverRest).toList();
     return allOf(rests.stream())
@@ -108,7 +108,7 @@ public final class ChainRecovery {
               log.info("the partitions are not recovered yet: {}", failure.toString());
               CompletableFuture<Void> again = new CompletableFuture<>();
               host.loop("log").schedule(PAUSE_NANOS, () -> again.complete(null));
-              return again.thenCompose(now -> recoverSurely());
+              return again.thenCompose(now -> recoverWithRetries());
             });
   }
 

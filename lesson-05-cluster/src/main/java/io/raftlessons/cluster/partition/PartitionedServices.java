@@ -85,7 +85,7 @@ public final class PartitionedServices {
     this.raft = raft;
     this.machines = machines;
     partitions = all.list();
-    readNanos = all.patienceNanos(READ_LIMIT);
+    readNanos = all.timeLimitNanos(READ_LIMIT);
     apply = host.loop("apply");
     maxAttempts = Math.max(1, options.maxAttempts() / partitions.size());
     monitor =

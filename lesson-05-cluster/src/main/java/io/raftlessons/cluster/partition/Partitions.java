@@ -355,7 +355,7 @@ public final class Partitions implements Partition.Siblings {
    * Returns a time limit of this number of election timeouts. A timeout below the default does not
    * shorten the limit, because it makes neither the disks nor the operator faster.
    */
-  long patienceNanos(int timeouts) {
+  long timeLimitNanos(int timeouts) {
     return timeouts
         * Math.max(electionTimeout.toNanos(), LogConfig.defaults().electionTimeoutNanos());
   }
@@ -402,7 +402,8 @@ public final class Partitions implements Partition.Siblings {
             partitions.stream()
                 .map(partition -> task.apply(partition.handover()))
                 .toArray(CompletableFuture<?>[]::new));
-    done.thenRun(() -> loop.schedule(patienceNanos(DECLINE_TIME), () -> decline(--departures > 0)));
+    done.thenRun(
+        () -> loop.schedule(timeLimitNanos(DECLINE_TIME), () -> decline(--departures > 0)));
     return done;
   }
 
@@ -420,7 +421,7 @@ public final class Partitions implements Partition.Siblings {
   public CompletableFuture<?> beforeSnapshot() {
     return CompletableFuture.allOf(
             partitions.stream()
-                .map(partition -> partition.whenUpToDate(() -> true, patienceNanos(SETTLE_LIMIT)))
+                .map(partition -> partition.whenUpToDate(() -> true, timeLimitNanos(SETTLE_LIMIT)))
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(done -> raft.barrier());
   }

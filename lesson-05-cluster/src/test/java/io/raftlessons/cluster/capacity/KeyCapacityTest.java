@@ -27,7 +27,7 @@ class KeyCapacityTest {
           keys);
 
   private Room room() {
-    capacity.describeRoom();
+    capacity.useRulesOf05();
     return capacity.room().orElseThrow();
   }
 
@@ -78,7 +78,7 @@ class KeyCapacityTest {
   void endedCallsLeaveTheWholeRoomForKeysAndCauseNoWarningWithAnyHeap(long heap) {
     Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, 3);
     Capacity sized = new Capacity("node-1", heap * MIB, state, keys);
-    sized.describeRoom();
+    sized.useRulesOf05();
     assertThat(sized.room().orElseThrow().getVersion06()).isFalse();
     sized.useRulesOf06();
     for (count = 0; sized.keyRatio() < 1; count += 20 * heap) {

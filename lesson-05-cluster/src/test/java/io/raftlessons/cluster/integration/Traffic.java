@@ -66,16 +66,16 @@ final class Traffic {
   }
 
   private void attempt(Client client, String name) {
-    boolean goesOn = false;
+    boolean continues = false;
     try {
-      goesOn = client.attempt(!ending) || !ending;
+      continues = client.attempt(!ending) || !ending;
     } catch (RuntimeException e) {
       log.error("client {} failed", name, e);
       complain(name + ": " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (goesOn) {
+    if (continues) {
       next(client, name);
     } else {
       underWay.countDown();

@@ -93,7 +93,7 @@ public final class BrowserTests {
     Throwable failure = null;
     try {
       NeedsExercises.require(test.exercises(), test.section());
-      LessonCode.runCase(number, entries -> said(entries, tally));
+      LessonCode.runCase(number, entries -> noteEntries(entries, tally));
     } catch (Throwable thrown) {
       failure = thrown;
     }
@@ -105,8 +105,8 @@ public final class BrowserTests {
     return failure;
   }
 
-  private static void said(Map<String, String> entries, TestTally tally) {
-    tally.said(entries);
+  private static void noteEntries(Map<String, String> entries, TestTally tally) {
+    tally.noteEntries(entries);
     String seeds = entries.get(SharedCredit.PLANNED);
     if (seeds != null) {
       GradeProgress.runsPlanned(Integer.parseInt(seeds));

@@ -314,7 +314,7 @@ public final class ServiceCalls {
     boolean concernOthers = false;
     for (ServiceEvent event : events) {
       if (event instanceof ServiceEvent.Restored) {
-        loop.execute(this::lookAgain);
+        loop.execute(this::checkAllEnded);
       } else if (event instanceof ServiceEvent.Ended ended) {
         // A client that has attached at another node gets the output with the next heartbeat.
         concernOthers |= !ownCalls.contains(ended.id());
@@ -529,7 +529,7 @@ public final class ServiceCalls {
     Caller caller = new Caller(id);
     caller.accepted = true;
     expect(caller);
-    loop.execute(() -> look(id));
+    loop.execute(() -> checkEnded(id));
     return caller.answer;
   }
 
@@ -585,7 +585,8 @@ public final class ServiceCalls {
                 return output(reply.getId()); // an earlier call with the same idempotency key
               }
               if (!reply.getCreated()) {
-                look(id); // The command was repeated, and the invocation may have ended long ago.
+                checkEnded(
+                    id); // The command was repeated, and the invocation may have ended long ago.
               }
               return caller.answer;
             },
@@ -636,12 +637,12 @@ public final class ServiceCalls {
     waiting.remove(caller.invocation, caller);
   }
 
-  private void lookAgain() {
-    List.copyOf(waiting.keySet()).forEach(this::look);
+  private void checkAllEnded() {
+    List.copyOf(waiting.keySet()).forEach(this::checkEnded);
   }
 
   /** Looks whether an invocation has ended before its caller began to wait. */
-  private void look(String id) {
+  private void checkEnded(String id) {
     // An invocation that is accepted during the read may be missing in its result.
     List<Caller> accepted = waiting.get(id).stream().filter(caller -> caller.accepted).toList();
     read(
@@ -660,7 +661,7 @@ public final class ServiceCalls {
       return;
     }
     if (found == null) {
-      loop.schedule(PAUSE_NANOS, () -> look(id)); // There is no leader at the moment.
+      loop.schedule(PAUSE_NANOS, () -> checkEnded(id)); // There is no leader at the moment.
     } else if (found.output().isPresent()) {
       ended(id, found.output().get(), found.expiry());
     } else if (!found.isRunning()) {

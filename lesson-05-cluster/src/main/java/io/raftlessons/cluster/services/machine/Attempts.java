@@ -96,7 +96,7 @@ final class Attempts {
   }
 
   /** Applies messages that a service has sent during an attempt. */
-  ServiceReply told(Told told, long epoch) {
+  ServiceReply applyServiceMessages(Told told, long epoch) {
     ServiceReply refusal = refusal(told.getId(), told.getAttempt(), epoch);
     if (refusal != null) {
       return refusal;
@@ -196,7 +196,7 @@ final class Attempts {
         Suspension suspension = Suspension.parseFrom(frame.content());
         requireRoom(suspension);
         List<String> awaited = NotificationId.awaitedBy(suspension);
-        if (invocations.isUpgraded() && Waits.needService(invocation, awaited)) {
+        if (invocations.usesLimitsVersion2() && Waits.needService(invocation, awaited)) {
           String error = "the service has suspended the call before its own step had a result";
           fail(invocation, 500, error, Optional.empty());
         } else {
@@ -233,7 +233,7 @@ final class Attempts {
     String reason = String.valueOf(refused.getMessage());
     if (refused.terminalCode() != 0) {
       invocations.end(invocation, Notifications.failedOutput(refused.terminalCode(), reason));
-    } else if (refused.lack() != Lack.NOTHING && table.callKeys().isInUse()) {
+    } else if (refused.lack() != Lack.NOTHING && table.callKeys().usesRulesOf05()) {
       // The service's retry policy does not apply, because it could pause or kill a healthy call.
       int failures = invocation.state().getFailures() + 1;
       long delay = RetryDelays.afterFailures(RetryPolicy.getDefaultInstance(), failures);
@@ -262,7 +262,7 @@ final class Attempts {
       invocations.retry(
           invocation,
           shortened,
-          last && invocations.isUpgraded()
+          last && invocations.usesLimitsVersion2()
               ? Invocation.PAUSED
               : delay.orElse(RetryDelays.afterFailures(policy, failures)));
     }

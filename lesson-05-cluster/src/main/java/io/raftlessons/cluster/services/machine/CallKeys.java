@@ -64,15 +64,15 @@ final class CallKeys {
   }
 
   /** Returns whether the log has had a record with a room; see {@code log.proto}. */
-  boolean isInUse() {
-    return table.isInUse();
+  boolean usesRulesOf05() {
+    return table.usesRulesOf05();
   }
 
   /**
    * @param retention the cluster's retention in milliseconds; 0 if the record does not say it
    */
   void advance(long time, long retention) {
-    if (isInUse()) {
+    if (usesRulesOf05()) {
       table = table.advance(time, retention > 0 ? retention : table.retention());
     }
   }
@@ -86,7 +86,7 @@ final class CallKeys {
   /** See {@link ServiceMachine#expiry}. */
   long expiry(EndedInvocation ended) {
     CallKey key = CallKey.of(ended);
-    if (key == null || !isInUse()) {
+    if (key == null || !usesRulesOf05()) {
       return ended.getKeyExpires() > 0 ? ended.getKeyExpires() : ended.getExpires();
     }
     Key kept = table.get(hash(key));

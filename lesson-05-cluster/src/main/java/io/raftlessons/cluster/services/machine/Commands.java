@@ -122,7 +122,7 @@ final class Commands {
     }
     // If its result is refused, a closure runs again.
     boolean isSmallResult = isResult && frame.content().size() <= JournalRoom.SMALL_RESULT_BYTES;
-    if (!isSmallResult || !table.callKeys().isInUse()) {
+    if (!isSmallResult || !table.callKeys().usesRulesOf05()) {
       invocations.requireRoom(frame.content().size());
     }
   }
@@ -253,7 +253,7 @@ final class Commands {
       throws RefusedCommandException {
     JournalRoom journals = table.journals();
     invoke
-        .setCaller(invocations.isUpgraded() ? caller.id() : "")
+        .setCaller(invocations.usesLimitsVersion2() ? caller.id() : "")
         .setUsesReserve(message.hasWaiter() && journals.isReserveOpen());
     Invoke call = messages.placed(invoke.build());
     boolean isHere = messages.isHere(call.getId());

@@ -76,7 +76,7 @@ final class Invocations {
   private final VirtualObjects objects;
   private final Consumer<ServiceEvent> events;
   private final SuspensionRules rules;
-  private final boolean upgraded;
+  private final boolean usesLimitsVersion2;
   private final CallKeys keys;
   private final InvocationTable table;
   private final ObjectLocks locks = new ObjectLocks();
@@ -99,7 +99,7 @@ final class Invocations {
       Consumer<ServiceEvent> events,
       SuspensionRules rules,
       MachineState state) {
-    upgraded = state.limits() >= 2;
+    usesLimitsVersion2 = state.limits() >= 2;
     this.limits = limits;
     this.deployments = deployments;
     this.objects = objects;
@@ -154,8 +154,8 @@ final class Invocations {
    * Returns whether the log has reached version 2 of the limits. Until then, its entries must have
    * the effect that earlier programs gave them, because some replicas have applied them already.
    */
-  boolean isUpgraded() {
-    return upgraded;
+  boolean usesLimitsVersion2() {
+    return usesLimitsVersion2;
   }
 
   long time() {
@@ -190,7 +190,7 @@ final class Invocations {
 
   /** Cleans up after an output that has expired, or that was deleted to make room. */
   private void deleted(EndedInvocation ended) {
-    if (keys.isInUse() && ended.getExpires() > time) {
+    if (keys.usesRulesOf05() && ended.getExpires() > time) {
       keys.rememberId(ended);
       CallKey run = CallKey.ofWorkflow(new ObjectId(ended.getService(), ended.getKey()));
       if (!ended.getWorkflow() && keys.find(run) == null) {
@@ -211,7 +211,7 @@ final class Invocations {
 
   /** Returns whether promises have results although no run of their workflow is known. */
   private boolean hasEarlyPromises(ObjectId object) {
-    return upgraded
+    return usesLimitsVersion2
         && objects.get(object).promises().size() > 0
         && table.findStored(CallKey.ofWorkflow(object)) == null;
   }
@@ -250,7 +250,7 @@ final class Invocations {
   /** Creates the invocation of a client's call if there is room, or returns the existing one. */
   ServiceReply invokeForClient(Invoke call) {
     JournalRoom journals = table.journals();
-    if (!keys.isInUse()) {
+    if (!keys.usesRulesOf05()) {
       return invoke(call, bytes -> journals.admitsMessage(bytes, true, false));
     }
     ServiceReply refusal;
@@ -356,7 +356,7 @@ final class Invocations {
     if (!hasRoom.test(input.content().size() + call.getMissing())) {
       return Replies.refused(ServiceReply.Status.BUSY, table.journals().full());
     }
-    if (keys.isInUse()) {
+    if (keys.usesRulesOf05()) {
       description =
           description.toBuilder()
               .setSend(call.getSend())
@@ -417,7 +417,7 @@ final class Invocations {
   /** Adds a new invocation. It begins at once if it need not wait for a time or a lock. */
   private void add(InvocationState description, Frame input) {
     CallKey key = CallKey.of(description);
-    if (key != null && keys.isInUse()) {
+    if (key != null && keys.usesRulesOf05()) {
       // With a short retention, the key of a workflow expires before the state of its last run.
       String lastRun = description.getWorkflow() ? table.findStored(key) : null;
       EndedInvocation ended = lastRun == null ? null : table.ended(lastRun);
@@ -507,7 +507,7 @@ final class Invocations {
 
   /** Returns a message as the journal stores it. */
   private Frame stamped(Frame message) {
-    return new Frame(message.type(), 0, message.content(), upgraded ? time : 0);
+    return new Frame(message.type(), 0, message.content(), usesLimitsVersion2 ? time : 0);
   }
 
   /** Records that the service has added an entry to the journal. Failures count from here. */
@@ -715,7 +715,7 @@ final class Invocations {
       } else {
         retention = Math.max(retention, wanted);
       }
-      if (key != null && keys.isInUse()) {
+      if (key != null && keys.usesRulesOf05()) {
         long end = keyExpires > 0 ? keyExpires : time + retention;
         Expiry usual = own > 0 ? Expiry.at(end) : Expiry.since(time);
         // A client shortens only the retention of the key. An output that expired sooner would be
@@ -739,7 +739,7 @@ final class Invocations {
             .setPinnedUntil(state.getSend() ? time + GRACE_MILLIS : 0)
             .setRepeatedUntil(state.getRepeatedUntil())
             .build());
-    if (upgraded) {
+    if (usesLimitsVersion2) {
       table.putHistory(
           invocation.with(
               past ->
@@ -755,7 +755,7 @@ final class Invocations {
     if (invocation.status() == Status.INBOXED) {
       locks.dequeue(invocation.object(), state.getOrder());
     } else if (invocation.holdsLock()) {
-      String next = locks.passOn(invocation.object());
+      String next = locks.grantToNext(invocation.object());
       if (next != null) {
         ready(running(next));
       }
@@ -779,7 +779,7 @@ final class Invocations {
   }
 
   private long clusterRetention() {
-    return keys.isInUse() ? keys.table().retention() : limits.keyedRetentionMillis();
+    return keys.usesRulesOf05() ? keys.table().retention() : limits.keyedRetentionMillis();
   }
 
   /** Ends an invocation without asking the service, and the invocations that it has called. */

@@ -131,7 +131,7 @@ final class Messages {
       sendResult(message.getWaiter(), Notifications.failure(404, callee.getText()));
     } else if (callee.getStatus() == Status.GONE) {
       sendResult(message.getWaiter(), Notifications.failure(410, callee.getText()));
-    } else if (invocations.isUpgraded()
+    } else if (invocations.usesLimitsVersion2()
         && !callee.getCreated()
         && callee.getId().equals(table.find(workflow))) {
       // Its output belongs to the input of an earlier call.

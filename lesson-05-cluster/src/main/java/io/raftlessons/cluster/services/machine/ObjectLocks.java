@@ -39,7 +39,7 @@ final class ObjectLocks {
   }
 
   /** Passes the lock on to the first invocation in the inbox; returns null if there is none. */
-  @Nullable String passOn(ObjectId object) {
+  @Nullable String grantToNext(ObjectId object) {
     SortedMap<Long, String> inbox = inboxes.get(object);
     if (inbox == null) {
       holders.remove(object);

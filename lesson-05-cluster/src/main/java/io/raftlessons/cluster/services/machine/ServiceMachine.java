@@ -111,7 +111,7 @@ public final class ServiceMachine {
     if (isEmpty() && !command.hasPutDeployment()) {
       return applyWithoutServices(command);
     }
-    if (room.getRetention() > 0 && !keys().isInUse()) {
+    if (room.getRetention() > 0 && !keys().usesRulesOf05()) {
       install(state().withKeys(limits));
     }
     limit(command, room);
@@ -142,7 +142,7 @@ public final class ServiceMachine {
               ? Replies.invalid("the partitions run the calls of registered services")
               : invocations.invokeForClient(command.getInvoke());
       case INPUT_PART -> addInput(command.getInputPart());
-      case TOLD -> attempts.told(command.getTold(), command.getEpoch());
+      case TOLD -> attempts.applyServiceMessages(command.getTold(), command.getEpoch());
       case ATTEMPT_FAILED -> attempts.failed(command.getAttemptFailed(), command.getEpoch());
       case DUE -> due(command.getDue().getLimits());
       case SIGNAL -> signal(command.getSignal());
@@ -177,7 +177,7 @@ public final class ServiceMachine {
 
   /** Returns whether a record at this time would let keys expire, or free the room of outputs. */
   boolean isOutdated(long logTimeMillis, Room room, Usage others) {
-    return keys().isInUse()
+    return keys().usesRulesOf05()
         ? keys().isOutdated(logTimeMillis, room.getRetention())
             || invocations.table().hasOutputsToDelete(share(others, room), logTimeMillis)
         : invocations.table().ended().size() > 0;
@@ -333,7 +333,7 @@ public final class ServiceMachine {
     }
     JournalRoom journals = invocations.table().journals();
     int bytes = command.getSignal().size();
-    if (keys().isInUse() ? !journals.admitsSignal(bytes) : !journals.mayGrowBy(bytes)) {
+    if (keys().usesRulesOf05() ? !journals.admitsSignal(bytes) : !journals.mayGrowBy(bytes)) {
       return Replies.refused(Status.BUSY, journals.full());
     }
     invocations.signal(command.getId(), signal);
@@ -382,7 +382,7 @@ public final class ServiceMachine {
   private ServiceReply control(Control command) {
     String id = command.getId();
     Invocation running = invocations.table().running(id);
-    if (!invocations.isUpgraded()) {
+    if (!invocations.usesLimitsVersion2()) {
       return Replies.refused(Status.BUSY, "the cluster is being upgraded; try again in a moment");
     }
     if (running == null && !hasEnded(id)) {

@@ -71,19 +71,19 @@ final class AimedFaults implements Check {
   }
 
   void start() {
-    strikeLeaderLater();
+    scheduleLeaderFault();
     if (random.chance(0.5)) {
       later(random.between(700 * MILLI, 2_500 * MILLI), this::loseCopies);
     }
   }
 
   /** Causes faults of leaders from time to time, so that segments are opened. */
-  private void strikeLeaderLater() {
+  private void scheduleLeaderFault() {
     later(
         random.between(300 * MILLI, 2_000 * MILLI),
         () -> {
           nemesis.aimAt(anyLeader());
-          strikeLeaderLater();
+          scheduleLeaderFault();
         });
   }
 

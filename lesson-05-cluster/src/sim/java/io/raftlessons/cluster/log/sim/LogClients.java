@@ -44,7 +44,7 @@ final class LogClients {
   }
 
   /** Ends the handovers and the bursts of records, because both can cause a new segment. */
-  void calmDown() {
+  void stopHandoversAndBursts() {
     restless = false;
   }
 

@@ -125,7 +125,7 @@ public final class PartitionLogScenario implements Scenario {
       }
       world.runUntil(random.between(1_500, 6_000) * MILLI);
       aimed.stop();
-      clients.calmDown();
+      clients.stopHandoversAndBursts();
       world.runUntil(nemesis.stop());
     }
 

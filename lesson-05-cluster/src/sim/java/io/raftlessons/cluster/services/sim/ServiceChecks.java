@@ -67,7 +67,7 @@ final class ServiceChecks {
     if (index > checkedTo) {
       checkedTo = index;
       check(command, reply.getStatus(), machine);
-      suspensions.demandNoSleepWithNews(running);
+      suspensions.checkNoLostWakeUp(running);
       order.check(index, running);
       forgetEnded(running);
     }
@@ -100,7 +100,7 @@ final class ServiceChecks {
       Frame last = frames.get(frames.size() - 1);
       if (last.type() == MessageType.SUSPENSION) {
         suspensions.suspended(id, Suspension.parseFrom(last.content()));
-        suspensions.demandSleepWithoutNews(id, machine);
+        suspensions.checkSuspensionIsJustified(id, machine);
       }
     } catch (InvalidProtocolBufferException e) {
       throw new Violation("LogIsReadable", String.valueOf(e));

@@ -46,26 +46,26 @@ final class SuspensionCheck {
   }
 
   /** Checks an invocation directly after its suspension. */
-  void demandSleepWithoutNews(String id, ServiceMachine machine) {
+  void checkSuspensionIsJustified(String id, ServiceMachine machine) {
     machine
         .invocation(id)
         .filter(found -> found.status() != Status.SUSPENDED)
         .ifPresent(
             awake -> {
               reach.count("suspension that is over at once");
-              if (!hasNews(awake)) {
+              if (!hasAwaitedNotification(awake)) {
                 throw new Violation("NobodyWakesWithoutNews", describe(awake));
               }
             });
   }
 
   /** Checks the invocations whose journals have changed. */
-  void demandNoSleepWithNews(List<Invocation> running) {
+  void checkNoLostWakeUp(List<Invocation> running) {
     for (Invocation invocation : running) {
       Integer entries = invocation.journal().size();
       if (invocation.status() == Status.SUSPENDED
           && !entries.equals(checked.put(invocation.id(), entries))
-          && hasNews(invocation)) {
+          && hasAwaitedNotification(invocation)) {
         throw new Violation("NobodySleepsWithNews", describe(invocation));
       }
     }
@@ -89,7 +89,7 @@ final class SuspensionCheck {
             String.valueOf(suspensions.get(invocation.id())).replace('\n', ' '));
   }
 
-  private boolean hasNews(Invocation invocation) {
+  private boolean hasAwaitedNotification(Invocation invocation) {
     Suspension suspension = suspensions.get(invocation.id());
     if (suspension == null) {
       return false;
