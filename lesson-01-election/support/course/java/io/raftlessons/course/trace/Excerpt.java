@@ -109,8 +109,9 @@ public final class Excerpt {
   }
 
   /**
-   * Removes the starts that only comments precede, and adds their result to the state. Of a later
-   * start, only the first step of the server remains, which also says what it has read from disk.
+   * Returns the events without redundant server starts. A start at the beginning of the excerpt is
+   * applied to {@code state} and not shown. A later start is shown once, as the server's first
+   * step, which also says what the server has read from disk.
    */
   private List<Event> withoutDoubleStarts(List<Event> all, Map<String, Map<String, String>> state) {
     List<Event> shown = new ArrayList<>();

@@ -3,7 +3,8 @@ package io.raftlessons.runtime;
 import java.time.Duration;
 
 /**
- * The settings of a {@link TcpTransport}. A {@link GrpcTransport} uses them too. Immutable.
+ * The connection settings of both transports: {@link TcpTransport}, and {@link GrpcTransport},
+ * which derives them from its {@link GrpcOptions}. Immutable.
  *
  * @param localId this server's id: 1 to 128 characters
  * @param clusterFingerprint a number that is the same on all servers of the cluster

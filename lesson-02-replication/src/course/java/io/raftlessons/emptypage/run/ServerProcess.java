@@ -47,7 +47,10 @@ public final class ServerProcess {
   private final Class<?> raft;
   private final PrintStream reports;
 
-  /** Messages and requests. A full queue drops them, like a network. */
+  /**
+   * The received Raft messages and client requests that wait for the main loop. If the queue is
+   * full, new ones are dropped, as a network would drop them.
+   */
   private final BlockingQueue<Consumer<StoreServer>> inbox = new ArrayBlockingQueue<>(1_024);
 
   /** The number of rounds of the main loop. It stands still while a call does not return. */

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The content of {@code student-api.txt}, which describes its own format. */
+/** The parsed rules of {@code student-api.txt}. The comments in that file explain its format. */
 final class ApiRules {
   private static final String FILE = "student-api.txt";
 

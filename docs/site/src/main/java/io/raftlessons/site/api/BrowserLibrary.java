@@ -29,7 +29,8 @@ final class BrowserLibrary implements AutoCloseable {
     String owner = member.owner().replace('/', '.');
     if (!member.descriptor().startsWith("(")) {
       ClassReader type = classes.getClassSource().get(owner);
-      // TeaVM replaces System.out and System.err by calls.
+      // TeaVM's library lacks the fields System.out and System.err, but its compiler replaces each
+      // use of them by a method call.
       return type != null
           && (type.getField(member.name()) != null || owner.equals("java.lang.System"));
     }

@@ -36,7 +36,10 @@ final class ClassFiles {
 
   private ClassFiles() {}
 
-  /** Returns a class, which the caller must not change. Methods of the JDK have no code. */
+  /**
+   * Reads the class with an internal name. The caller must not change the result. Methods of the
+   * JDK have no code.
+   */
   static ClassNode read(String name) {
     return READ.computeIfAbsent(name, ClassFiles::parse);
   }
@@ -98,8 +101,9 @@ final class ClassFiles {
   }
 
   /**
-   * Returns the directories with the classes. A JDK keeps the declarations of earlier releases in
-   * {@code ct.sym}. The name of a directory there has one digit of base 36 for each release.
+   * Returns the directories that contain the classes of {@code java.base} for Java 17. A JDK keeps
+   * the declarations of earlier releases in {@code ct.sym}. The name of a directory there has one
+   * digit of base 36 for each release.
    */
   private static List<Path> javaBaseDirectories() throws IOException {
     if (Runtime.version().feature() == RELEASE) {

@@ -61,7 +61,7 @@ public final class Completions {
   private final Types types;
   private final PlainJavadoc javadoc;
 
-  /** The offered members, each as {@link #key} returns it. */
+  /** The {@link #key} of each member that a student may use. */
   private final Set<String> offered = new HashSet<>();
 
   private Completions(StudentApi api, JavacTask task) {
@@ -73,7 +73,7 @@ public final class Completions {
     all.stream().filter(member -> !isRepeated(member, all)).forEach(this::offer);
   }
 
-  /** Returns the JSON text. */
+  /** Returns the JSON that describes the classes of an API. */
   public static String of(StudentApi api) {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files =
@@ -135,7 +135,9 @@ public final class Completions {
     offered.add(member.owner() + "." + member.name() + list.replace('$', '.'));
   }
 
-  /** Returns the owner, the name and the erased types of the parameters. */
+  /**
+   * Returns a member's key, which consists of its owner, its name and its erased parameter types.
+   */
   private String key(String owner, Element member) {
     String list = "";
     if (member instanceof ExecutableElement method) {
@@ -153,7 +155,7 @@ public final class Completions {
     Map<String, Object> members = new LinkedHashMap<>();
     for (Element member : elements.getAllMembers(type)) {
       String key = key(internalName, member);
-      // An overriding method replaces the inherited one, which may have another result.
+      // An overriding method replaces the inherited one, which may have another return type.
       if (offered.contains(key)
           && (type.equals(member.getEnclosingElement()) || !members.containsKey(key))) {
         members.put(key, member(member, type));

@@ -34,7 +34,7 @@ record Declaration(
     return all;
   }
 
-  /** Returns whether the member has at least one of some access flags. */
+  /** Returns whether the member has at least one of these access flags. */
   boolean is(int flags) {
     return (member.access() & flags) != 0;
   }

@@ -27,7 +27,7 @@ final class PlainJavadoc {
     this.trees = trees;
   }
 
-  /** Returns the text, or "" if the element has no Javadoc. */
+  /** Returns the Javadoc of an element as plain text, or "" if the element has none. */
   String of(Element element) {
     DocCommentTree comment = trees.getDocCommentTree(element);
     if (comment == null) {
@@ -46,7 +46,7 @@ final class PlainJavadoc {
     return String.join("\n", lines).strip();
   }
 
-  /** Returns what a record says about the component that an accessor returns. */
+  /** Returns the text of the record's {@code @param} tag for the component of an accessor. */
   private String ofComponent(Element accessor) {
     Element type = accessor.getEnclosingElement();
     DocCommentTree comment =

@@ -23,10 +23,11 @@ import org.objectweb.asm.tree.ClassNode;
 /**
  * Writes the declarations that the compiler in the browser reads, as class files without code.
  *
- * <p>An offered class keeps the members that the browser cannot run. Without them, the compiler
- * would choose another overload than {@code javac} does. These members are marked as deprecated,
- * and nothing else is, so the compiler reports each use at its place. Classes that are not offered
- * are marked in the same way, and have no members unless an offered class inherits them.
+ * <p>An offered class keeps the members that the browser cannot run. Without these members, the
+ * compiler could choose a different overload than {@code javac}. These members are marked as
+ * deprecated, and nothing else is, so the compiler reports each use at its place. Classes that are
+ * not offered are marked in the same way, and have members only if an offered class inherits these
+ * members.
  *
  * <p>The file begins with the names of further packages that only {@code ./lab} has, as one string
  * with blanks between them. One record per class follows: its name, whether it is offered, the
@@ -41,7 +42,10 @@ final class Signatures {
   /** The offered classes and their ancestors. */
   private final Set<String> withMembers = new HashSet<>();
 
-  /** The offered members, each as its owner, a dot and {@link StudentApi#overridingKey}. */
+  /**
+   * The members that the browser can run, each in the form {@code owner.key}. The key comes from
+   * {@link StudentApi#overridingKey}.
+   */
   private final Set<String> runnable = new HashSet<>();
 
   private final Map<String, ClassNode> stubs = new TreeMap<>();
@@ -72,7 +76,7 @@ final class Signatures {
     return (ClassFiles.read(name).access & ACC_PUBLIC) != 0;
   }
 
-  /** Adds a class and all classes that its stub names. */
+  /** Adds the stub of a class, and the stubs of all classes that this stub refers to. */
   private void add(String name) {
     if (stubs.containsKey(name)) {
       return;
@@ -80,7 +84,8 @@ final class Signatures {
     ClassNode type = ClassFiles.read(name);
     ClassNode stub = new ClassNode();
     stubs.put(name, stub);
-    // All members of a deprecated class count as deprecated, also if a subclass offers them.
+    // A superclass that is not public must not be marked as deprecated. Its members would count as
+    // deprecated too, even if a public subclass offers them.
     boolean usable = offered.contains(name) || (withMembers.contains(name) && !isPublic(name));
     String[] interfaces = type.interfaces.toArray(String[]::new);
     stub.visit(V17, marked(type.access, usable), name, type.signature, type.superName, interfaces);
@@ -97,12 +102,14 @@ final class Signatures {
 
   private void addMembers(ClassNode type, ClassNode stub) {
     boolean annotation = (type.access & ACC_ANNOTATION) != 0;
-    // With the private members of a lesson, the compiler can say that they are not visible.
+    // A lesson's classes keep their private members, so that the compiler reports a use of one as
+    // "not visible" and not as unknown.
     boolean whole = type.name.startsWith("io/raftlessons/") && !type.name.contains("/wire/");
     for (Declaration each : Declaration.allOf(type.name)) {
       Member member = each.member();
       boolean runs = annotation || runnable.contains(key(type.name, member));
-      // If the override is left out, a call links to Object's method, which is offered.
+      // An override of equals, hashCode or toString that is not offered is left out. A call then
+      // links to the method of Object, which is offered.
       if ((!whole && !each.is(ACC_PUBLIC | ACC_PROTECTED)) || (!runs && each.isMethodOfObject())) {
         continue;
       }

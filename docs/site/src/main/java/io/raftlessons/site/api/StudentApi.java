@@ -28,9 +28,9 @@ import org.objectweb.asm.tree.MethodNode;
 
 /**
  * The classes and members that a student's code may use in the browser. {@code student-api.txt}
- * lists those of the JDK. A lesson adds its reference classes, the classes that their code uses,
- * and the classes that the members of all these name. All names are internal names, such as {@code
- * java/util/Map$Entry}.
+ * lists the JDK's part. A lesson adds its reference classes and the classes that their code uses.
+ * It also adds each class that appears in the signature of an added member. All names are internal
+ * names, such as {@code java/util/Map$Entry}.
  */
 public final class StudentApi {
   /**
@@ -42,7 +42,7 @@ public final class StudentApi {
    */
   public record Member(String owner, String name, String descriptor, int access) {}
 
-  /** Matches the classes that are offered when an offered member names them. */
+  /** Matches the lessons' classes that a student may use if they appear in an offered signature. */
   private static final Pattern OF_LESSONS =
       Pattern.compile(
           "io/raftlessons/(core|election|replication|emptypage|membership|snapshots|wire)/[^/]+"
@@ -90,7 +90,7 @@ public final class StudentApi {
     classes.stream().filter(this::isFunctional).forEach(parents::add);
   }
 
-  /** Returns what the exercises of a lesson may use. */
+  /** Returns the API that the exercises of a lesson may use. */
   public static StudentApi ofLesson(Lesson lesson) {
     try {
       List<String> existing = new ArrayList<>();
@@ -113,7 +113,7 @@ public final class StudentApi {
     return source.toUri().getPath().replaceFirst(".*/java/(io/raftlessons/.*)\\.java", "$1");
   }
 
-  /** Returns what a server for the empty page may use. */
+  /** Returns the API that a student's server for the empty page may use. */
   public static StudentApi ofEmptyPage() {
     return new StudentApi(List.of("io/raftlessons/emptypage/RaftServer"), List.of(), List.of());
   }
@@ -254,7 +254,7 @@ public final class StudentApi {
     return all;
   }
 
-  /** Returns the name and the types of the parameters. */
+  /** Returns a member's name and parameter types, which an override has in common with it. */
   static String overridingKey(Member member) {
     return member.name() + member.descriptor().substring(0, member.descriptor().indexOf(')') + 1);
   }

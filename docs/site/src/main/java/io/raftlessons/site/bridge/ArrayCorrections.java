@@ -51,7 +51,10 @@ final class ArrayCorrections {
     }
   }
 
-  /** Copies objects one by one, because TeaVM refuses null between arrays of different classes. */
+  /**
+   * Copies objects one by one, because TeaVM's {@code arraycopy} refuses a null element if the two
+   * arrays have different classes.
+   */
   @Replaces(System.class)
   static void arraycopy(Object source, int from, Object target, int to, int length) {
     checkCopy(Objects.requireNonNull(source), from, Objects.requireNonNull(target), to, length);

@@ -10,7 +10,7 @@ import java.util.List;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.ClassNode;
 
-/** Gives the interpreter the library that a {@link StudentApi} offers. */
+/** Lets interpreted code call the classes and members of a {@link StudentApi}. */
 public final class Bridge {
   private Bridge() {}
 
@@ -35,7 +35,7 @@ public final class Bridge {
     }
   }
 
-  /** Gives the library to all interpreters that this JVM creates from now on. */
+  /** Makes an API available to all interpreters that this JVM creates after this call. */
   public static void install(StudentApi api) {
     Hosts.install(new JvmHost.Factory(new CallTable(api)));
   }

@@ -67,7 +67,10 @@ abstract class BrowserHost implements Host {
     return (Class<?>) result[0];
   }
 
-  /** Makes a new shell an instance of the student's class. The generated calls use this method. */
+  /**
+   * Makes a new shell an instance of the student's class. The code that {@link HostWriter}
+   * generates calls this method.
+   */
   static void assignClass(Object shell, StudentObject fields) {
     setClass(JSWrapper.directJavaToJs(shell), JSWrapper.directJavaToJs(fields.type().emptyArray()));
   }

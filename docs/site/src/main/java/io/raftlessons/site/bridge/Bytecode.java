@@ -15,7 +15,7 @@ final class Bytecode {
         type.visitMethod(access, name, descriptor, null, null), access, name, descriptor);
   }
 
-  /** Casts or unboxes the reference on the stack, which was read from a slot, to its type. */
+  /** Emits code that casts or unboxes the reference on top of the stack to a type. */
   static void fromRef(GeneratorAdapter code, Type type) {
     switch (type.getSort()) {
       case Type.LONG -> unbox(code, Long.class, type);

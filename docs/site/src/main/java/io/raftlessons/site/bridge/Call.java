@@ -39,7 +39,7 @@ record Call(Kind kind, String owner, String name, String descriptor) {
     };
   }
 
-  /** Returns the types of the arguments, with the receiver. */
+  /** Returns the types of the arguments, including the receiver if the call has one. */
   List<Type> parameters() {
     List<Type> types = new ArrayList<>();
     if (kind == Kind.VIRTUAL || kind == Kind.GET || kind == Kind.PUT) {
@@ -55,7 +55,10 @@ record Call(Kind kind, String owner, String name, String descriptor) {
     return types;
   }
 
-  /** Returns the number of slots before the first argument: 1 for the object of a constructor. */
+  /**
+   * Returns the number of slots before the first argument. A constructor has one such slot, which
+   * holds the new object.
+   */
   int skippedSlots() {
     return kind == Kind.CONSTRUCTOR ? 1 : 0;
   }

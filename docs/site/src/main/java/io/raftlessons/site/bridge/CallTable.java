@@ -32,7 +32,7 @@ final class CallTable {
   private final StudentApi api;
   private final Map<String, List<Member>> membersByOwner;
 
-  /** The offered instance methods, each as its owner, a dot and its key. */
+  /** The instance methods that a student may call, each in the form {@code owner.key}. */
   private final Set<String> virtualMethods = new HashSet<>();
 
   private final List<Call> calls = new ArrayList<>();
@@ -67,7 +67,7 @@ final class CallTable {
     return parents().stream().filter(type -> !type.isInterface()).toList();
   }
 
-  /** Returns the interfaces that a student's subclass of a class may add. */
+  /** Returns the interfaces that a student's subclass of {@code base} may implement. */
   List<Class<?>> interfacesFor(Class<?> base) {
     return parents().stream()
         .filter(Class::isInterface)
@@ -135,8 +135,9 @@ final class CallTable {
         switch (kind) {
           case CONSTRUCTOR ->
               Modifier.isAbstract(type.getModifiers()) || (ofJdk && !isPublic(member));
-          // A virtual call of the overridden method reaches this one too, which halves the code.
-          // The methods of a final class stay, because a direct call is faster.
+          // An override needs no entry, because a virtual call of the overridden method reaches it.
+          // Omitting the overrides halves the generated code.
+          // The methods of a final class keep their entries, because a direct call is faster.
           case VIRTUAL ->
               ofJdk
                   && !Modifier.isFinal(type.getModifiers())

@@ -78,7 +78,7 @@ final class CollectionCorrections {
     checkChangeable(list);
   }
 
-  /** Throws if a collection from {@code of} or {@code copyOf} is asked for null. */
+  /** Throws if the caller looks up null in a collection from {@code of} or {@code copyOf}. */
   @Before(
       of = {Collection.class, Map.class},
       methods = "contains(Key|Value)?|get|getOrDefault|indexOf|lastIndexOf")
@@ -125,7 +125,7 @@ final class CollectionCorrections {
     }
   }
 
-  /** Copies the source first, because TeaVM fails if a list is added to itself. */
+  /** Adds a copy of the source collection, because TeaVM fails if a list is added to itself. */
   @Replaces(Collection.class)
   static boolean addAll(Collection<Object> target, Collection<Object> source) {
     return target.addAll(target == source ? new ArrayList<>(source) : source);
@@ -189,8 +189,9 @@ final class CollectionCorrections {
   }
 
   /**
-   * An iterator that ends at the list's current size, so it notices the same changes as the JDK's.
-   * It takes a new iterator from TeaVM after each change, because the old one loses its place.
+   * An iterator that ends at the list's current size, so it detects the same concurrent
+   * modifications as the JDK's iterator. This class takes a new iterator from TeaVM after each
+   * change, because the old iterator loses its position.
    */
   private static final class Cursor implements ListIterator<Object> {
     private final List<Object> list;

@@ -16,8 +16,8 @@ import org.objectweb.asm.commons.GeneratorAdapter;
 import org.objectweb.asm.tree.ClassNode;
 
 /**
- * Writes the subclass of {@link BrowserHost} that has the table and the calls. Only TeaVM can use
- * this class, because the calls ignore the rules of access.
+ * Writes the subclass of {@link BrowserHost} that contains the library's table and the code of each
+ * call. Only TeaVM can use the subclass, because its calls ignore Java's access rules.
  */
 final class HostWriter {
   private static final String NAME = "io/raftlessons/site/bridge/GeneratedHost";
@@ -111,7 +111,11 @@ final class HostWriter {
     addSwitch(Bytecode.addMethod(type, ACC_PUBLIC, "call", CALL), ISHR, GROUP_BITS, groups);
   }
 
-  /** Writes a method that selects a case by an operation on the number of the call. */
+  /**
+   * Writes a method body that switches on the call number, and runs one of the cases. The index of
+   * the case is {@code number >> operand} if the operation is ISHR, and {@code number & operand} if
+   * the operation is IAND.
+   */
   private static void addSwitch(
       GeneratorAdapter code, int operation, int operand, List<Consumer<GeneratorAdapter>> cases) {
     Label[] labels = cases.stream().map(each -> new Label()).toArray(Label[]::new);

@@ -86,7 +86,7 @@ final class JvmHost extends ClassLoader implements Host {
     }
   }
 
-  /** Invokes a handle, and lets even a checked exception pass. */
+  /** Invokes a method handle, and rethrows its exception unchanged, even a checked one. */
   @SuppressWarnings("unchecked")
   private static <T extends Throwable> Object invoke(MethodHandle handle, Object[] arguments)
       throws T {

@@ -150,7 +150,7 @@ final class LanguageCorrections {
     return join(delimiter, Arrays.asList(parts));
   }
 
-  /** Joins texts even if one of them is null, on which TeaVM fails. */
+  /** Joins strings as the JDK does. TeaVM's {@code String.join} fails on a null element. */
   @Replaces(String.class)
   static String join(CharSequence delimiter, Iterable<CharSequence> parts) {
     List<String> texts = new ArrayList<>();

@@ -11,7 +11,10 @@ import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Changes single methods of TeaVM's library that use private members, as no substitute can. */
+/**
+ * Patches the bytecode of some methods of TeaVM's library. A substitute cannot replace these
+ * methods, because they use private members.
+ */
 final class LibraryPatches {
   private static final String UTIL = "org/teavm/classlib/java/util/";
 
@@ -29,7 +32,7 @@ final class LibraryPatches {
 
   private LibraryPatches() {}
 
-  /** Returns the changed classes. */
+  /** Returns the patched classes of TeaVM's library. */
   static List<ClassNode> all() throws IOException {
     return List.of(immutableList(), dequeIterator());
   }

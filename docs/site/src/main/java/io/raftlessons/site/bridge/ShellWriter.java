@@ -86,7 +86,10 @@ final class ShellWriter {
         .toList();
   }
 
-  /** Returns by key the methods that a subclass can override, unless a shell already has them. */
+  /**
+   * Returns the methods that a new shell must override, by key. Methods that a parent shell already
+   * overrides are left out.
+   */
   static Map<String, Method> overridable(Class<?> parent, List<Class<?>> interfaces) {
     List<Method> candidates = new ArrayList<>();
     for (Class<?> type = parent; type != null; type = type.getSuperclass()) {
@@ -218,7 +221,10 @@ final class ShellWriter {
     code.returnValue();
   }
 
-  /** Runs the default method of the first interface that has one and that the object implements. */
+  /**
+   * Emits code that runs a default method. The code uses the first interface that the object
+   * implements and that has a default for the method.
+   */
   private static void runDefault(GeneratorAdapter code, Method method, List<Class<?>> interfaces) {
     for (Class<?> type : interfaces) {
       if (Arrays.stream(type.getDeclaredMethods())

@@ -31,14 +31,15 @@ final class StreamCorrections {
     }
   }
 
-  /** Marks an object, and returns whether it was already marked. */
+  /** Marks a stream as used, and returns whether it was already marked. */
   @JSBody(
       params = "stream",
       script =
           "var used = stream.usedByStudent === true; stream.usedByStudent = true; return used;")
   private static native boolean markAsUsed(JSObject stream);
 
-  // TeaVM's distinct forgets the elements whenever a later stage pauses, as skip does.
+  // TeaVM's distinct() forgets the elements that it has seen when a later stage, such as skip(),
+  // pauses the stream.
 
   @Replaces(Stream.class)
   static Stream<?> distinct(Stream<?> stream) {
@@ -58,7 +59,8 @@ final class StreamCorrections {
     return stream.filter(seen::add);
   }
 
-  // TeaVM casts a count to an int, and may allocate an array as long as a limit.
+  // TeaVM casts the argument of skip() and limit() to an int, and may allocate an array whose
+  // length is the limit.
 
   @Replaces(Stream.class)
   static Stream<?> skip(Stream<?> stream, long count) {

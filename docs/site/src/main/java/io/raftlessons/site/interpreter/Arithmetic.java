@@ -10,7 +10,7 @@ import org.objectweb.asm.Type;
  * not saturate casts.
  */
 public final class Arithmetic {
-  /** The results of the conversions from I2L to I2S, as descriptors. */
+  /** The descriptor of the result type of each conversion instruction, from I2L to I2S. */
   private static final String CONVERTED = "JFDIFDIJDIJFIII";
 
   private static final double TWO_TO_THE_63 = 0x1p63;
@@ -33,7 +33,7 @@ public final class Arithmetic {
     return Type.getType(String.valueOf(descriptor));
   }
 
-  /** Writes the result of an instruction for the slots {@code a} and {@code b} into {@code to}. */
+  /** Applies an opcode to the slots {@code a} and {@code b}, and writes the slot {@code to}. */
   static void run(int opcode, int[] ints, Object[] refs, int to, int a, int b) {
     switch (opcode) {
       case LCMP -> ints[to] = Long.compare((Long) refs[a], (Long) refs[b]);
@@ -107,7 +107,7 @@ public final class Arithmetic {
   }
 
   private static double number(Object boxed) {
-    // A float from the library may have the precision of a double.
+    // Compiled code may return a float with the precision of a double, so it is rounded here.
     return boxed instanceof Float single ? toFloat(single) : ((Number) boxed).doubleValue();
   }
 
@@ -121,7 +121,10 @@ public final class Arithmetic {
     };
   }
 
-  /** Rounds through the bits, because a cast to {@code float} does nothing in JavaScript. */
+  /**
+   * Rounds a number to a {@code float} by converting it to its 32 bits and back. A cast to {@code
+   * float} does nothing in JavaScript.
+   */
   private static float toFloat(double x) {
     return Float.intBitsToFloat(Float.floatToRawIntBits((float) x));
   }

@@ -78,7 +78,10 @@ final class ArrayAccess {
     }
   }
 
-  /** Returns a new array whose lengths are in {@code count} slots from {@code first} on. */
+  /**
+   * Returns a new array with {@code count} dimensions. The slots from {@code first} on hold the
+   * length of each dimension.
+   */
   static Object create(Class<?> type, int[] ints, int first, int count) {
     for (int slot = first; slot < first + count; slot++) {
       if (ints[slot] < 0) {

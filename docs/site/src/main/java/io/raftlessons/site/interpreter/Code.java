@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.tree.MethodNode;
 
-/** A method of the student. It is decoded when it first runs. */
+/** A method that the student wrote. The method is decoded when it first runs. */
 final class Code {
   /**
    * A {@code catch} or {@code finally} that covers the positions {@code from <= position < to}.
@@ -14,7 +14,7 @@ final class Code {
    */
   record Handler(int from, int to, Class<?> type, Instruction first) {}
 
-  /** The slots that the decoder needs above the JVM's operand stack, to reorder values. */
+  /** The number of extra slots above the operand stack, in which the decoder reorders values. */
   private static final int SPARE_SLOTS = 2;
 
   final StudentClass owner;

@@ -36,7 +36,7 @@ import org.objectweb.asm.tree.VarInsnNode;
 final class Decoder {
   private static final Type OBJECT = Type.getObjectType("java/lang/Object");
 
-  /** The types of the JVM's families of instructions, such as ILOAD to ALOAD, in their order. */
+  /** The operand type of each instruction in a family such as ILOAD to ALOAD, in opcode order. */
   private static final Type[] FAMILY = {
     Type.INT_TYPE, Type.LONG_TYPE, Type.FLOAT_TYPE, Type.DOUBLE_TYPE, OBJECT
   };
@@ -51,13 +51,13 @@ final class Decoder {
   private final OperandStack stack;
   private final Set<LabelNode> jumpTargets = new HashSet<>();
 
-  /** The first instruction of each block, by position. Each is an {@link Op#NOTHING}. */
+  /** The first instruction of each block, which is always an {@link Op#NOTHING}, by position. */
   private final Map<Integer, Instruction> heads = new HashMap<>();
 
   private final Deque<Block> open = new ArrayDeque<>();
   private final List<Instruction> emitted = new ArrayList<>();
 
-  /** The index of the node that is being decoded. */
+  /** The index in the method of the bytecode instruction that is being decoded. */
   private int position;
 
   /** The latest instruction of the current block; null after the block has ended. */
@@ -86,7 +86,10 @@ final class Decoder {
     }
   }
 
-  /** Returns the first instruction, and adds the handlers and the problems to the method. */
+  /**
+   * Decodes the method, and returns its first instruction. Stores the exception handlers and the
+   * places that the browser cannot run in the method's {@link Code}.
+   */
   Instruction decode() {
     Instruction first = block(0);
     stack.push(OBJECT, stack.top(), null, List.of());
@@ -308,7 +311,8 @@ final class Decoder {
     Instruction call = operation(Op.NOTHING, arguments, Type.getReturnType(node.desc));
     link(call);
     if (node.name.equals("<init>")) {
-      // The constructor has put the shell in place of the unbuilt object.
+      // After the call, the result slot holds the constructed object. All copies of the unbuilt
+      // object on the stack must refer to that slot.
       if (call.subject.isUnbuilt()) {
         if (linker.isException(node.owner)) {
           emit(Op.FILL_TRACE).a = call.to;
@@ -385,14 +389,17 @@ final class Decoder {
     move.to = to;
   }
 
-  /** Ends the block, and lets it continue with the block at a position. */
+  /** Ends the current block, and makes the block at a position its successor. */
   private void continueAt(int destination) {
     stack.settleAll();
     emit(Op.NOTHING).next = block(destination);
     last = null;
   }
 
-  /** Returns the head of the block at a position. The stack must be settled. */
+  /**
+   * Returns the first instruction of the block at a position. All values on the stack must be in
+   * their home slots; see {@link OperandStack#settleAll}.
+   */
   private Instruction block(int start) {
     Instruction head = heads.get(start);
     if (head == null) {

@@ -19,17 +19,19 @@ import org.objectweb.asm.tree.MethodNode;
  * records. The decoder reports the other uses of {@code invokedynamic}, which stay in place.
  */
 final class DynamicCalls {
-  /** The static method of a helper class. It has the descriptor of the call site. */
+  /** The name of the helper class's static method that replaces the {@code invokedynamic}. */
   static final String ENTRY = "call$";
 
   private static final String INFIX = "$$Lambda$";
 
-  /** The operand stack that a helper needs beyond the parameters of the methods that it calls. */
+  /** The number of stack entries that a helper method needs besides the arguments of its calls. */
   private static final int SPARE_STACK = 6;
 
   private DynamicCalls() {}
 
-  /** Changes the methods of a class, and returns the helper classes that they call. */
+  /**
+   * Replaces the {@code invokedynamic} instructions of a class, and returns the new helper classes.
+   */
   static List<ClassNode> replaceIn(ClassNode type) {
     List<ClassNode> helpers = new ArrayList<>();
     for (MethodNode method : type.methods) {
@@ -59,7 +61,7 @@ final class DynamicCalls {
     return helpers;
   }
 
-  /** Returns whether a class is a helper. Stack traces hide its frames, as on the JVM. */
+  /** Returns whether a class is a generated helper, whose frames a stack trace must hide. */
   static boolean isHelper(ClassNode type) {
     return (type.access & ACC_SYNTHETIC) != 0 && type.name.contains(INFIX);
   }
@@ -68,7 +70,7 @@ final class DynamicCalls {
    * Adds an empty method to a helper class.
    *
    * @param line the line of the call site, at which a problem in the method is reported
-   * @param callee the descriptor of the method with the most parameters that it calls
+   * @param callee the descriptor of the call with the most parameters in the new method
    */
   static MethodNode addMethod(
       ClassNode helper, int access, String name, String descriptor, int line, String callee) {

@@ -7,7 +7,10 @@ final class Failures {
 
   private Failures() {}
 
-  /** Throws an exception, even a checked one. The result only lets the caller write a throw. */
+  /**
+   * Throws an exception, even a checked one. This method never returns; its return type lets the
+   * caller write {@code throw raise(failure)}.
+   */
   static RuntimeException raise(Throwable failure) {
     return Failures.<RuntimeException>raiseAs(failure);
   }
@@ -21,7 +24,7 @@ final class Failures {
     return new ClassCastException("class " + actual + " cannot be cast to class " + wanted);
   }
 
-  /** Returns the exception that a JVM throws where a browser reports this failure. */
+  /** Translates a JavaScript error into the exception that a JVM throws in the same situation. */
   static Throwable translate(Throwable failure) {
     String text = failure.getClass() == RuntimeException.class ? failure.getMessage() : null;
     if (text == null || !text.startsWith(JAVASCRIPT)) {

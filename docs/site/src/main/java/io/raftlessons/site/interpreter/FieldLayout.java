@@ -6,17 +6,17 @@ import java.util.Map;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.FieldNode;
 
-/** Assigns the static fields or the instance fields of a class to the slots of two arrays. */
+/** Assigns the static fields or the instance fields of a class to {@link Slots}. */
 final class FieldLayout {
   /** The slots of the fields that the class declares itself. */
   private final Map<String, Integer> slots = new HashMap<>();
 
   private int intCount;
 
-  /** The default value of each slot for references, which is a boxed zero for a number. */
+  /** The initial value of each reference slot: a boxed zero for a number, otherwise null. */
   private Object[] defaults = {};
 
-  /** Returns a layout whose fields follow those of this one. */
+  /** Returns the layout for a subclass, whose slots follow the slots of this layout. */
   FieldLayout extend() {
     FieldLayout layout = new FieldLayout();
     layout.intCount = intCount;

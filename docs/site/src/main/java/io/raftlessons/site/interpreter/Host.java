@@ -6,8 +6,8 @@ public interface Host {
   Library library();
 
   /**
-   * Runs a call of the library. The arguments lie in the slots from {@code at} on, as {@link
-   * Machine} describes them. The result replaces the first of these slots.
+   * Calls the library's member with this number. The arguments lie in the slots from {@code at} on,
+   * as {@link Machine} describes them. The result overwrites the slot {@code at}.
    */
   void call(int number, int[] ints, Object[] refs, int at);
 

@@ -9,7 +9,7 @@ public final class Hosts {
 
   private Hosts() {}
 
-  /** Sets the source of the hosts of all later interpreters. */
+  /** Sets the factory from which each new interpreter gets its host. */
   public static void install(Supplier<Host> hosts) {
     factory = hosts;
   }

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.tree.AbstractInsnNode;
 
 /**
- * A decoded instruction. It names the slots of its operands relative to the frame, so there is no
- * stack pointer, and it names its successors, so there is no program counter. {@link Op} says which
- * fields an operation uses; the others stay unset.
+ * A decoded instruction. An instruction names the slots of its operands and its successors, so the
+ * interpreter needs no stack pointer and no program counter. The slots are relative to the frame.
+ * {@link Op} says which fields an operation uses; the others stay unset.
  */
 @SuppressWarnings("NullAway.Init")
 final class Instruction {

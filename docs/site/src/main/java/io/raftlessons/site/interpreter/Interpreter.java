@@ -19,9 +19,10 @@ import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.LineNumberNode;
 
 /**
- * Runs the classes of a student, with static fields of their own. Their objects are instances of
- * their parents in the library, so compiled code uses them like any other. An exception that passes
- * through the student's code has the student's frames as its stack trace.
+ * Runs the classes of a student. Each interpreter has its own copy of their static fields. A
+ * student's object is an instance of its supertypes in the library, so compiled code uses it like
+ * any other object. An exception that passes through the student's code has the student's frames as
+ * its stack trace.
  *
  * <p>Only one thread at a time may use an interpreter and its objects.
  */
@@ -63,7 +64,10 @@ public final class Interpreter {
     return sorted;
   }
 
-  /** Reports a class at the first line of its code, because a class file has no line of its own. */
+  /**
+   * Returns a problem that concerns a whole class. The problem names the first line of code in the
+   * class, because a class file does not record the line of the declaration.
+   */
   private static Problem problemOf(StudentClass type, Unsupported unsupported) {
     int first = Integer.MAX_VALUE;
     for (Code code : type.methods.values()) {
@@ -138,7 +142,7 @@ public final class Interpreter {
     return machine.stack();
   }
 
-  /** Returns the number of outermost calls from compiled code into the student's code. */
+  /** Returns how often compiled code has called the student's code, not counting nested calls. */
   public int entries() {
     return machine.entries;
   }

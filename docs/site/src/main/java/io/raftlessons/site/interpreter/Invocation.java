@@ -17,19 +17,19 @@ public final class Invocation {
     next = first;
   }
 
-  /** Adds an {@code int}, or a value of a smaller type. */
+  /** Adds an argument of the type {@code int} or of a smaller type. */
   public Invocation addInt(int value) {
     machine.ints[next++] = value;
     return this;
   }
 
-  /** Adds a reference, or a boxed {@code float}. */
+  /** Adds an argument that is a reference or a boxed {@code float}. */
   public Invocation addRef(Object value) {
     machine.refs[next++] = value;
     return this;
   }
 
-  /** Adds a boxed {@code long} or {@code double}. */
+  /** Adds an argument that is a boxed {@code long} or {@code double}. */
   public Invocation addWide(Object value) {
     machine.refs[next] = value;
     next += 2;

@@ -151,7 +151,8 @@ final class LambdaClass {
     } else if (isPrimitive(to)) {
       Type primitive = unboxed(from, to);
       String wrapper = DynamicCalls.wrapper(primitive).getInternalName();
-      // A generic method returns Object. In mapToLong(map::get), that object may be an Integer.
+      // Unbox through Number, because a generic method may return another wrapper class. For
+      // example, mapToLong(map::get) may receive an Integer.
       if (!wrapper.equals(from.getInternalName()) && primitive.getSort() > Type.CHAR) {
         wrapper = "java/lang/Number";
       }

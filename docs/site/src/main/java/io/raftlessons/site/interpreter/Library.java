@@ -10,8 +10,8 @@ import java.util.Set;
 /**
  * The compiled classes that a student's code may use, and the number of each call.
  *
- * <p>The bridge describes them in a table of lines. The first character of a line says what
- * follows. The key of a method or a constructor is its name and its descriptor.
+ * <p>The bridge describes these classes and calls in a text table. The first character of each line
+ * gives the kind of the line. The key of a method or a constructor is its name and its descriptor.
  */
 public final class Library {
   /** The result of {@link #find} for a call that the browser lacks. */
@@ -35,7 +35,7 @@ public final class Library {
    */
   public static final char NOT_FORWARDED = '!';
 
-  /** The key of the call that returns the {@link Class}. */
+  /** The key of the call that evaluates a class literal, such as {@code String.class}. */
   public static final String LITERAL = "class";
 
   /** The prefix of the key of a call that reads a field. The field's name follows. */
@@ -78,12 +78,12 @@ public final class Library {
     }
   }
 
-  /** Returns the number of a call that belongs to exactly this class, or {@link #MISSING}. */
+  /** Returns the call number of a member that the class itself declares, or {@link #MISSING}. */
   int declared(String owner, String key) {
     return entry(owner).calls.getOrDefault(key, MISSING);
   }
 
-  /** Returns the number of a call of a class or of one of its ancestors, or {@link #MISSING}. */
+  /** Returns the call number of a member that a class declares or inherits, or {@link #MISSING}. */
   int find(String owner, String key) {
     int number = declared(owner, key);
     for (String parent : entry(owner).parents) {
@@ -106,7 +106,7 @@ public final class Library {
     return entry(base).interfaces.contains(anInterface) || inherits(base, anInterface);
   }
 
-  /** Returns whether the library would ignore a student's method that overrides this one. */
+  /** Returns whether the library would ignore a student's override of the method with this key. */
   boolean ignoresOverride(String parent, String key) {
     return entry(parent).notForwarded.contains(key);
   }

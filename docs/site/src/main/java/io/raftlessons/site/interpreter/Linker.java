@@ -18,7 +18,10 @@ import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MultiANewArrayInsnNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
-/** Finds the classes and members that instructions name, among the student's or in the library. */
+/**
+ * Resolves the classes and members that instructions name. Each of them belongs either to the
+ * student's code or to the library.
+ */
 final class Linker {
   final Library library;
   private final Host host;
@@ -70,7 +73,7 @@ final class Linker {
   /**
    * Returns the class that stands for a student's class in compiled code.
    *
-   * @throws Unsupported if no shell fits the class
+   * @throws Unsupported if no {@link Shell} has the supertypes of the class
    */
   Class<?> define(StudentClass type) {
     List<String> parents = new ArrayList<>(type.libraryInterfaces);
@@ -95,7 +98,7 @@ final class Linker {
     return host.define(type);
   }
 
-  /** Returns the class with an internal name, which may be that of an array. */
+  /** Returns the class or the array type with an internal name. */
   Class<?> classOf(String name) {
     return classOf(Type.getObjectType(name));
   }
@@ -262,7 +265,7 @@ final class Linker {
     return library.inherits(own == null ? name : own.base, "java/lang/Throwable");
   }
 
-  /** Returns the number of a call that a class has or inherits from the library. */
+  /** Returns the call number of a library member that a class declares or inherits. */
   int find(String owner, String key) {
     StudentClass own = studentClass(owner);
     if (own == null) {

@@ -7,17 +7,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs instructions. All frames lie in one stack of {@link Slots}, and the frame of a callee begins
- * at the caller's first argument. As on the JVM, a {@code long} or a {@code double} takes two
- * slots. A call among the student's methods does not recurse, so the small stack of JavaScript does
- * not limit its depth.
+ * Runs decoded instructions. All frames lie in one stack of {@link Slots}, and the frame of a
+ * callee begins at the caller's first argument. As on the JVM, a {@code long} or a {@code double}
+ * takes two slots. A call among the student's methods does not recurse, so the small stack of
+ * JavaScript does not limit its depth.
  */
 @SuppressWarnings("ReferenceEquality")
 final class Machine {
   private static final int MAX_DEPTH = 8_000;
   private static final int MAX_SLOTS = 48_000;
 
-  /** The slots above the last frame, into which the library writes the arguments of a call. */
+  /** The number of slots above the last frame, into which the library writes a call's arguments. */
   private static final int ARGUMENT_SLOTS = 256;
 
   /** The JVM's limit for the length of a stack trace. */
@@ -97,7 +97,7 @@ final class Machine {
     return trace.toArray(new StackTraceElement[0]);
   }
 
-  /** Returns the Java exception for a failure, with the student's frames as its stack trace. */
+  /** Translates a failure into a Java exception whose stack trace has the student's frames. */
   private Throwable traced(Throwable failure) {
     if (failure != lastFailure) {
       Throwable translated = Failures.translate(failure);
@@ -248,7 +248,9 @@ final class Machine {
     }
   }
 
-  /** Runs one instruction, and returns the next. */
+  /**
+   * Runs an instruction that {@link #execute} does not handle, and returns the next instruction.
+   */
   private Instruction executeRare(Instruction in, int a) {
     switch (in.op) {
       case Op.NOTHING -> {}

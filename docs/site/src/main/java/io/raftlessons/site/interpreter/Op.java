@@ -1,8 +1,9 @@
 package io.raftlessons.site.interpreter;
 
 /**
- * The operations of an {@link Instruction}. The comments name its fields. The constants are not an
- * enum, because a switch over small integers is much faster in JavaScript.
+ * The operations of an {@link Instruction}. The comment beside each operation names the fields of
+ * the instruction that the operation uses. The constants are not an enum, because a switch over
+ * small integers is much faster in JavaScript.
  */
 final class Op {
   static final int NOTHING = 0;
@@ -56,7 +57,7 @@ final class Op {
   static final int CHECK_NOT_NULL = 41; // a
   static final int THROW = 42; // a
   static final int UNSUPPORTED = 43; // throws "constant"
-  static final int FILL_TRACE = 44; // gives the new exception a the running frames
+  static final int FILL_TRACE = 44; // sets the stack trace of the new exception in a
 
   private Op() {}
 }

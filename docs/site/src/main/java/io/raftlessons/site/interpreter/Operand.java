@@ -10,14 +10,15 @@ import org.objectweb.asm.tree.AbstractInsnNode;
  * An entry of the JVM's operand stack, as the decoder knows it before the method runs.
  *
  * @param slot the slot that holds the value at run time
- * @param source the instruction that produced the value, or null if branches have joined since
+ * @param source the instruction that produced the value, or null if the value may come from several
+ *     branches
  * @param inputs the operands of the source
  */
 record Operand(Kind kind, int slot, @Nullable AbstractInsnNode source, List<Operand> inputs) {
   enum Kind {
     INT,
     REF,
-    /** The second entry of a {@code long} or a {@code double}. It holds nothing. */
+    /** The unused second stack entry of a {@code long} or a {@code double}. */
     FILLER;
 
     static Kind of(Type type) {

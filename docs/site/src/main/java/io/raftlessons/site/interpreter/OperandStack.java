@@ -33,7 +33,7 @@ final class OperandStack {
     return firstHome + entries.size();
   }
 
-  /** Pushes a value that is in a slot. For {@code void}, it pushes nothing. */
+  /** Pushes the value that a slot holds, unless the type is {@code void}. */
   void push(Type type, int slot, @Nullable AbstractInsnNode source, List<Operand> inputs) {
     if (type.getSize() > 0) {
       entries.add(new Operand(Kind.of(type), slot, source, inputs));
@@ -62,7 +62,10 @@ final class OperandStack {
     return values;
   }
 
-  /** Settles and pops the arguments of a call. Their home slots begin the callee's frame. */
+  /**
+   * Pops the arguments of a call, and copies them to their home slots. The callee's frame begins at
+   * the first of these slots.
+   */
   List<Operand> popArguments(int count) {
     int depth = entries.size();
     for (int left = count; left > 0; ) {
@@ -97,7 +100,10 @@ final class OperandStack {
     }
   }
 
-  /** Settles the values that are still in a variable, before the variable changes. */
+  /**
+   * Copies the stack values that still refer to a variable to their home slots. The decoder calls
+   * this method before the variable changes.
+   */
   void release(int variable) {
     for (int depth = 0; depth < entries.size(); depth++) {
       if (entries.get(depth).slot() == variable) {
@@ -116,14 +122,14 @@ final class OperandStack {
     }
   }
 
-  /** Settles all values, so that all jumps to one target leave them in the same slots. */
+  /** Copies all values to their home slots, so that all jumps to a target use the same slots. */
   void settleAll() {
     for (int depth = 0; depth < entries.size(); depth++) {
       settle(depth);
     }
   }
 
-  /** Returns the settled entries as the target of a jump finds them. */
+  /** Returns the stack with which the target of a jump starts: each value is in its home slot. */
   List<Operand> save() {
     List<Operand> saved = new ArrayList<>();
     for (Operand entry : entries) {

@@ -122,7 +122,7 @@ final class RecordMethods {
     code.visitMethodInsn(INVOKESTATIC, wrapper, name, descriptor, false);
   }
 
-  /** Pushes a field of the record in a variable, and returns the type of the field. */
+  /** Pushes a field of the record that a local variable holds, and returns the field's type. */
   private Type load(int variable, Handle field) {
     code.visitVarInsn(ALOAD, variable);
     code.visitFieldInsn(GETFIELD, recordName, field.getName(), field.getDesc());

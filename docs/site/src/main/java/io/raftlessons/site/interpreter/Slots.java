@@ -15,7 +15,7 @@ public final class Slots {
     return type.getSort() >= Type.BOOLEAN && type.getSort() <= Type.INT;
   }
 
-  /** Returns the content of a slot as reflection would return it. */
+  /** Returns the value in a slot. A primitive value is boxed in the wrapper class of its type. */
   public static Object read(Type type, int[] ints, Object[] refs, int slot) {
     return switch (type.getSort()) {
       case Type.BOOLEAN -> Boolean.valueOf(ints[slot] != 0);

@@ -37,7 +37,7 @@ public final class StudentClass {
   /** This class and those of its ancestors that the student wrote. Superclasses come first. */
   final Set<StudentClass> ancestors = new LinkedHashSet<>();
 
-  /** The library's interfaces that the {@link #ancestors} name. */
+  /** The library's interfaces that the {@link #ancestors} directly implement or extend. */
   final Set<String> libraryInterfaces = new LinkedHashSet<>();
 
   /** The declared methods by key, which is the name and the descriptor. */
@@ -111,7 +111,7 @@ public final class StudentClass {
     return node.name.replace('/', '.');
   }
 
-  /** Returns the name in the source, which is empty for an anonymous class. */
+  /** Returns the simple name of this class, which is empty for an anonymous class. */
   public String simpleName() {
     for (InnerClassNode inner : node.innerClasses) {
       if (inner.name.equals(node.name)) {
@@ -149,7 +149,7 @@ public final class StudentClass {
     return new Invocation(machine, values).runForRef();
   }
 
-  /** Returns the class that stands for this one in compiled code. */
+  /** Returns the {@link Class} that represents this student's class in compiled code. */
   public Class<?> hostClass() {
     if (hostClass == null) {
       hostClass = linker.define(this);
@@ -248,7 +248,10 @@ public final class StudentClass {
     return selected[selector];
   }
 
-  /** Returns the method that a virtual call runs, or null if it is the library's (JVMS 5.4.6). */
+  /**
+   * Returns the method that a virtual call runs (JVMS 5.4.6), or null if this class inherits the
+   * method from the library.
+   */
   @Nullable Code select(String key) {
     Code code = selectedByKey.get(key);
     if (code == null && !selectedByKey.containsKey(key)) {

@@ -34,7 +34,7 @@ public final class StudentObject {
   /**
    * Begins a call from the library. Returns null if the shell must run the library's own method.
    *
-   * @param selector a small number that stands for the key in all shells
+   * @param selector the number of the method's key, which is the same in all shells
    */
   public @Nullable Invocation begin(int selector, String key) {
     if (inherited != null && key.equals(inherited)) {

@@ -4,7 +4,7 @@ package io.raftlessons.site.interpreter;
 final class Unsupported extends LinkageError {
   private static final long serialVersionUID = 1;
 
-  /** Takes the part as a noun phrase, such as {@code Thread.sleep}. */
+  /** Creates the error for an unsupported feature, such as {@code Thread.sleep}. */
   Unsupported(String part) {
     super("The browser cannot run " + part + ". ./lab can run it in a clone of the course.");
   }

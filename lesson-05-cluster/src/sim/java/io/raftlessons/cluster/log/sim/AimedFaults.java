@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Causes faults at the moments that matter. A seal or the change of a chain takes a few
- * milliseconds, so faults at random times seldom meet one. Each run aims at some kinds of moments
- * only, because faults at all of them would let no opening reach its later steps.
+ * Injects a fault right after a node has taken a critical step, such as sealing a copy. A seal or
+ * the change of a chain takes a few milliseconds, so a fault at a random time seldom interrupts
+ * one. Each run chooses only some kinds of {@link Moment}. With a fault at every moment, no node
+ * would reach the later steps of opening a segment.
  */
 final class AimedFaults implements Check {
   /** What a node has just done. */
