@@ -1,7 +1,6 @@
 package io.raftlessons.course;
 
 import io.raftlessons.course.exercise.ExerciseId;
-import io.raftlessons.course.exercise.StudentCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,19 +50,6 @@ public final class StudentImplementation {
           "-Draft.impl=" + impl + " does not exist. Use reference, mine or bug:ID");
     }
     return impl.equals("mine");
-  }
-
-  /** Returns the exercises that the student has not written. */
-  public static Set<String> open() throws IOException {
-    String known = System.getProperty(OPEN);
-    if (known != null) {
-      return Set.of(known.split(","));
-    }
-    Set<String> open = new TreeSet<>();
-    for (Lesson lesson : lessons()) {
-      open.addAll(StudentCode.compile(lesson).open());
-    }
-    return open;
   }
 
   /** Returns the exercise that is graded alone; empty if all are graded. */

@@ -9,10 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -97,6 +104,40 @@ class LayeringTest {
                         "io.raftlessons.replication.keyvalue.wire.."))
                 .and(not(JavaClass.Predicates.equivalentTo(KeyValueCommands.class))))
         .check(PRODUCT);
+  }
+
+  /**
+   * Reads the sources, because a class file does not show the import of a constant or of a link in
+   * the Javadoc.
+   */
+  @Test
+  void courseClassesOfDifferentPackagesDoNotImportEachOther() throws IOException {
+    Path root = Repository.root().resolve("lesson-01-election/support/course/java");
+    Pattern imported = Pattern.compile("(?m)^import (?:static )?([a-z.]+\\.[A-Z]\\w*)");
+    Map<String, List<String>> importsOf = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+        importsOf.put(
+            root.relativize(file)
+                .toString()
+                .replaceAll("\\.java$", "")
+                .replace(File.separatorChar, '.'),
+            imported
+                .matcher(Files.readString(file))
+                .results()
+                .map(match -> match.group(1))
+                .toList());
+      }
+    }
+    Set<String> mutual = new TreeSet<>();
+    importsOf.forEach(
+        (type, imports) ->
+            imports.stream()
+                .filter(other -> type.compareTo(other) < 0)
+                .filter(other -> importsOf.getOrDefault(other, List.of()).contains(type))
+                .forEach(other -> mutual.add(type + " and " + other)));
+    assertThat(importsOf).containsKey("io.raftlessons.course.Lesson");
+    assertThat(mutual).as("classes that import each other").isEmpty();
   }
 
   /** The Java module system forbids split packages. */

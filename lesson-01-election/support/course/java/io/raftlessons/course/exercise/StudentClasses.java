@@ -3,7 +3,6 @@ package io.raftlessons.course.exercise;
 import static java.util.Objects.requireNonNull;
 
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.grading.GradeRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
@@ -22,7 +21,7 @@ import java.util.TreeMap;
 public final class StudentClasses {
   /**
    * System property that is true if the class loader already has the compiled classes, like the
-   * loader of a {@link GradeRun}. The classes themselves do not show whether the loader has them,
+   * loader of a {@code GradeRun}. The classes themselves do not show whether the loader has them,
    * because an editor may have compiled the student's files, too.
    */
   public static final String LOADER_HAS_THEM = "raft.compiled";

@@ -138,6 +138,19 @@ public final class StudentCode {
     return copied;
   }
 
+  /** Returns the exercises that the student has not written, in all lessons that are tested. */
+  public static Set<String> allOpen() throws IOException {
+    String known = System.getProperty(StudentImplementation.OPEN);
+    if (known != null) {
+      return Set.of(known.split(","));
+    }
+    Set<String> open = new TreeSet<>();
+    for (Lesson lesson : StudentImplementation.lessons()) {
+      open.addAll(compile(lesson).open());
+    }
+    return open;
+  }
+
   /** Returns the exercises that the student has not written. */
   public Set<String> open() {
     Set<String> open = new TreeSet<>(todo);

@@ -57,7 +57,7 @@ final class ExerciseAtFault {
     for (Assignment other : Assignment.of(Lesson.current())) {
       candidates.add(ExerciseId.of(other.id())); // tests may run exercises that they do not name
     }
-    Set<String> open = StudentImplementation.open();
+    Set<String> open = StudentCode.allOpen();
     candidates.removeIf(
         StudentImplementation.replaced().or(exercise -> open.contains(exercise.toString())));
     if (candidates.size() == 1) {

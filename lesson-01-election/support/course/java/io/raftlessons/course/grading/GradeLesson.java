@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  */
 public final class GradeLesson {
   /** The tag of the test method that runs this command. */
-  public static final String TAG = "mine";
+  public static final String TAG = TestTimeLimit.GRADING_TAG;
 
   /** System property that is true if only the rules and scenarios of an exercise are tested. */
   public static final String ONLY_SHORT = "grade.short";
@@ -93,7 +93,7 @@ public final class GradeLesson {
       return GradeReport.ofText(true, List.of()); // this lesson has no exercises
     }
     CompilerErrors.check(lesson);
-    if (exercise != null && StudentImplementation.open().contains(exercise)) {
+    if (exercise != null && StudentCode.allOpen().contains(exercise)) {
       Assignment assignment = Assignment.find(Assignment.of(lesson), exercise);
       List<String> lines = new ArrayList<>(assignment.task());
       lines.addAll(List.of("", Starter.next(assignment)));
@@ -215,7 +215,7 @@ public final class GradeLesson {
             : Optional.empty();
     lines = withFirst(atFault, lines);
     List<String> printed = firstRed(lines).map(line -> run.printed(line.test())).orElse(List.of());
-    return new GradeDetails(alone, StudentImplementation.open(), lines, atFault, printed);
+    return new GradeDetails(alone, StudentCode.allOpen(), lines, atFault, printed);
   }
 
   private static Optional<Line> firstRed(List<Line> lines) {

@@ -81,7 +81,7 @@ public final class StoryReport {
             StudentClasses.LOADER_HAS_THEM,
             "true",
             StudentImplementation.OPEN,
-            String.join(",", StudentImplementation.open()) + ",");
+            String.join(",", StudentCode.allOpen()) + ",");
     return StudentImplementation.with(
         settings,
         () -> lines(() -> saved(lesson, StorySearch.scriptIn(loader, lesson.name(), hasTime()))));

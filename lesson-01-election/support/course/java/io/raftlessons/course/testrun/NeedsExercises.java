@@ -6,6 +6,7 @@ import io.raftlessons.course.Points;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.exercise.ExerciseId;
+import io.raftlessons.course.exercise.StudentCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class NeedsExercises implements BeforeEachCallback {
     if (exercises.isEmpty() || StudentImplementation.lessons().isEmpty()) {
       return;
     }
-    Set<String> open = StudentImplementation.open();
+    Set<String> open = StudentCode.allOpen();
     for (String exercise : graded(exercises, section)) {
       if (open.contains(exercise)) {
         throw new NotStarted(exercise);

@@ -1,6 +1,5 @@
 package io.raftlessons.course.testrun;
 
-import io.raftlessons.course.grading.GradeLesson;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.lang.reflect.Method;
@@ -31,6 +30,9 @@ import org.opentest4j.TestAbortedException;
 public final class TestTimeLimit implements BeforeEachCallback, InvocationInterceptor {
   /** The start of the message about a test that was stopped. */
   public static final String GIVEN_UP = "not finished after ";
+
+  /** The tag of the test method that runs all graded tests, and therefore has no limit. */
+  public static final String GRADING_TAG = "mine";
 
   private static final long POLL_MILLIS = 100;
 
@@ -73,7 +75,7 @@ public final class TestTimeLimit implements BeforeEachCallback, InvocationInterc
 
   private static void within(long seconds, Invocation<Void> test, ExtensionContext context)
       throws Throwable {
-    if (seconds == 0 || isDebugged() || context.getTags().contains(GradeLesson.TAG)) {
+    if (seconds == 0 || isDebugged() || context.getTags().contains(GRADING_TAG)) {
       test.proceed();
       return;
     }
