@@ -99,7 +99,7 @@ public final class Driver {
   /**
    * Why this server stopped, while {@link #failed} has yet to be called; null at all other times.
    */
-  private @Nullable Throwable untold;
+  private @Nullable Throwable unreportedFailure;
 
   /**
    * @param failed called on the raft loop, after the driver has stopped, with the reason why the
@@ -389,7 +389,7 @@ public final class Driver {
       return;
     }
     stop();
-    untold = cause;
+    unreportedFailure = cause;
     try {
       observer.failed(cause);
     } finally {
@@ -402,13 +402,13 @@ public final class Driver {
    * later, so that in the end every pending future fails.
    */
   private void reportFailure() {
-    Throwable cause = untold;
+    Throwable cause = unreportedFailure;
     if (cause == null) {
       return;
     }
     try {
       failed.accept(cause);
-      untold = null;
+      unreportedFailure = null;
     } catch (Throwable again) {
       raft.schedule(TELL_AGAIN_NANOS, this::reportFailure);
       throw again;

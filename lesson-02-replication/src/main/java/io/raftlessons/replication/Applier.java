@@ -180,7 +180,7 @@ final class Applier {
       Batch batch = new Batch(entries.subList(0, applied), results);
       noteLast(batch.entries());
       done.accept(batch);
-      allPartsAreThere(); // the restore is complete, or a new leader has not continued it
+      onAllPartsStored(); // the restore is complete, or a new leader has not continued it
     } catch (RuntimeException | Error e) {
       fail(e);
     }
@@ -224,7 +224,7 @@ final class Applier {
             done.accept(new Batch(List.of(kept), List.of(NOTHING)));
             partsMissing = more;
             if (!more) {
-              allPartsAreThere();
+              onAllPartsStored();
             }
           } catch (IOException | RuntimeException | Error e) {
             fail(e);
@@ -235,7 +235,7 @@ final class Applier {
         });
   }
 
-  private void allPartsAreThere() {
+  private void onAllPartsStored() {
     partsMissing = false;
     List<ViewRequest> requests = List.copyOf(views);
     views.clear();
@@ -304,7 +304,7 @@ final class Applier {
             this.lastApplied = at;
             this.configuration = configuration;
             then.run();
-            allPartsAreThere();
+            onAllPartsStored();
           } catch (IOException | RuntimeException | Error e) {
             fail(e);
           }

@@ -236,7 +236,7 @@ final class ClientCalls {
    * Lets waiting proposals try again, because something was committed, written or applied. Also
    * called when this server is no longer the leader.
    */
-  void placesMayBeFree() {
+  void retryWaitingProposals() {
     if (proposals.anyWaiting()) {
       raft.execute(this::drain);
     }

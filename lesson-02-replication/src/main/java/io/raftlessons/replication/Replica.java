@@ -155,7 +155,7 @@ public final class Replica extends AbstractReplicationNode {
         (step, write) -> setup.election().persisted(step, write.state()));
     driver.writes(LogWrite.class, new LogWriter(logStore), this::persisted);
     driver.on(RoleChanged.class, this::roleChanged);
-    driver.on(LogEffect.Committed.class, committed -> calls.placesMayBeFree());
+    driver.on(LogEffect.Committed.class, committed -> calls.retryWaitingProposals());
     driver.on(LogEffect.Apply.class, apply -> applier.apply(apply.entries()));
     driver.on(LogEffect.LoadLog.class, load -> io.execute(() -> load(logStore, load)));
     driver.on(ReadEffect.ReadReady.class, reads::ready);
@@ -165,7 +165,7 @@ public final class Replica extends AbstractReplicationNode {
   private void persisted(Step step, LogWrite write) {
     if (write instanceof LogWrite.WriteLog entries) {
       replication.persisted(step, entries);
-      calls.placesMayBeFree();
+      calls.retryWaitingProposals();
     }
   }
 
@@ -184,14 +184,16 @@ public final class Replica extends AbstractReplicationNode {
     proposals.applied(batch);
     long last = batch.entries().get(batch.entries().size() - 1).getIndex();
     driver.stepNow(step -> replication.applied(step, last));
-    calls.placesMayBeFree();
+    calls.retryWaitingProposals();
   }
 
   private void roleChanged(RoleChanged change) {
     standing.changed(change);
     if (change.role() != Role.LEADER) {
       proposals.leadershipLost(replication.commitIndex());
-      calls.placesMayBeFree(); // a follower accepts no proposals, so this fails the waiting ones
+      calls
+          .retryWaitingProposals(); // a follower accepts no proposals, so this fails the waiting
+                                    // ones
     }
   }
 

@@ -52,7 +52,7 @@ public abstract class AbstractMembership implements Membership {
   private final DiskIdentityCheck disks;
   private final DiskRefusals refusals;
   private final DiskRecorder recorder;
-  private final FollowerContactMonitor silence;
+  private final FollowerContactMonitor contacts;
 
   protected AbstractMembership(
       RaftConfig config,
@@ -72,7 +72,7 @@ public abstract class AbstractMembership implements Membership {
     disks = new DiskIdentityCheck(stored.getLife());
     refusals = new DiskRefusals(config);
     recorder = new DiskRecorder(config, stored, disks);
-    silence = new FollowerContactMonitor(config);
+    contacts = new FollowerContactMonitor(config);
     changes = new ConfigurationChanges(log, history, transfer, replication, disks, this);
     groups = new GroupIdentityCheck(stored, replication, this::memberOfOtherGroup);
   }
@@ -234,7 +234,7 @@ public abstract class AbstractMembership implements Membership {
       if (transfer.underWay()) {
         handOver(step);
       }
-      silence.checkContacts(step, history.members());
+      contacts.checkContacts(step, history.members());
       refusals.endOfStep(step);
     }
   }
@@ -358,7 +358,7 @@ public abstract class AbstractMembership implements Membership {
   public void becameLeader(Step step) {
     groups.becameLeader(step);
     recorder.becameLeader(step);
-    silence.newTerm();
+    contacts.newTerm();
     disks.newTerm(history.members());
   }
 

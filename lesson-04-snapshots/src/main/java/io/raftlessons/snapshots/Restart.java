@@ -55,7 +55,9 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
 
   private static Restart find(SnapshotStore store, Use use) throws IOException {
     List<PassedOver> passedOver = new ArrayList<>();
-    store.damaged().forEach(d -> passOver(SnapshotMetas.endOf(d.id()), d.toString(), passedOver));
+    store
+        .damaged()
+        .forEach(d -> skipSnapshot(SnapshotMetas.endOf(d.id()), d.toString(), passedOver));
     for (SnapshotMeta meta : store.list()) {
       Optional<SnapshotSource> whole = open(store, meta, passedOver);
       if (whole.isPresent()) {
@@ -76,12 +78,12 @@ record Restart(Optional<SnapshotMeta> snapshot, List<PassedOver> passedOver) {
     } catch (UnknownFormatException e) {
       throw e;
     } catch (IOException e) {
-      passOver(meta.getIndex(), String.valueOf(e.getMessage()), passedOver);
+      skipSnapshot(meta.getIndex(), String.valueOf(e.getMessage()), passedOver);
       return Optional.empty();
     }
   }
 
-  private static void passOver(long index, String why, List<PassedOver> passedOver) {
+  private static void skipSnapshot(long index, String why, List<PassedOver> passedOver) {
     LOG.error("{}. An older snapshot is used if the log reaches back to it", why);
     passedOver.add(new PassedOver(index, why));
   }

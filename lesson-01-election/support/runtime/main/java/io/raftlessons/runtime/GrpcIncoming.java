@@ -41,7 +41,7 @@ final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLay
       peers.refuse(this, StreamEnd.malformed(String.valueOf(e.getMessage())));
       return;
     }
-    String impostor = PeerTls.objection(options.tls(), call.getAttributes(), hello.from());
+    String impostor = PeerTls.refusalReason(options.tls(), call.getAttributes(), hello.from());
     if (impostor == null) {
       stream = peers.open(this, hello);
     } else {

@@ -117,11 +117,11 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
 
     @Override
     public void onHeaders(Metadata headers) {
-      String objection = PeerTls.objection(options.tls(), source.getAttributes(), peer);
-      if (objection == null) {
+      String refusalReason = PeerTls.refusalReason(options.tls(), source.getAttributes(), peer);
+      if (refusalReason == null) {
         identify(headers);
       } else {
-        listener.ended(StreamEnd.insecure(objection));
+        listener.ended(StreamEnd.insecure(refusalReason));
       }
     }
 

@@ -512,7 +512,7 @@ public abstract class NetworkTransport implements Transport {
 
   /** Returns the peers to which this server sends nothing, because it refuses their version. */
   public SortedSet<String> peersOfRefusedVersions() {
-    return peers(link -> versionLimit.objection(link.version()) != null);
+    return peers(link -> versionLimit.refusalReason(link.version()) != null);
   }
 
   private SortedSet<String> peers(Predicate<PeerLink> which) {

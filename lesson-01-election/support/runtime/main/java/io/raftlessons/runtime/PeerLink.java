@@ -316,7 +316,7 @@ final class PeerLink {
 
   /** Ends a connection if its peer has an earlier version and such versions are refused. */
   private boolean refuseVersion(Connection by) {
-    String why = versionLimit.get().objection(version);
+    String why = versionLimit.get().refusalReason(version);
     if (why == null) {
       return false;
     }

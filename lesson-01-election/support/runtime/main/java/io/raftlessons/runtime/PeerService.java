@@ -138,7 +138,7 @@ final class PeerService {
   void limitVersions(VersionLimit limit) {
     versionLimit = limit;
     for (Stream stream : new ArrayList<>(streams.values())) {
-      String why = limit.objection(stream.version);
+      String why = limit.refusalReason(stream.version);
       if (why != null) {
         streams.remove(stream.key, stream);
         stream.call.close(StreamEnd.refused(why), 0);
@@ -184,12 +184,12 @@ final class PeerService {
 
   /** Accepts a stream and returns it, or refuses the stream and returns null. */
   @Nullable Stream open(Incoming call, StreamHeader hello) {
-    String objection = objection(hello);
-    if (objection == null) {
-      objection = versionLimit.objection(hello.content());
+    String refusalReason = refusalReason(hello);
+    if (refusalReason == null) {
+      refusalReason = versionLimit.refusalReason(hello.content());
     }
-    if (objection != null) {
-      refuse(call, StreamEnd.refused(objection));
+    if (refusalReason != null) {
+      refuse(call, StreamEnd.refused(refusalReason));
       return null;
     }
     String from = hello.from();
@@ -236,7 +236,7 @@ final class PeerService {
     refuse(call, StreamEnd.refused(why));
   }
 
-  private @Nullable String objection(StreamHeader hello) {
+  private @Nullable String refusalReason(StreamHeader hello) {
     if (hello.cluster() != options.clusterFingerprint()) {
       return "server "
           + options.localId()

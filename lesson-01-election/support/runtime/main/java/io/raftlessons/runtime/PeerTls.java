@@ -74,11 +74,11 @@ public final class PeerTls {
    *
    * @param connection the attributes of a call on the connection
    */
-  static @Nullable String objection(Optional<PeerTls> tls, Attributes connection, String id) {
-    return tls.isPresent() ? tls.get().objection(connection, id) : null;
+  static @Nullable String refusalReason(Optional<PeerTls> tls, Attributes connection, String id) {
+    return tls.isPresent() ? tls.get().refusalReason(connection, id) : null;
   }
 
-  private @Nullable String objection(Attributes connection, String id) {
+  private @Nullable String refusalReason(Attributes connection, String id) {
     SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     if (session == null) {
       return "the connection has no TLS";

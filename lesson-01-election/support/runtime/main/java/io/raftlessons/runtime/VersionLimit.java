@@ -11,7 +11,7 @@ record VersionLimit(long lowest, String why) {
   static final VersionLimit NONE = new VersionLimit(0, "");
 
   /** Returns why a server of this version is refused; null if it is accepted. */
-  @Nullable String objection(long version) {
+  @Nullable String refusalReason(long version) {
     return version < lowest ? why : null;
   }
 }

@@ -77,7 +77,7 @@ final class ExploredServer {
   }
 
   void start() {
-    carryOut("start", core.onTime(now));
+    applyEffects("start", core.onTime(now));
   }
 
   /**
@@ -93,7 +93,7 @@ final class ExploredServer {
   }
 
   void receive(Envelope message) {
-    carryOut(message, core.onMessage(now, FreshStrings.in(message)));
+    applyEffects(message, core.onMessage(now, FreshStrings.in(message)));
   }
 
   /** Advances the clock by one minimum election timeout, without an alarm. */
@@ -106,7 +106,7 @@ final class ExploredServer {
    */
   void timeOut() {
     now += 2 * config.electionTimeoutNanos();
-    carryOut("time", core.onTime(now));
+    applyEffects("time", core.onTime(now));
   }
 
   boolean writes() {
@@ -123,13 +123,13 @@ final class ExploredServer {
     if (batch.done == batch.writes.size()) {
       inFlight = null;
       batch.thenSend.forEach(watcher::leaves);
-      carryOut(
+      applyEffects(
           "synced",
           core.step(now, step -> batch.writes.forEach(state -> election.persisted(step, state))));
     }
   }
 
-  private void carryOut(Object input, Effects effects) {
+  private void applyEffects(Object input, Effects effects) {
     watcher.stepped(this, input, effects);
     for (SaveHardState save : effects.of(SaveHardState.class)) {
       collecting.writes.add(save.state());

@@ -64,8 +64,8 @@ public final class JumpingClocks {
   /** Lets a server that is down return with a wrong clock, unless too many clocks are wrong. */
   public void jumpWhileDown(String id) {
     long error = nextError();
-    if (active && mayBeWrong()) {
-      setWrong(id, error);
+    if (active && maySkewAnotherClock()) {
+      skewClock(id, error);
     }
   }
 
@@ -73,11 +73,11 @@ public final class JumpingClocks {
     return errors.get(random.nextInt(errors.size())) * (random.chance(0.7) ? 1 : -1);
   }
 
-  private boolean mayBeWrong() {
+  private boolean maySkewAnotherClock() {
     return wrong.size() < world.ids().size() / 2;
   }
 
-  private void setWrong(String id, long error) {
+  private void skewClock(String id, long error) {
     if (world.fault("wall clock of " + id + " is wrong by " + error + " ms")) {
       world.reach().count("fault: wall clock is wrong");
       world.wallClockError(id, error);
@@ -89,8 +89,8 @@ public final class JumpingClocks {
     boolean toWrong = random.chance(0.7);
     String id = world.ids().get(random.nextInt(world.ids().size()));
     long error = nextError();
-    if (toWrong && mayBeWrong()) {
-      setWrong(id, error);
+    if (toWrong && maySkewAnotherClock()) {
+      skewClock(id, error);
     } else if (!wrong.isEmpty()) {
       String mended = new ArrayList<>(wrong).get(random.nextInt(wrong.size()));
       world.wallClockError(mended, 0);

@@ -108,18 +108,18 @@ final class SimDiskDevice {
   private long count(String operation) {
     operations++;
     if (operations == crashOperation && crashPoint == CrashPoint.BEFORE) {
-      goDown(operation);
+      losePower(operation);
     }
     return clock.now();
   }
 
   void end(String operation) {
     if (operations == crashOperation) {
-      goDown(operation);
+      losePower(operation);
     }
   }
 
-  private void goDown(String operation) {
+  private void losePower(String operation) {
     down = true;
     throw new Crash(operation + ", " + crashPoint);
   }

@@ -77,7 +77,7 @@ final class Timeline implements SimDisk.Clock {
         return condition.getAsBoolean();
       }
       queue.poll();
-      happen(event);
+      runEvent(event);
       if (violation != null) {
         throw violation;
       }
@@ -85,7 +85,7 @@ final class Timeline implements SimDisk.Clock {
     return true;
   }
 
-  private void happen(SimEvent event) {
+  private void runEvent(SimEvent event) {
     Runnable task = event.task();
     SimLoop loop = event.loop();
     if (task == null || (loop != null && loop.dead())) {

@@ -98,12 +98,12 @@ public final class RunCommand {
         // Ctrl-C also reaches the servers, and their end must not be reported as a failure.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
         cluster.start(StoreServer.NAMES);
-        return converse(new ClusterConsole(cluster, out), in, out);
+        return runConsole(new ClusterConsole(cluster, out), in, out);
       }
     }
   }
 
-  private static boolean converse(ClusterConsole console, BufferedReader in, PrintStream out)
+  private static boolean runConsole(ClusterConsole console, BufferedReader in, PrintStream out)
       throws IOException, InterruptedException {
     if (!console.welcome()) {
       return false;

@@ -253,7 +253,7 @@ public final class KeyValueMachine implements StateMachine {
 
   @Override
   public List<byte[]> apply(List<Command> batch) {
-    return apply(batch, this::carryOut);
+    return apply(batch, this::applyOnce);
   }
 
   /** Applies commands whose requests must pass a gate. */
@@ -346,7 +346,7 @@ public final class KeyValueMachine implements StateMachine {
     return reply;
   }
 
-  private Reply carryOut(Request request, Function<Request, Reply> operation) {
+  private Reply applyOnce(Request request, Function<Request, Reply> operation) {
     String key = request.getIdempotencyKey();
     if (key.isEmpty()) {
       return operation.apply(request);

@@ -291,11 +291,11 @@ final class Clients {
             () -> {
               if (attempt == turn) {
                 perhapsAppended = true;
-                again();
+                retryOrEnd();
               }
             });
       } else {
-        again();
+        retryOrEnd();
       }
     }
 
@@ -311,7 +311,7 @@ final class Clients {
           failure instanceof RaftException.LeadershipLost
               || failure instanceof RaftException.Shutdown;
       if (attempt == turn) {
-        again();
+        retryOrEnd();
       }
     }
 
@@ -340,7 +340,7 @@ final class Clients {
      * Decides after a failed attempt whether to repeat the call. A call that certainly had no
      * effect ends as failed. Any other call is often repeated.
      */
-    private void again() {
+    private void retryOrEnd() {
       if (ended) {
         return;
       }

@@ -118,12 +118,12 @@ public final class SimService implements Clients.Group {
    * @param members returns the current members
    */
   public void checkConvergence(long healed, Supplier<? extends Collection<String>> members) {
-    if (!world.runUntil(healed + LIVENESS_BOUND, () -> allTheSame(members.get()))) {
+    if (!world.runUntil(healed + LIVENESS_BOUND, () -> haveConverged(members.get()))) {
       throw new Violation(
           "Liveness",
           "some servers do not catch up although all faults have ended:" + world.describe());
     }
-    statesAreTheSame(members.get());
+    checkEqualStates(members.get());
   }
 
   /** Calls {@link #checkConvergence}. */
@@ -302,7 +302,7 @@ public final class SimService implements Clients.Group {
     }
   }
 
-  private boolean allTheSame(Collection<String> members) {
+  private boolean haveConverged(Collection<String> members) {
     byte[] first = null;
     for (String id : members) {
       CountingMachine machine = machines.get(id);
@@ -319,7 +319,7 @@ public final class SimService implements Clients.Group {
     return true;
   }
 
-  private void statesAreTheSame(Collection<String> members) {
+  private void checkEqualStates(Collection<String> members) {
     byte[] first = null;
     for (String id : members) {
       CountingMachine machine = machines.get(id);

@@ -39,7 +39,7 @@ final class SnapshotCalls implements Check {
             });
   }
 
-  void ofAllBut(String other, Map<String, SimMember> members) {
+  void snapshotAllExcept(String other, Map<String, SimMember> members) {
     members.forEach(
         (id, member) -> {
           if (!id.equals(other)) {

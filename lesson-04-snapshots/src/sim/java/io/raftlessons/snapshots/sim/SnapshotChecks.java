@@ -108,7 +108,7 @@ final class SnapshotChecks implements Check {
    * @param snapshot the last index of the snapshot; 0 if there is none
    * @param newest false if the server has skipped a newer snapshot that it could not read
    */
-  void starts(String server, SimHost host, long snapshot, boolean newest) {
+  void checkStart(String server, SimHost host, long snapshot, boolean newest) {
     long expected = mustBeThere.getOrDefault(server, 0L);
     if (newest && snapshot < expected) {
       throw new Violation(
@@ -197,7 +197,7 @@ final class SnapshotChecks implements Check {
       } else if (effect instanceof StoreChunk chunk) {
         checkReceivedChunk(server, run, chunk);
       } else if (effect instanceof Restore restore) { // Figure 13, step 8
-        restores(server, run, restore.meta());
+        checkRestore(server, run, restore.meta());
       } else if (effect instanceof ConfigurationChanged now) {
         configured(run, now);
       } else if (effect instanceof RoleChanged) {
@@ -241,7 +241,7 @@ final class SnapshotChecks implements Check {
     run.receiving = chunk.meta();
   }
 
-  private void restores(String server, RunningServer run, SnapshotMeta meta) {
+  private void checkRestore(String server, RunningServer run, SnapshotMeta meta) {
     if (!run.durable.containsKey(meta.getIndex())) {
       throw new Violation(
           "DurableBeforeRestored",

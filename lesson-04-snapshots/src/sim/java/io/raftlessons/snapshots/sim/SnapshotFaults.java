@@ -125,7 +125,7 @@ final class SnapshotFaults implements Check {
     }
     setting.service().burst(away, burst);
     for (long part = 1; part <= 3; part++) {
-      later(pause * part / 3, () -> calls.ofAllBut(away, setting.members()));
+      later(pause * part / 3, () -> calls.snapshotAllExcept(away, setting.members()));
     }
     later(
         pause + 20 * MILLI,

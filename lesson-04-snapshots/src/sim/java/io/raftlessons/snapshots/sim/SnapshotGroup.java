@@ -162,7 +162,7 @@ final class SnapshotGroup implements SimGroup {
     }
     faults.started(id);
     setting.starts(host, stores, watch.startedFrom);
-    checks.starts(id, host, watch.startedFrom, watch.damaged + watch.unreadable == 0);
+    checks.checkStart(id, host, watch.startedFrom, watch.damaged + watch.unreadable == 0);
     return new RaftServer(raft, setting.readLevel());
   }
 
@@ -282,7 +282,7 @@ final class SnapshotGroup implements SimGroup {
     if (!world.runUntil(until, () -> setting.logs().committed() >= index)) {
       throw new Violation("Liveness", "no write succeeds without " + late + ":" + world.describe());
     }
-    calls.ofAllBut(late, setting.members());
+    calls.snapshotAllExcept(late, setting.members());
     List<String> others = new ArrayList<>(setting.committed().members());
     others.remove(late);
     if (!world.runUntil(until, () -> calls.allAnswered(others))) {

@@ -234,12 +234,12 @@ final class InvocationAdmin {
             found ->
                 calls.append(
                     ServiceCommand.newBuilder()
-                        .setInvoke(again(found.orElseThrow(() -> unknown(id))))
+                        .setInvoke(restartCommand(found.orElseThrow(() -> unknown(id))))
                         .build(),
                     ServiceAdmin.TIMEOUT_NANOS));
   }
 
-  private Invoke again(Invocation past) {
+  private Invoke restartCommand(Invocation past) {
     if (!past.hasEnded()) {
       throw new ServiceCallException(409, past.id() + " has not ended; cancel or kill it first");
     }

@@ -178,7 +178,7 @@ public final class ForwardingGroup implements Group {
                 () -> end(request, Outcome.NOT_DONE, "no leader is known"));
     waiting.put(request, new Waiting(operation, deadline, leader, answer, timeout));
     if (isHere) {
-      carryOut(operation)
+      executeAsLeader(operation)
           .whenComplete(
               (result, failure) ->
                   loop.execute(
@@ -196,7 +196,7 @@ public final class ForwardingGroup implements Group {
   }
 
   /** Executes a call as the leader, for this node's clients or for another node. */
-  private CompletableFuture<byte[]> carryOut(Operation operation) {
+  private CompletableFuture<byte[]> executeAsLeader(Operation operation) {
     return operation.isQuery()
         ? member.read(operation.bytes(), operation.lease())
         : member.append(operation.bytes());
@@ -258,7 +258,7 @@ public final class ForwardingGroup implements Group {
         forward.hasQuery()
             ? new Operation(forward.getQuery().toByteArray(), true, forward.getLease())
             : new Operation(forward.getCommand().toByteArray(), false, false);
-    CompletableFuture<byte[]> carriedOut = carryOut(operation);
+    CompletableFuture<byte[]> carriedOut = executeAsLeader(operation);
     EventLoop.Timer timeout = operation.isQuery() ? endInTime(carriedOut) : () -> {};
     carriedOut.whenComplete(
         (result, failure) ->

@@ -98,7 +98,7 @@ final class BodyReader {
     return true;
   }
 
-  private synchronized boolean slotsAreWanted() {
+  private synchronized boolean hasWaitingBodies() {
     return !waiting.isEmpty();
   }
 
@@ -213,8 +213,8 @@ final class BodyReader {
       long before = received.get();
       schedule(
           () -> {
-            if (slotsAreWanted() && received.get() - before < SLOW_BYTES) {
-              timeIsUp();
+            if (hasWaitingBodies() && received.get() - before < SLOW_BYTES) {
+              onTimeout();
             } else if (hasSlot.get()) {
               watchSlot();
             }
@@ -240,7 +240,7 @@ final class BodyReader {
           schedule(
               () -> {
                 if (received.get() - before < SLOW_BYTES) {
-                  timeIsUp();
+                  onTimeout();
                 } else if (!ended.get()) {
                   startTimer();
                 }
@@ -256,7 +256,7 @@ final class BodyReader {
       }
     }
 
-    private void timeIsUp() {
+    private void onTimeout() {
       components.getExecutor().execute(() -> fail(tooSlow()));
     }
 

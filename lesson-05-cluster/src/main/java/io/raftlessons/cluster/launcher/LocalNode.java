@@ -257,7 +257,7 @@ final class LocalNode {
    * @param command {@link NodeMain#STOP} or {@link NodeMain#STOP_WITH_ALL}
    */
   String stop(String command, Duration timeout) {
-    Process current = endsBecause("stopped");
+    Process current = noteExitReason("stopped");
     writeTo(current, command);
     boolean stopped =
         current
@@ -275,11 +275,11 @@ final class LocalNode {
 
   /** Kills the node with SIGKILL, also while another command waits for it to stop. */
   void kill() {
-    endsBecause("killed").destroyForcibly().onExit().join();
+    noteExitReason("killed").destroyForcibly().onExit().join();
   }
 
   /** Notes why the running process is about to end, and returns that process. */
-  private synchronized Process endsBecause(String reason) {
+  private synchronized Process noteExitReason(String reason) {
     Process current = required();
     endReason = reason;
     return current;

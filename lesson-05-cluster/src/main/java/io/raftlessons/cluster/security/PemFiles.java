@@ -84,12 +84,12 @@ final class PemFiles {
       }
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       // The key is damaged or has another algorithm. The cause may quote it.
-      throw unfit(file, certificate);
+      throw keyMismatch(file, certificate);
     }
-    throw unfit(file, certificate);
+    throw keyMismatch(file, certificate);
   }
 
-  private static ConfigException unfit(Path file, X509Certificate certificate) {
+  private static ConfigException keyMismatch(Path file, X509Certificate certificate) {
     return new ConfigException(
         "the key in %s does not belong to the certificate of %s"
             .formatted(file, certificate.getSubjectX500Principal()));

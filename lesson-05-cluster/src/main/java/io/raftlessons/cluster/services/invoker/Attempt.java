@@ -67,7 +67,7 @@ final class Attempt {
   private ServiceCommand.@Nullable Builder failure;
 
   private EventLoop.@Nullable Timer flush;
-  private EventLoop.@Nullable Timer patience;
+  private EventLoop.@Nullable Timer timeout;
   private final EventLoop.Timer hint;
 
   /** Whether this attempt has appended a command that is not applied yet. */
@@ -406,7 +406,7 @@ final class Attempt {
   private void ended(String reason) {
     streamEnded = true;
     if (finished) {
-      cancelPatience();
+      cancelTimeout();
     } else {
       fail(
           reason.isEmpty()
@@ -431,12 +431,12 @@ final class Attempt {
     finished = true;
     hint.cancel();
     cancelFlush();
-    cancelPatience();
+    cancelTimeout();
   }
 
-  private void cancelPatience() {
-    if (patience != null) {
-      patience.cancel();
+  private void cancelTimeout() {
+    if (timeout != null) {
+      timeout.cancel();
     }
   }
 
@@ -461,7 +461,7 @@ final class Attempt {
       if (!streamEnded) {
         // The service should end its half of the stream, too. While the stream is open, it
         // occupies a slot that another attempt may need.
-        patience = loop.schedule(options.silence().toNanos(), stream::abort);
+        timeout = loop.schedule(options.silence().toNanos(), stream::abort);
       }
       over.accept(this);
     }
@@ -535,15 +535,15 @@ final class Attempt {
                 .setCode(code));
   }
 
-  private void askToSuspend(Duration patience) {
+  private void askToSuspend(Duration timeout) {
     askedAt = loop.now();
     endRequest();
-    waitFor(patience, () -> fail("no message for " + patience.toSeconds() + " s"));
+    waitFor(timeout, () -> fail("no message for " + timeout.toSeconds() + " s"));
   }
 
   private void waitFor(Duration time, Runnable then) {
-    cancelPatience();
-    patience =
+    cancelTimeout();
+    timeout =
         loop.schedule(
             Math.max(0, time.toNanos()),
             () -> {

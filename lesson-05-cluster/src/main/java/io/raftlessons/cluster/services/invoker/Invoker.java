@@ -390,7 +390,7 @@ public final class Invoker {
             ++lastAttempt,
             options.of(start.handler()),
             this::append,
-            attempt -> over(attempt, of)));
+            attempt -> onAttemptEnded(attempt, of)));
   }
 
   /** Shows in the description of an invocation that it has been waiting for a slot. */
@@ -445,7 +445,7 @@ public final class Invoker {
         });
   }
 
-  private void over(Attempt attempt, long of) {
+  private void onAttemptEnded(Attempt attempt, long of) {
     if (epoch != of || !running.remove(attempt.id(), attempt)) {
       return;
     }

@@ -161,14 +161,14 @@ final class ExploredLog implements StateSearch.State<ExploredLog.Choice> {
 
   @Override
   public void make(Choice choice) {
-    happen(choice);
+    applyChoice(choice);
     while (!answers.isEmpty()) {
       answers.removeFirst().run();
     }
     check();
   }
 
-  private void happen(Choice choice) {
+  private void applyChoice(Choice choice) {
     Node node = nodes.get(choice.which() % nodes.size());
     switch (choice.act()) {
       case DELIVER -> {

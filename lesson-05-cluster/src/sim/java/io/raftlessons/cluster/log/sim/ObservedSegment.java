@@ -94,19 +94,19 @@ final class ObservedSegment {
 
   /** Returns the first LSN that too few disks have for a commit; 0 if no chain had the segment. */
   long committable() {
-    return Math.max(0, reachedByEnough(copy -> copy.tail));
+    return Math.max(0, reachedByQuorum(copy -> copy.tail));
   }
 
   /**
    * Returns the highest value that as many copies have reached as a commit needs. Only the disks
    * that the chain names count. Returns {@link #NEVER} if no chain has contained the segment.
    */
-  long reachedByEnough(ToLongFunction<Copy> value) {
-    return stored == null ? NEVER : reachedByEnough(stored, value);
+  long reachedByQuorum(ToLongFunction<Copy> value) {
+    return stored == null ? NEVER : reachedByQuorum(stored, value);
   }
 
   /** Like the other method, for the disks that a proposed chain names. */
-  long reachedByEnough(Segment named, ToLongFunction<Copy> value) {
+  long reachedByQuorum(Segment named, ToLongFunction<Copy> value) {
     long[] values = new long[named.disks().size()];
     int count = 0;
     for (long disk : named.disks().values()) {

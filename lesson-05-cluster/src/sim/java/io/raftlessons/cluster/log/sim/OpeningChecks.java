@@ -52,7 +52,7 @@ record OpeningChecks(SimLogCluster cluster, PartitionChecks partition, String no
   private void checkRecords(Segment last, Segment opened) {
     ObservedSegment old = cluster.segment(last.id());
     // An open copy may still get any number of records.
-    long end = old.reachedByEnough(copy -> copy.sealed ? copy.tail : Long.MAX_VALUE);
+    long end = old.reachedByQuorum(copy -> copy.sealed ? copy.tail : Long.MAX_VALUE);
     if (end == Long.MAX_VALUE) {
       throw violation(
           "OldWriterIsStopped", "has sealed too few copies to stop " + last.writer() + " (SO-2)");
@@ -64,7 +64,7 @@ record OpeningChecks(SimLogCluster cluster, PartitionChecks partition, String no
               .formatted(opened.base(), old.committable()));
     }
     ObservedSegment fresh = cluster.segment(opened.id());
-    long copied = fresh.reachedByEnough(opened, copy -> copy.tail);
+    long copied = fresh.reachedByQuorum(opened, copy -> copy.tail);
     if (copied < end) {
       throw violation(
           "CopiedRecordsOnEnoughDisks",

@@ -68,7 +68,7 @@ final class WriterChecks {
     // The answers of the writer's own copy do not cross the network.
     ObservedSegment.Copy own = segment.on(disk);
     own.answeredSentAt = own.receivedSentAt;
-    long confirmed = segment.reachedByEnough(copy -> copy.answeredSentAt);
+    long confirmed = segment.reachedByQuorum(copy -> copy.answeredSentAt);
     if (confirmed != confirmedAt) {
       confirmedAt = confirmed;
       quorumHeardAt = runningTime;
@@ -89,7 +89,7 @@ final class WriterChecks {
    * @param began when the read began, in the world's time
    */
   void answersRead(long began) {
-    if (cluster.segment(led).reachedByEnough(copy -> copy.openAt) < began) {
+    if (cluster.segment(led).reachedByQuorum(copy -> copy.openAt) < began) {
       throw partition.violation(
           "ReadsAreConfirmed",
           node + " answers a read, but too few copies were open after the read began (SQ-7)");

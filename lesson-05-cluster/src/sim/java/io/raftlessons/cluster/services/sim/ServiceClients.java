@@ -77,7 +77,7 @@ final class ServiceClients {
       server = world.ids().get(random.nextInt(world.ids().size()));
       ServiceCalls asked = servers.get(server);
       if (asked == null) {
-        again();
+        scheduleRetry();
         return;
       }
       request
@@ -125,14 +125,14 @@ final class ServiceClients {
       }
       world.reach().count("client got status " + refusal.httpStatus());
       if (refusal.httpStatus() == 503) {
-        again();
+        scheduleRetry();
       } else {
         done = true;
         refused.accept(refusal);
       }
     }
 
-    private void again() {
+    private void scheduleRetry() {
       server = "";
       world.after(random.between(MILLI, 50 * MILLI), this::send);
     }

@@ -220,7 +220,7 @@ public final class ServicesScenario implements Scenario {
       clients.stop();
       finish("calls", () -> registered && clients.allAnswered() && isIdle());
       new FinalState(clients, world).check(this::finish);
-      finish("servers", this::haveAppliedTheSame);
+      finish("servers", this::haveConverged);
       demandEqualSnapshots();
     }
 
@@ -310,7 +310,7 @@ public final class ServicesScenario implements Scenario {
               .allMatch(machine -> machine.invocationCount() == 0 && machine.isDelivered());
     }
 
-    private boolean haveAppliedTheSame() {
+    private boolean haveConverged() {
       return isIdle()
           && servers.values().stream()
                   .map(
