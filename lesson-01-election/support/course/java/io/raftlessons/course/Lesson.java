@@ -54,8 +54,20 @@ public record Lesson(Path directory) {
     return in(root);
   }
 
+  /**
+   * Returns the lessons in a directory. If the directory has a {@code pom.xml}, only its modules
+   * count, because a user may keep a folder such as {@code lesson-01-submissions} beside them.
+   */
   public static List<Lesson> in(Path root) throws IOException {
-    return list(root, "lesson-.*").stream().map(Lesson::new).toList();
+    List<Lesson> lessons = list(root, "lesson-.*").stream().map(Lesson::new).toList();
+    Path pom = root.resolve("pom.xml");
+    if (!Files.isRegularFile(pom)) {
+      return lessons;
+    }
+    String build = TextFile.readString(pom);
+    return lessons.stream()
+        .filter(lesson -> build.contains("<module>" + lesson.name() + "</module>"))
+        .toList();
   }
 
   /**
@@ -95,7 +107,7 @@ public record Lesson(Path directory) {
 
   private static List<Bug> read(Path directory) throws IOException {
     List<Bug> bugs = new ArrayList<>();
-    for (Path file : list(directory, ".*\\.bug")) {
+    for (Path file : list(directory, "[^.].*\\.bug")) {
       bugs.add(BugFile.read(file));
     }
     bugs.sort(Comparator.comparing(Bug::id));
@@ -151,7 +163,11 @@ public record Lesson(Path directory) {
     List<Path> all = new ArrayList<>();
     for (Path root : roots) {
       try (Stream<Path> files = Files.walk(root)) {
-        files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(all::add);
+        // Editors and macOS leave hidden files such as .#Log.java beside the sources.
+        files
+            .filter(file -> String.valueOf(file.getFileName()).matches("[^.].*\\.java"))
+            .sorted()
+            .forEach(all::add);
       }
     }
     return all;

@@ -158,7 +158,10 @@ public abstract class ScriptSuite {
   /** Returns the script files of a lesson, sorted by name. */
   public static List<Path> scripts(String lesson) throws IOException {
     try (Stream<Path> files = Files.list(directory(lesson))) {
-      return files.sorted().toList();
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).matches("[^.].*\\.script"))
+          .sorted()
+          .toList();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.docs;
 
+import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Checks that the commands in pages work. A Maven command must have a goal and name existing
@@ -41,12 +41,12 @@ final class Commands {
     this.root = root;
     sources = new Sources(root);
     lab = new LabCommands(sources);
-    try (Stream<Path> poms = Files.find(root, 2, (path, attributes) -> path.endsWith("pom.xml"))) {
-      for (Path pom : poms.toList()) {
-        Matcher profile = PROFILE.matcher(Files.readString(pom));
-        while (profile.find()) {
-          profiles.add(profile.group(1));
-        }
+    List<Path> modules = new ArrayList<>(List.of(root));
+    Lesson.in(root).forEach(lesson -> modules.add(lesson.directory()));
+    for (Path module : modules) {
+      Matcher profile = PROFILE.matcher(Files.readString(module.resolve("pom.xml")));
+      while (profile.find()) {
+        profiles.add(profile.group(1));
       }
     }
   }

@@ -106,6 +106,7 @@ class ExerciseTextsTest {
     for (Lesson lesson : Lesson.all()) {
       try (Stream<Path> files = Files.list(lesson.directory().resolve("src/hints"))) {
         assertThat(files.map(file -> String.valueOf(file.getFileName())))
+            .filteredOn(name -> name.matches("[0-9]+\\.[0-9]+\\.txt"))
             .containsExactlyInAnyOrderElementsOf(
                 Assignment.of(lesson).stream().map(exercise -> exercise.id() + ".txt").toList());
       }

@@ -1,11 +1,16 @@
 package io.raftlessons.docs;
 
+import io.raftlessons.guards.CommittedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A Markdown file of the repository.
@@ -16,39 +21,40 @@ record Page(Path path, List<String> lines) {
   /** A line of prose with its number, from 1. */
   record Line(int number, String text) {}
 
+  /** Matches the path in a link to a file of the repository. */
+  private static final Pattern LINKED = Pattern.compile("]\\(([\\w./-]+)[#)]");
+
+  /**
+   * Returns the pages of the manual, sorted by path: those that are committed, and those that a
+   * reader reaches through links from the README. A user's own notes are neither.
+   */
   static List<Page> all(Path root) throws IOException {
-    List<Page> pages = new ArrayList<>();
-    for (Path start : starts(root)) {
-      try (Stream<Path> files = Files.walk(start)) {
-        for (Path file : files.filter(Page::isPage).sorted().toList()) {
-          pages.add(new Page(root.relativize(file), Files.readAllLines(file)));
+    Deque<Path> open = new ArrayDeque<>(List.of(Path.of("README.md")));
+    CommittedFiles.in(root).orElse(List.of()).stream()
+        .filter(file -> file.matches("(docs|lesson-[^/]+)/.*\\.md"))
+        .forEach(file -> open.add(Path.of(file)));
+    Map<Path, Page> pages = new TreeMap<>();
+    while (!open.isEmpty()) {
+      Path path = open.remove().normalize();
+      Path file = root.resolve(path);
+      if (Files.isDirectory(file)) {
+        open.add(path.resolve("README.md"));
+      } else if (!pages.containsKey(path) && isPage(path) && Files.exists(file)) {
+        Page page = new Page(path, Files.readAllLines(file));
+        pages.put(path, page);
+        for (Line line : page.prose()) {
+          LINKED
+              .matcher(line.text())
+              .results()
+              .forEach(link -> open.add(path.resolveSibling(link.group(1))));
         }
       }
     }
-    return pages;
-  }
-
-  /** Returns where to look for pages. Build output is left out: it has pages of other projects. */
-  private static List<Path> starts(Path root) throws IOException {
-    List<Path> starts = new ArrayList<>(List.of(root.resolve("README.md"), root.resolve("docs")));
-    try (Stream<Path> lessons = Files.list(root)) {
-      for (Path lesson : lessons.filter(Page::isLesson).sorted().toList()) {
-        try (Stream<Path> inside = Files.list(lesson)) {
-          inside
-              .filter(p -> !p.endsWith("target") && !p.endsWith("raft-data"))
-              .forEach(starts::add);
-        }
-      }
-    }
-    return starts;
-  }
-
-  private static boolean isLesson(Path path) {
-    return path.getFileName().toString().startsWith("lesson-");
+    return List.copyOf(pages.values());
   }
 
   private static boolean isPage(Path path) {
-    return path.toString().endsWith(".md") && !path.toString().contains("/target/");
+    return path.toString().endsWith(".md") && !path.startsWith("..");
   }
 
   /** Returns the lines outside of code blocks and comments. */

@@ -64,7 +64,7 @@ final class ReleasedApi {
     try (Stream<Path> files = Files.list(DIRECTORY)) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.startsWith("api-"))
+          .filter(name -> name.matches("api-[0-9.]+\\.jar"))
           .map(name -> name.substring("api-".length(), name.length() - ".jar".length()))
           .sorted()
           .toList();

@@ -2,27 +2,45 @@ package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RepositoryTest {
   @Test
-  void productLocationsCoverAllLessons() {
+  void productLocationsCoverAllLessons() throws IOException {
     Set<String> directories = new TreeSet<>();
-    for (File file : Repository.root().toFile().listFiles(File::isDirectory)) {
-      if (file.getName().startsWith("lesson-")) {
-        directories.add(file.getName());
-      }
-    }
+    Lesson.all().forEach(lesson -> directories.add(lesson.name()));
     Set<String> found = new TreeSet<>();
     for (Path location : Repository.productLocations()) {
       found.add(Repository.lessonOf(location.toUri().toString()));
     }
     assertThat(found).isEqualTo(directories).hasSizeGreaterThanOrEqualTo(3);
+  }
+
+  @Test
+  void lessonsAreOnlyTheModulesOfTheBuild(@TempDir Path root) throws IOException {
+    Files.writeString(root.resolve("pom.xml"), "<module>lesson-01-election</module>");
+    Path lesson = Files.createDirectory(root.resolve("lesson-01-election"));
+    Files.createDirectory(root.resolve("lesson-01-submissions"));
+    Files.createFile(root.resolve("lesson-01-election.zip"));
+    assertThat(Lesson.in(root)).containsExactly(new Lesson(lesson));
+  }
+
+  @Test
+  void hiddenFilesOfEditorsAreNeitherSourcesNorBugs(@TempDir Path lesson) throws IOException {
+    Path sources = Files.createDirectories(lesson.resolve("src/main/java"));
+    Path source = Files.createFile(sources.resolve("Log.java"));
+    Files.createFile(sources.resolve(".#Log.java"));
+    Files.createFile(Files.createDirectories(lesson.resolve("src/test/bugs")).resolve("._E01.bug"));
+    assertThat(new Lesson(lesson).javaFiles()).containsExactly(source);
+    assertThat(new Lesson(lesson).bugs()).isEmpty();
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.raftlessons.guards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -11,11 +10,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Allows only known names in the root directory. New files belong in a lesson or in docs. */
+/**
+ * Allows only known names in the root of the repository. New files belong in a lesson or in docs. A
+ * user may keep files there that are not committed.
+ */
 class RootListingTest {
   private static final Set<String> REQUIRED =
       Set.of(
@@ -41,8 +42,17 @@ class RootListingTest {
           "LICENSE");
 
   @Test
-  void rootDirectoryHasOnlyKnownNames() throws IOException, InterruptedException {
+  void rootDirectoryHasOnlyKnownNames() throws IOException {
     assertThat(differences(topLevel(Repository.root()))).isEmpty();
+  }
+
+  @Test
+  void copyWithoutGitMayHaveFurtherFilesButMustBeComplete(@TempDir Path copy) throws IOException {
+    for (String name : REQUIRED) {
+      Files.createFile(copy.resolve(name));
+    }
+    Files.move(copy.resolve("LICENSE"), copy.resolve("before-the-upgrade.zip"));
+    assertThat(differences(topLevel(copy))).containsExactly("missing: LICENSE");
   }
 
   @Test
@@ -69,43 +79,14 @@ class RootListingTest {
     return List.copyOf(found);
   }
 
-  /** Returns the names that git does not ignore, or, without git, all names except build output. */
-  private static SortedSet<String> topLevel(Path root) throws IOException, InterruptedException {
-    SortedSet<String> names = new TreeSet<>();
-    if (Files.exists(root.resolve(".git"))) {
-      for (String file : gitFiles(root)) {
-        names.add(file.substring(0, file.indexOf('/') < 0 ? file.length() : file.indexOf('/')));
-      }
-    }
-    if (names.isEmpty()) {
-      try (Stream<Path> files = Files.list(root)) {
-        files.map(file -> file.getFileName().toString()).forEach(names::add);
-      }
-      names.removeAll(Set.of(".git", "target"));
-    }
-    return names;
-  }
-
-  private static List<String> gitFiles(Path root) throws IOException, InterruptedException {
-    Path output = Files.createTempFile("listing", ".txt");
-    try {
-      Process git =
-          new ProcessBuilder("git", "ls-files", "--cached", "--others", "--exclude-standard")
-              .directory(root.toFile())
-              .redirectOutput(output.toFile())
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      boolean ended = git.waitFor(30, TimeUnit.SECONDS);
-      if (!ended) {
-        git.destroyForcibly();
-      }
-      return ended && git.exitValue() == 0
-          ? Files.readAllLines(output, StandardCharsets.UTF_8)
-          : List.of();
-    } catch (IOException e) {
-      return List.of(); // Git is not installed. The caller lists the directory instead.
-    } finally {
-      Files.delete(output);
-    }
+  /**
+   * Returns the committed names. Without git, an unknown name may be the user's own file, so the
+   * result has only the required names that exist.
+   */
+  private static List<String> topLevel(Path root) throws IOException {
+    return CommittedFiles.in(root)
+        .map(files -> files.stream().map(file -> file.split("/", 2)[0]))
+        .orElseGet(() -> REQUIRED.stream().filter(name -> Files.exists(root.resolve(name))))
+        .toList();
   }
 }

@@ -7,13 +7,13 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.SynchronizedTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
+import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
@@ -30,9 +30,11 @@ class SynchronizedTest {
   @Test
   void protocolCodeNeverSynchronizes() throws IOException {
     List<JavaFileObject> sources = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(Repository.root(), 12)) {
-      for (Path file : files.filter(SynchronizedTest::isProtocolSource).toList()) {
-        sources.add(new Source(file.toUri(), Files.readString(file)));
+    for (Lesson lesson : Lesson.all()) {
+      for (Path file : lesson.productFiles()) {
+        if (isProtocolSource(file)) {
+          sources.add(new Source(file.toUri(), Files.readString(file)));
+        }
       }
     }
     assertThat(sources).hasSizeGreaterThan(10);
@@ -55,9 +57,8 @@ class SynchronizedTest {
 
   private static boolean isProtocolSource(Path file) {
     String path = file.toString().replace('\\', '/');
-    return path.endsWith(".java")
-        && PROTOCOL.stream()
-            .anyMatch(name -> path.contains("/src/main/java/io/raftlessons/" + name + "/"));
+    return PROTOCOL.stream()
+        .anyMatch(name -> path.contains("/src/main/java/io/raftlessons/" + name + "/"));
   }
 
   private static List<String> offences(List<JavaFileObject> sources) throws IOException {

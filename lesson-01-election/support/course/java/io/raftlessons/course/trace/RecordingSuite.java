@@ -120,7 +120,7 @@ public abstract class RecordingSuite {
       assertThat(
               there
                   .map(file -> String.valueOf(file.getFileName()))
-                  .filter(name -> !name.endsWith(".png"))) // a picture of a page shows no run
+                  .filter(name -> name.matches("figures\\.txt|[^.].*\\.svg")))
           .containsExactlyInAnyOrderElementsOf(files);
     }
   }

@@ -32,7 +32,9 @@ public final class Scenarios {
       if (Files.isDirectory(scripts)) {
         try (Stream<Path> files = Files.list(scripts)) {
           files
-              .map(file -> String.valueOf(file.getFileName()).replace(".script", ""))
+              .map(file -> String.valueOf(file.getFileName()))
+              .filter(name -> name.matches("[^.].*\\.script"))
+              .map(name -> name.replace(".script", ""))
               .forEach(name -> all.put(name, new Place(lesson.name(), name)));
         }
       }

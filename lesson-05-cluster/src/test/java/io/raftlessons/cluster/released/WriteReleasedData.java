@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -20,18 +21,13 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Creates the files in {@code src/test/resources/released-data}. Runs the {@code cluster} command
- * of a release, sends requests to it, and stores its answers and its data. This program needs only
- * a JDK:
+ * Creates the files of one release in {@code src/test/resources/released-data}. Runs the {@code
+ * cluster} command of that release, sends requests to it, and stores its answers and its data. This
+ * program needs only a JDK; {@code docs/releasing.md} has the commands.
  *
- * <pre>
- * git worktree add ../release 2b3c005
- * java lesson-05-cluster/src/test/java/io/raftlessons/cluster/released/WriteReleasedData.java \
- *   ../release/lesson-05-cluster/cluster ../released-data
- * </pre>
- *
- * <p>The files in {@code released-data/services} were written in the same way, with commit ebec35fe
- * and a third argument: the URI at which {@code service.mjs} from that directory listens.
+ * <p>The arguments are the {@code cluster} command and the target directory. With a third argument,
+ * the URI at which {@code service.mjs} listens, the program calls registered services instead of
+ * the built-in ones.
  *
  * <p>The ports of the cluster must be free. Environment variables can set other ports.
  */
@@ -57,6 +53,7 @@ final class WriteReleasedData {
     } else {
       writer.write();
     }
+    Files.writeString(writer.target.resolve("written.txt"), Instant.now() + "\n");
   }
 
   /** Leaves the same kinds of calls in a snapshot and in the log after it, and kills the nodes. */
@@ -65,6 +62,7 @@ final class WriteReleasedData {
     send(adminPort(), "POST", "/deployments", "", "{\"uri\":\"" + uri + "\"}");
     callsOfServices("snapshot", 3);
     run("snapshot");
+    run("backup", target.resolve("backup.zip").toString());
     callsOfServices("log", 6);
     save("answers.txt");
     for (String node : List.of("1", "2", "3")) {
@@ -89,7 +87,7 @@ final class WriteReleasedData {
     call(2, "/Echo/slowEcho/send", "running-" + name, "2");
     call(3, "/Signup/" + name + "/run/send", "", "0");
     String calls = "";
-    while (calls.split("SUSPENDED").length <= suspended) {
+    while (calls.split("\"suspended\"").length <= suspended) {
       calls = send(adminPort(), "GET", "/invocations", "", "").body();
     }
     call(1, "/Tally/gate-" + name + "/awakeable", "", "0");
