@@ -2,12 +2,10 @@ package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import javassist.CtClass;
 import javassist.CtField;
 import javassist.CtNewMethod;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,19 +13,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that programs that were written against a release still compile and run.
  *
- * <p>To add a release, build a clone of it, and run {@code ./mvnw -q -pl lesson-05-cluster -am test
- * -Dtest=ReleasedApiTest -Dapi.add=/path/to/clone}.
+ * <p>{@code docs/releasing.md} says how to add a release.
  */
 class ReleasedApiTest {
   private final ReleasedApi api = new ReleasedApi("0.4.0");
-
-  @BeforeAll
-  static void addReleaseOnRequest() throws Exception {
-    String clone = System.getProperty("api.add");
-    if (clone != null) {
-      ReleasedApiWriter.write(Path.of(clone));
-    }
-  }
 
   @ParameterizedTest
   @MethodSource("io.raftlessons.guards.ReleasedApi#versions")
@@ -50,6 +39,13 @@ class ReleasedApiTest {
             "membership.sim.SimGroup",
             "runtime.StoreLock$Query",
             "wire.Entry$Builder");
+  }
+
+  @Test
+  void interfacesInsideAnInternalInterfaceAreNotCompared() throws Exception {
+    assertThat(new ReleasedApi("0.5.0").names())
+        .contains("emptypage.RaftServer$Outside")
+        .doesNotContain("runtime.StreamLayer$Outgoing");
   }
 
   @Test

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,18 +28,18 @@ import javassist.bytecode.MethodInfo;
  * Writes the file of a {@link ReleasedApi}. It contains all public classes in the jars of lessons 1
  * to 4, and the messages of lesson 5 that operators' programs use.
  */
-final class ReleasedApiWriter {
+public final class ReleasedApiWriter {
   private static final Pattern LIBRARY = Pattern.compile("lesson-0[1-4]-[a-z]+-([0-9.]+)\\.jar");
   private static final String OPERATOR_MESSAGES = ReleasedApi.ROOT + "cluster.operator.wire.";
 
   private ReleasedApiWriter() {}
 
-  /** Writes the file for the release that was built in the given clone. */
-  static void write(Path clone) throws IOException, NotFoundException {
+  /** Writes the file for the release whose unpacked package is the only argument. */
+  public static void main(String[] arguments) throws IOException, NotFoundException {
+    Path cluster = Path.of(arguments[0]);
     ClassPool pool = new ClassPool(true);
     List<String> names = new ArrayList<>();
     String version = "";
-    Path cluster = clone.resolve("lesson-05-cluster/target");
     try (Stream<Path> jars = Files.list(cluster.resolve("lib"))) {
       for (Path jar : jars.toList()) {
         Matcher library = LIBRARY.matcher(jar.getFileName().toString());
@@ -49,13 +50,18 @@ final class ReleasedApiWriter {
       }
     }
     if (version.isEmpty()) {
-      throw new IOException(clone + " has no jars of lessons 1 to 4: build the clone first");
+      throw new IOException(cluster + " has no jars of lessons 1 to 4: name an unpacked package");
     }
     names.addAll(load(pool, cluster.resolve("lesson-05-cluster.jar"), OPERATOR_MESSAGES));
     Map<String, CtClass> classes = new TreeMap<>();
+    // Outer classes come first. A public member of a class that no program can see is not public.
+    names.sort(Comparator.comparing(name -> name.chars().filter(c -> c == '$').count()));
     for (String name : names) {
-      if (isVisible(pool.get(name).getModifiers())) {
-        addWithSupertypes(pool.get(name), classes);
+      CtClass type = pool.get(name);
+      CtClass outer = type.getDeclaringClass();
+      if (isVisible(type.getModifiers())
+          && (outer == null || classes.containsKey(outer.getName()))) {
+        addWithSupertypes(type, classes);
       }
     }
     try (var jar = new JarOutputStream(Files.newOutputStream(ReleasedApi.file(version)))) {

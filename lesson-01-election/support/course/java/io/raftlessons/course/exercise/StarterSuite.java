@@ -60,11 +60,16 @@ public abstract class StarterSuite {
    */
   @Test
   void startersAreThoseOfTheRelease() throws IOException {
-    Path zip = lesson.directory().resolve("src/test/resources/released/starters-1a5d2aca.zip");
+    Path zip = lesson.directory().resolve("src/test/resources/released/starters.zip");
     Starter.write(lesson, directory, exercise -> false);
     try (FileSystem released = FileSystems.newFileSystem(zip);
         Stream<Path> entries = Files.walk(released.getPath("io"))) {
-      List<Path> starters = entries.filter(Files::isRegularFile).toList();
+      // No reference class generates the empty page. EmptyPageStarterTest compares that starter.
+      List<Path> starters =
+          entries
+              .filter(Files::isRegularFile)
+              .filter(file -> !file.endsWith("MyRaft.java"))
+              .toList();
       assertThat(starters).isNotEmpty();
       for (Path starter : starters) {
         assertThat(directory.resolve(starter.toString())).hasContent(Files.readString(starter));

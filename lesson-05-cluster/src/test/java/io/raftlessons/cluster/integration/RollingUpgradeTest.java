@@ -23,25 +23,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Replaces the program of a running cluster under load, one node at a time: the last released
- * program by this one.
+ * Replaces the program of a running cluster under load, one node at a time: a released program by
+ * this one.
  *
- * <p>The resource {@code released/program.jar.gz} contains the classes of version 0.4, commit
- * 1a5d2aca. It needs the same libraries as this program.
+ * <p>The resources {@code released/program-VERSION.jar.gz} contain the classes of the releases.
+ * They run with the libraries of this program.
  */
 @Tag("slow")
 class RollingUpgradeTest {
   @TempDir Path temporary;
 
-  @Test
+  /**
+   * @param goesBack whether a node returns to the release in the middle of the upgrade. Only the
+   *     newest release does so, because each restart takes seconds
+   */
+  @ParameterizedTest
+  @CsvSource({"0.4.0, false", "0.5.0, true"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete() throws Exception {
-    Program released = released();
+  void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete(
+      String version, boolean goesBack) throws Exception {
+    Program released = released(version);
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
         StandaloneNodes nodes = new StandaloneNodes(temporary)) {
       for (int node = 1; node <= 3; node++) {
@@ -61,12 +68,14 @@ class RollingUpgradeTest {
         replace(nodes, 2, Program.CURRENT);
         lead(nodes, 2);
         check.run();
-        assertThat(nodes.done("snapshot")).startsWith("snapshot ");
-        replace(nodes, 2, released);
-        lead(nodes, 3);
-        check.run();
+        if (goesBack) {
+          assertThat(nodes.done("snapshot")).startsWith("snapshot ");
+          replace(nodes, 2, released);
+          lead(nodes, 3);
+          check.run();
+          replace(nodes, 2, Program.CURRENT);
+        }
 
-        replace(nodes, 2, Program.CURRENT);
         replace(nodes, 3, Program.CURRENT);
         nodes.awaitOutput(1, "all members have version 0.6");
         check.run();
@@ -131,9 +140,10 @@ class RollingUpgradeTest {
     awaitReady(nodes, node);
   }
 
-  private Program released() throws Exception {
+  private Program released(String version) throws Exception {
     Path program = temporary.resolve("program.jar");
-    try (InputStream packed = getClass().getResourceAsStream("/released/program.jar.gz")) {
+    try (InputStream packed =
+        getClass().getResourceAsStream("/released/program-" + version + ".jar.gz")) {
       Files.copy(new GZIPInputStream(requireNonNull(packed)), program);
     }
     String libraries =

@@ -15,17 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Sends the requests of {@code released/routes.txt} to a cluster of one node, and returns the
- * answers in the form in which that file has them. Used by one thread.
+ * Sends the requests of {@code released/routes-VERSION.txt} to a cluster of one node, and returns
+ * the answers in the form in which that file has them. Used by one thread.
  */
 final class RecordedRoutes {
-  static final Path FILE = Path.of("src/test/resources/released/routes.txt");
+  private static final Path DIRECTORY = Path.of("src/test/resources/released");
+
   static final String REQUEST = "> ";
   static final String ANSWER = "< ";
 
@@ -54,8 +56,14 @@ final class RecordedRoutes {
     this.service = service;
   }
 
-  static List<String> lines() throws IOException {
-    return Files.readAllLines(FILE);
+  /** Returns the file of each release. */
+  static List<Path> files() throws IOException {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
+      return files
+          .filter(file -> file.getFileName().toString().matches("routes-[0-9.]+\\.txt"))
+          .sorted()
+          .toList();
+    }
   }
 
   /**

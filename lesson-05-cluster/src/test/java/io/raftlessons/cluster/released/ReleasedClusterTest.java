@@ -15,20 +15,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts the data of a released program as a user does, with one process for each node. */
 @Tag("slow")
 class ReleasedClusterTest {
   @TempDir Path temporary;
 
-  @Test
-  void releasedDataIsUpgradedWhenTheClusterStarts() throws Exception {
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
+  void releasedDataIsUpgradedWhenTheClusterStarts(ReleasedData released) throws Exception {
     Path data = Files.createDirectory(temporary.resolve("raft-data"));
-    ReleasedData.copyDirectory(data);
+    released.copyDirectory(data);
     List<Exchange> reads =
-        ReleasedData.answersAtTheEnd().stream()
+        released.answersAtTheEnd().stream()
             .filter(exchange -> exchange.method().equals("GET"))
             .toList();
     assertThat(reads).hasSizeGreaterThan(5);

@@ -14,24 +14,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The files that {@link WriteReleasedData} wrote: those with registered services with the program
- * of commit ebec35fe, and all others with that of commit 2b3c005.
+ * The files that one run of {@link WriteReleasedData} wrote.
+ *
+ * @param name a directory in {@code released-data}: the version or the commit of the release,
+ *     followed by {@code /services} for the run with registered services
  */
-final class ReleasedData {
-  /**
-   * The time at which the files were written. Servers that open the files use this time as their
-   * clock. With the current time, the sessions and idempotency keys in the files would have
-   * expired.
-   */
-  static final Instant WRITTEN = Instant.parse("2026-12-18T17:00:00Z");
-
-  /** A time at which the scheduled calls of registered services are due, and no key has expired. */
-  static final Instant SERVICES_DUE = Instant.parse("2026-12-25T21:00:00Z");
-
+record ReleasedData(String name) {
+  private static final Path DIRECTORY = Path.of("src/test/resources/released-data");
   private static final byte[] ZEROS = new byte[1 << 16];
 
   /** A request and the answer to it. The idempotency key is empty if there was none. */
@@ -42,26 +36,58 @@ final class ReleasedData {
     }
   }
 
-  private ReleasedData() {}
+  /** Returns the data with calls of the built-in services, of each release that has some. */
+  static List<ReleasedData> builtIn() throws IOException {
+    return having("", "data.zip");
+  }
+
+  /** Returns the data with calls of registered services, of each release that has some. */
+  static List<ReleasedData> services() throws IOException {
+    return having("/services", "data.zip");
+  }
+
+  /** Returns those of {@link #services} that have a backup. */
+  static List<ReleasedData> backupsOfServices() throws IOException {
+    return having("/services", "backup.zip");
+  }
+
+  private static List<ReleasedData> having(String suffix, String file) throws IOException {
+    try (Stream<Path> releases = Files.list(DIRECTORY)) {
+      return releases
+          .sorted()
+          .map(release -> new ReleasedData(release.getFileName() + suffix))
+          .filter(data -> Files.isRegularFile(data.file(file)))
+          .toList();
+    }
+  }
+
+  /**
+   * Returns the time at which the files were written. Servers that open the files use this time as
+   * their clock. With the current time, the sessions and idempotency keys in the files would have
+   * expired.
+   */
+  Instant written() throws IOException {
+    return Instant.parse(Files.readString(file("written.txt")).strip());
+  }
 
   /** Returns the requests and answers up to the last snapshot, and the state at that time. */
-  static List<Exchange> answersAtTheSnapshot() throws IOException {
+  List<Exchange> answersAtTheSnapshot() throws IOException {
     return answers("answers-at-the-snapshot.txt");
   }
 
   /** Returns the requests and answers after the last snapshot, and the final state. */
-  static List<Exchange> answersAtTheEnd() throws IOException {
+  List<Exchange> answersAtTheEnd() throws IOException {
     return answers("answers-at-the-end.txt");
   }
 
   /** Returns the requests to registered services and their answers. */
-  static List<Exchange> answersOfServices() throws IOException {
-    return answers("services/answers.txt");
+  List<Exchange> answersOfServices() throws IOException {
+    return answers("answers.txt");
   }
 
-  private static List<Exchange> answers(String name) throws IOException {
+  private List<Exchange> answers(String name) throws IOException {
     List<Exchange> exchanges = new ArrayList<>();
-    for (String block : new String(bytes(name), StandardCharsets.UTF_8).split("\n\n")) {
+    for (String block : Files.readString(file(name)).split("\n\n")) {
       String[] lines = block.split("\n");
       String[] request = lines[0].split(" ");
       exchanges.add(
@@ -82,28 +108,22 @@ final class ReleasedData {
     return line.substring(label.length());
   }
 
-  /** Copies the backup into a directory and returns the file. */
-  static Path copyBackup(Path directory) throws IOException {
-    return Files.write(directory.resolve("backup.zip"), bytes("backup.zip"));
+  Path backup() {
+    return file("backup.zip");
   }
 
   /** Copies the data directory of the cluster, with its S3 store, into an empty directory. */
-  static void copyDirectory(Path target) throws IOException {
-    copy("data.zip", "", target);
-  }
-
-  /** Copies the data directory of the cluster with registered services into an empty directory. */
-  static void copyServices(Path target) throws IOException {
-    copy("services/data.zip", "", target);
+  void copyDirectory(Path target) throws IOException {
+    copy("", target);
   }
 
   /** Copies the S3 store of the cluster, and nothing else, into an empty data directory. */
-  static void copyBucket(Path target) throws IOException {
-    copy("data.zip", "s3/", target);
+  void copyBucket(Path target) throws IOException {
+    copy("s3/", target);
   }
 
-  private static void copy(String archive, String prefix, Path target) throws IOException {
-    try (ZipInputStream zip = new ZipInputStream(open(archive))) {
+  private void copy(String prefix, Path target) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file("data.zip")))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (entry.getName().equals("attributes.txt")) {
           setAttributes(target, new String(zip.readAllBytes(), StandardCharsets.UTF_8));
@@ -144,17 +164,7 @@ final class ReleasedData {
     }
   }
 
-  private static byte[] bytes(String name) throws IOException {
-    try (InputStream in = open(name)) {
-      return in.readAllBytes();
-    }
-  }
-
-  private static InputStream open(String name) throws IOException {
-    InputStream in = ReleasedData.class.getResourceAsStream("/released-data/" + name);
-    if (in == null) {
-      throw new IOException("there is no resource released-data/" + name);
-    }
-    return in;
+  private Path file(String file) {
+    return DIRECTORY.resolve(name).resolve(file);
   }
 }

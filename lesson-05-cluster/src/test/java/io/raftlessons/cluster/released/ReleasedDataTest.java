@@ -2,86 +2,62 @@ package io.raftlessons.cluster.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.backup.BackupFile;
-import io.raftlessons.cluster.config.ClusterConfig;
-import io.raftlessons.cluster.config.ClusterIdentity;
-import io.raftlessons.cluster.config.ConfigLoader;
-import io.raftlessons.cluster.launcher.Commands;
-import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.released.ReleasedData.Exchange;
-import io.raftlessons.cluster.s3.EmbeddedS3;
-import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.wire.Entry;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that the current program can open the data of a released program, unchanged or by a
  * migration. If this test fails, fix the program and do not change the recorded answers.
  */
+@Tag("slow")
 class ReleasedDataTest {
+  /** The data of the release that ran the built-in services in the Raft group. */
+  private static final ReleasedData IN_THE_RAFT_GROUP = new ReleasedData("2b3c005");
+
   @TempDir Path temporary;
 
-  private Path released;
-  private Path restored;
-  private ClusterConfig config;
-  private ClusterIdentity identity;
-
-  @BeforeEach
-  void prepare() throws Exception {
-    released = Files.createDirectory(temporary.resolve("released"));
-    restored = Files.createDirectory(temporary.resolve("restored"));
-    Commands commands = new Commands(released);
-    commands.environment.remove("RAFT_WORKER__SNAPSHOTS__DESTINATION");
-    config = ConfigLoader.load(Map.of(), commands.environment);
-    identity = ClusterIdentity.create("restored").afterBootstrap();
-    Files.writeString(restored.resolve(ClusterIdentity.FILE), identity.json());
-  }
-
-  @Test
-  void releasedDataDirectoryGivesTheRecordedAnswers() throws Exception {
-    ReleasedData.copyDirectory(released);
-    try (ReopenedCluster cluster = new ReopenedCluster(released)) {
-      assertSessionsRemember(cluster);
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
+  void releasedDataDirectoryGivesTheRecordedAnswers(ReleasedData data) throws Exception {
+    data.copyDirectory(temporary);
+    try (ReopenedCluster cluster = new ReopenedCluster(temporary, data.written())) {
+      if (data.equals(IN_THE_RAFT_GROUP)) {
+        assertSessionsRemember(cluster);
+      }
       assertSameAnswers(
           cluster,
-          ReleasedData.answersAtTheSnapshot().stream()
+          data.answersAtTheSnapshot().stream()
               .filter(exchange -> !exchange.idempotencyKey().isEmpty())
               .toList());
-      assertSameAnswers(cluster, ReleasedData.answersAtTheEnd());
+      assertSameAnswers(cluster, data.answersAtTheEnd());
     }
   }
 
-  @Test
-  void releasedBackupRestoresToTheRecordedAnswers() throws Exception {
-    try (BackupFile backup = BackupFile.open(ReleasedData.copyBackup(temporary))) {
-      new Restoration(config, identity).makeNodes(restored, backup);
-    }
-    assertRestored();
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
+  void releasedBackupRestoresToTheRecordedAnswers(ReleasedData data) throws Exception {
+    assertRestored(data, new RestoredCluster(data, temporary).fromBackup());
   }
 
-  @Test
-  void releasedBucketRestoresToTheRecordedAnswers() throws Exception {
-    ReleasedData.copyBucket(released);
-    try (EmbeddedS3 store = EmbeddedS3.start(config);
-        S3SnapshotStore snapshots = S3SnapshotStore.ofLostCluster(config)) {
-      assertThat(store.endpoint()).isEqualTo(config.s3Endpoint());
-      new Restoration(config, identity).makeNodes(restored, snapshots);
-    }
-    assertRestored();
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
+  void releasedBucketRestoresToTheRecordedAnswers(ReleasedData data) throws Exception {
+    assertRestored(data, new RestoredCluster(data, temporary).fromBucket());
   }
 
-  private void assertRestored() throws Exception {
-    try (ReopenedCluster cluster = new ReopenedCluster(restored)) {
-      assertSameAnswers(cluster, ReleasedData.answersAtTheSnapshot());
+  private static void assertRestored(ReleasedData data, Path restored) throws Exception {
+    try (ReopenedCluster cluster = new ReopenedCluster(restored, data.written())) {
+      assertSameAnswers(cluster, data.answersAtTheSnapshot());
     }
   }
 
@@ -103,7 +79,7 @@ class ReleasedDataTest {
    */
   private static void assertSessionsRemember(ReopenedCluster cluster) throws Exception {
     Map<String, String> recorded = new TreeMap<>();
-    for (Exchange exchange : ReleasedData.answersAtTheEnd()) {
+    for (Exchange exchange : IN_THE_RAFT_GROUP.answersAtTheEnd()) {
       if (exchange.path().matches("/Counter/last-./add")) {
         recorded.put(exchange.path(), exchange.answer());
       }

@@ -7,34 +7,38 @@ import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.node.SingleNode;
 import io.raftlessons.cluster.services.invoker.CannedService;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Compares the answers of the admin port and of the ingress with those of version 0.4, commit
- * 1a5d2aca. An answer may have further fields and headers; nothing else may change.
+ * Compares the answers of the admin port and of the ingress with those of each release. An answer
+ * may have further fields and headers; nothing else may change.
  */
 class ReleasedRoutesTest {
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  @Test
-  void routesAnswerAsInTheRelease(@TempDir Path data) throws Exception {
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.RecordedRoutes#files")
+  void routesAnswerAsInTheRelease(Path release, @TempDir Path data) throws Exception {
     Commands settings = new Commands(data);
     try (CannedService service = new CannedService();
         SingleNode node = new SingleNode(data, settings.environment)) {
       RecordedRoutes routes =
           new RecordedRoutes(
               settings.port(1, Listener.ADMIN), settings.port(1, Listener.INGRESS), service.uri());
-      List<String> lines = RecordedRoutes.lines();
+      List<String> lines = Files.readAllLines(release);
       assertThat(lines)
           .filteredOn(line -> line.startsWith(RecordedRoutes.REQUEST))
           .hasSizeGreaterThan(80);

@@ -19,8 +19,8 @@ import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 
 /**
- * Plays one attempt of a handler in {@code released-data/services/service.mjs}. The handlers that
- * hang there end here.
+ * Plays one attempt of a handler in {@code released-data/service.mjs}. The handlers that hang there
+ * end here.
  */
 final class ReleasedService implements ServiceClient.Stream {
   private final String handler;

@@ -11,73 +11,100 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceCommand.KindCase;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens the data of a program that ran registered services in the Raft group. {@link
- * WriteReleasedData} has left each kind of call twice: in a snapshot, and in the log after it.
+ * Opens the data of released programs that ran registered services. {@link WriteReleasedData} has
+ * left each kind of call twice: in a snapshot, and in the log after it.
  */
+@Tag("slow")
 class ReleasedServicesTest {
-  @TempDir Path directory;
+  /** The data of the release that ran registered services in the Raft group. */
+  private static final ReleasedData IN_THE_RAFT_GROUP = new ReleasedData("ebec35fe/services");
 
-  /**
-   * Nodes 2 and 3 took one more snapshot when node 1 was killed. Without that of node 3, the nodes
-   * start from snapshots before, after and between the two series of calls.
-   */
-  @BeforeEach
-  void copyData() throws IOException {
-    ReleasedData.copyServices(directory);
-    MoreFiles.deleteRecursively(
-        directory.resolve("node-3/snapshots/3-64-1798225660909"),
-        RecursiveDeleteOption.ALLOW_INSECURE);
+  /** The time after which the scheduled calls are due, and no key has expired. */
+  private static final Duration DUE = Duration.ofHours(2);
+
+  @TempDir Path temporary;
+
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#services")
+  void callsInAReleasedDataDirectoryContinue(ReleasedData data) throws Exception {
+    copy(data);
+    assertCallsContinue(data, temporary, List.of("snapshot", "log"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#backupsOfServices")
+  void callsInAReleasedBackupContinue(ReleasedData data) throws Exception {
+    assertCallsContinue(
+        data, new RestoredCluster(data, temporary).fromBackup(), List.of("snapshot"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#backupsOfServices")
+  void callsInAReleasedBucketContinue(ReleasedData data) throws Exception {
+    assertCallsContinue(
+        data, new RestoredCluster(data, temporary).fromBucket(), List.of("snapshot"));
   }
 
   @Test
-  void callsOfTheRaftGroupGoOnInThePartitions() throws Exception {
-    assertCallsGoOn();
-  }
-
-  @Test
-  @Tag("slow")
-  void callsGoOnIfTheUpgradeIsInterruptedAfterEachStep() throws Exception {
+  void callsContinueIfTheirMoveToThePartitionsIsInterruptedAfterEachStep() throws Exception {
+    copy(IN_THE_RAFT_GROUP);
     for (KindCase step : List.of(KindCase.DIVIDE, KindCase.RECEIVE, KindCase.TOLD)) {
-      try (ReopenedCluster cluster = open(command -> command.getKindCase() == step)) {
+      try (ReopenedCluster cluster =
+          open(IN_THE_RAFT_GROUP, temporary, command -> command.getKindCase() == step)) {
         cluster.awaitInterruption();
       }
     }
-    assertCallsGoOn();
+    assertCallsContinue(IN_THE_RAFT_GROUP, temporary, List.of("snapshot", "log"));
   }
 
-  private ReopenedCluster open(Predicate<ServiceCommand> isLast) throws IOException {
-    return new ReopenedCluster(directory, ReleasedData.SERVICES_DUE, ReleasedService::open, isLast);
+  private void copy(ReleasedData data) throws IOException {
+    data.copyDirectory(temporary);
+    if (data.equals(IN_THE_RAFT_GROUP)) {
+      // Nodes 2 and 3 took one more snapshot when node 1 was killed. Without that of node 3, the
+      // nodes start from snapshots before, after and between the two series of calls.
+      MoreFiles.deleteRecursively(
+          temporary.resolve("node-3/snapshots/3-64-1798225660909"),
+          RecursiveDeleteOption.ALLOW_INSECURE);
+    }
   }
 
-  private void assertCallsGoOn() throws Exception {
-    try (ReopenedCluster cluster = open(command -> false)) {
+  private static ReopenedCluster open(
+      ReleasedData data, Path directory, Predicate<ServiceCommand> isLast) throws IOException {
+    return new ReopenedCluster(directory, data.written().plus(DUE), ReleasedService::open, isLast);
+  }
+
+  private static void assertCallsContinue(ReleasedData data, Path directory, List<String> series)
+      throws Exception {
+    try (ReopenedCluster cluster = open(data, directory, command -> false)) {
       // The nodes answer with status 503 until they have a leader.
-      List<Exchange> ended = expected("snapshot").subList(0, 1);
+      List<Exchange> ended = expected(data, "snapshot").subList(0, 1);
       await().untilAsserted(() -> assertThat(cluster.repeat(ended)).isEqualTo(ended));
-      for (String name : List.of("snapshot", "log")) {
-        List<Exchange> expected = expected(name);
+      for (String name : series) {
+        List<Exchange> expected = expected(data, name);
         assertThat(cluster.repeat(expected)).containsExactlyElementsOf(expected);
       }
     }
   }
 
   /** A request with a known idempotency key has the input 0, so a second invocation would show. */
-  private static List<Exchange> expected(String name) throws IOException {
+  private static List<Exchange> expected(ReleasedData data, String name) throws IOException {
     Placement placement = new Placement(0, 4, new TreeSet<>());
     assertThat(placement.of("Tally", "sender-" + name, "", ""))
         .isNotEqualTo(placement.of("Tally", "receiver-" + name, "", ""));
     String own = "/Tally/own-" + name;
     String gate = "/Tally/gate-" + name;
-    String awakeable = "/restate/awakeables/" + recorded(gate + "/awakeable", "");
+    String awakeable = "/restate/awakeables/" + recorded(data, gate + "/awakeable", "");
     String workflow = "/Signup/" + name;
     return List.of(
         post(own + "/add", "ended", "0", "200 40"),
@@ -91,15 +118,16 @@ class ReleasedServicesTest {
         post(gate + "/wait", "waiting", "0", "200 8"),
         post("/Echo/echo", "ended-" + name, "0", "200 1"),
         post("/Echo/slowEcho", "running-" + name, "0", "200 2"),
-        attach("invocation/" + recorded("/Echo/slowEcho/send", "running-" + name), "200 2"),
+        attach("invocation/" + recorded(data, "/Echo/slowEcho/send", "running-" + name), "200 2"),
         post(workflow + "/approve", "", "9", "200 9"),
         attach("workflow" + workflow, "200 9"),
-        attach("invocation/" + recorded(workflow + "/run/send", ""), "200 9"));
+        attach("invocation/" + recorded(data, workflow + "/run/send", ""), "200 9"));
   }
 
   /** Returns the id of an invocation or of an awakeable from a recorded answer. */
-  private static String recorded(String path, String idempotencyKey) throws IOException {
-    return ReleasedData.answersOfServices().stream()
+  private static String recorded(ReleasedData data, String path, String idempotencyKey)
+      throws IOException {
+    return data.answersOfServices().stream()
         .filter(sent -> sent.path().equals(path) && sent.idempotencyKey().equals(idempotencyKey))
         .map(sent -> sent.answer().replaceAll(".*\"((inv|sign)_[^\"]+).*", "$1"))
         .findFirst()

@@ -64,6 +64,8 @@ import java.util.random.RandomGenerator;
  */
 final class ReopenedCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** The number of partitions for data that has none yet. */
   private static final int PARTITIONS = 4;
 
   private record FixedClockHost(Host host, Instant now) implements Host {
@@ -111,10 +113,10 @@ final class ReopenedCluster implements AutoCloseable {
   private final Predicate<ServiceCommand> isLast;
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
 
-  ReopenedCluster(Path directory) throws IOException {
+  ReopenedCluster(Path directory, Instant now) throws IOException {
     this(
         directory,
-        ReleasedData.WRITTEN,
+        now,
         (deployment, path, id, listener) -> {
           throw new IllegalStateException("no service is registered");
         },
@@ -131,13 +133,15 @@ final class ReopenedCluster implements AutoCloseable {
     this.now = now;
     this.service = service;
     this.isLast = isLast;
-    long fingerprint = ClusterIdentity.read(directory).fingerprint();
+    ClusterIdentity identity = ClusterIdentity.read(directory);
     for (int number = 1; Files.exists(directory.resolve("node-" + number)); number++) {
-      openNode(directory, fingerprint, "node-" + number);
+      openNode(directory, identity, "node-" + number);
     }
   }
 
-  private void openNode(Path directory, long fingerprint, String name) throws IOException {
+  private void openNode(Path directory, ClusterIdentity identity, String name) throws IOException {
+    long fingerprint = identity.fingerprint();
+    int partitions = identity.partitions() > 0 ? identity.partitions() : PARTITIONS;
     RealDisk disk = new RealDisk(directory.resolve(name));
     open.add(DataDirectory.open(disk, "", fingerprint, name));
     InmemTransport transport = new InmemTransport(name);
@@ -165,7 +169,7 @@ final class ReopenedCluster implements AutoCloseable {
                     RaftConfig.builder(name).cluster(fingerprint).build(),
                     SnapshotConfig.defaults()),
                 Configuration.getDefaultInstance(),
-                SimulatedPartitions.options(PARTITIONS, TestedLog.PARTS),
+                SimulatedPartitions.options(partitions, TestedLog.PARTS),
                 ReferenceSuspensionRules::new,
                 Router.MAX_CALLS,
                 AttemptOptions.DEFAULTS,

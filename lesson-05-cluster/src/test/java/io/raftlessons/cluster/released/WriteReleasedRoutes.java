@@ -2,6 +2,7 @@ package io.raftlessons.cluster.released;
 
 import io.raftlessons.cluster.services.invoker.CannedService;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,9 +10,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Records the answers in {@code released/routes.txt}. Start a new cluster of the released program
- * with {@code RAFT_AUTO_PROVISION=true cluster node --node-name node-1} and without S3. Then run
- * this class in the directory of the lesson, with the node's admin port and its ingress port.
+ * Sends the requests in a file {@code released/routes-VERSION.txt} to a new cluster of the released
+ * program, and records the answers in that file. The arguments are the file, the node's admin port
+ * and its ingress port; {@code docs/releasing.md} has the commands.
  */
 public final class WriteReleasedRoutes {
   /** Time for the node to finish the work of the previous request. */
@@ -28,12 +29,14 @@ public final class WriteReleasedRoutes {
 
   private WriteReleasedRoutes() {}
 
-  public static void main(String[] ports) throws Exception {
+  public static void main(String[] arguments) throws Exception {
+    Path file = Path.of(arguments[0]);
     List<String> lines = new ArrayList<>();
     try (CannedService service = new CannedService()) {
       RecordedRoutes routes =
-          new RecordedRoutes(Integer.parseInt(ports[0]), Integer.parseInt(ports[1]), service.uri());
-      for (String line : RecordedRoutes.lines()) {
+          new RecordedRoutes(
+              Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]), service.uri());
+      for (String line : Files.readAllLines(file)) {
         if (!line.startsWith(RecordedRoutes.ANSWER)) {
           lines.add(line);
         }
@@ -43,7 +46,7 @@ public final class WriteReleasedRoutes {
         }
       }
     }
-    Files.write(RecordedRoutes.FILE, lines);
+    Files.write(file, lines);
   }
 
   private static ObjectNode withoutVariableValues(String request, ObjectNode answer) {

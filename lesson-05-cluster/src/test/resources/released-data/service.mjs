@@ -1,4 +1,4 @@
-// The service with which WriteReleasedData has written these files. ReleasedService plays its part in the test.
+// The service that WriteReleasedData calls. ReleasedService plays its part in the test.
 // npm i @restatedev/restate-sdk; node service.mjs PORT (Node 22)
 import * as restate from "@restatedev/restate-sdk";
 
