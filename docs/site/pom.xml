@@ -34,6 +34,7 @@
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
     <!-- Java in the browser -->
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-classlib</artifactId><version>${teavm.version}</version></dependency>
@@ -62,7 +63,8 @@
           <skip>${site.skip}</skip>
           <executable>${java.home}/bin/java</executable><workingDirectory>${site.directory}</workingDirectory>
           <arguments>
-            <argument>-Xmx4g</argument><argument>-XX:+UseSerialGC</argument><argument>-Dfile.encoding=UTF-8</argument>
+            <!-- TeaVM keeps about 1 GB alive. A large young generation spares the collector from copying it often. -->
+            <argument>-Xms3g</argument><argument>-Xmx4g</argument><argument>-Xmn1500m</argument><argument>-XX:+UseSerialGC</argument><argument>-Dfile.encoding=UTF-8</argument>
             <argument>-Dsite.programs=${site.programs}</argument><argument>-Djs.readable=${js.readable}</argument>
             <argument>-classpath</argument><classpath/>
             <argument>io.raftlessons.site.Main</argument><argument>${site.command}</argument>
