@@ -1,7 +1,7 @@
 package io.raftlessons.site;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.page.PlayPageBuild;
+import io.raftlessons.site.play.PlayPageBuild;
 import java.io.IOException;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.raftlessons.site;
 
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.raftlessons.page.JavaScriptBuild;
+import io.raftlessons.site.javascript.JavaScriptBuild;
 import io.raftlessons.site.worker.Page;
 import org.junit.jupiter.api.Test;
 

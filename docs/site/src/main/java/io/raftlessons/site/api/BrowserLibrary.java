@@ -1,8 +1,7 @@
 package io.raftlessons.site.api;
 
-import io.raftlessons.page.JavaScriptBuild;
 import io.raftlessons.site.api.StudentApi.Member;
-import java.util.List;
+import io.raftlessons.site.javascript.JavaScriptBuild;
 import org.teavm.model.ClassHierarchy;
 import org.teavm.model.ClassReader;
 import org.teavm.model.ElementModifier;
@@ -13,13 +12,11 @@ import org.teavm.parsing.resource.ResourceProvider;
 
 /** The JDK as the browser has it: TeaVM's library with our substitutes. */
 final class BrowserLibrary implements AutoCloseable {
-  private static final String SUBSTITUTES = "io.raftlessons.site.substitutes";
-
   private final ResourceProvider files;
   private final ClassHierarchy classes;
 
   BrowserLibrary() {
-    JavaScriptBuild build = new JavaScriptBuild(StudentApi.class).substitutes(SUBSTITUTES);
+    JavaScriptBuild build = new JavaScriptBuild(StudentApi.class);
     files = build.files();
     classes = new ClassHierarchy(build.classes(files, new ReferenceCache()));
   }
@@ -35,11 +32,9 @@ final class BrowserLibrary implements AutoCloseable {
           && (type.getField(member.name()) != null || owner.equals("java.lang.System"));
     }
     MethodDescriptor method = MethodDescriptor.parse(member.name() + member.descriptor());
-    for (String prefix : List.of(SUBSTITUTES, JavaScriptBuild.class.getPackageName())) {
-      var added = classes.getClassSource().get(prefix + "." + owner + "Methods");
-      if (added != null && !member.name().equals("<init>") && added.getMethod(method) != null) {
-        return true;
-      }
+    var added = classes.getClassSource().get(JavaScriptBuild.SUBSTITUTES + "." + owner + "Methods");
+    if (added != null && !member.name().equals("<init>") && added.getMethod(method) != null) {
+      return true;
     }
     MemberReader found = classes.resolve(owner, method);
     if (found == null) {

@@ -1,7 +1,7 @@
 package io.raftlessons.site.compiler;
 
-import io.raftlessons.page.JavaScriptBuild;
 import io.raftlessons.site.SiteFiles;
+import io.raftlessons.site.javascript.JavaScriptBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -32,7 +32,6 @@ public final class CompilerBuild {
     // ecj catches ClassCastException and ArrayIndexOutOfBoundsException, so the script is strict.
     String script =
         new JavaScriptBuild(CompilerProgram.class)
-            .substitutes(CompilerBuild.class.getPackageName() + ".substitutes")
             .policy(CompilerPolicy.class)
             .omitting(OMITTED)
             .strict()

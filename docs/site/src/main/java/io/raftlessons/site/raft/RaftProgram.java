@@ -1,9 +1,9 @@
 package io.raftlessons.site.raft;
 
-import io.raftlessons.page.JavaScriptBuild;
 import io.raftlessons.site.SiteFiles;
 import io.raftlessons.site.api.StudentApi;
 import io.raftlessons.site.bridge.Bridge;
+import io.raftlessons.site.javascript.JavaScriptBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +21,7 @@ public final class RaftProgram {
     Bridge.write(api, scratch);
     Files.writeString(
         SiteFiles.script(NAME),
-        new JavaScriptBuild(BrowserRaft.class)
-            .generated(scratch)
-            .substitutes("io.raftlessons.site.substitutes")
-            .quickAnalysis()
-            .script());
+        new JavaScriptBuild(BrowserRaft.class).generated(scratch).quickAnalysis().script());
     Files.write(SiteFiles.signatures(NAME), api.signatures());
   }
 }

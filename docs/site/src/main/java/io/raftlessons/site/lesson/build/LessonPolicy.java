@@ -1,6 +1,6 @@
 package io.raftlessons.site.lesson.build;
 
-import io.raftlessons.page.PagePolicy;
+import io.raftlessons.site.javascript.PagePolicy;
 import io.raftlessons.site.lesson.BrowserTests;
 import io.raftlessons.site.lesson.CourseFiles;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
 import io.raftlessons.course.play.PlayCommand;
-import io.raftlessons.page.JavaScriptBuild;
 import io.raftlessons.script.ScriptSuite;
 import io.raftlessons.site.SiteFiles;
 import io.raftlessons.site.api.StudentApi;
 import io.raftlessons.site.bridge.Bridge;
+import io.raftlessons.site.javascript.JavaScriptBuild;
 import io.raftlessons.site.lesson.BrowserLesson;
 import io.raftlessons.site.lesson.BrowserTests;
 import io.raftlessons.site.lesson.CourseFiles;
@@ -85,7 +85,6 @@ public final class LessonProgram {
     String script =
         new JavaScriptBuild(BrowserLesson.class)
             .generated(generated)
-            .substitutes("io.raftlessons.site.substitutes")
             .substitutes("io.raftlessons.site.lesson.substitutes")
             .policy(LessonPolicy.class)
             .omitting(OMITTED)

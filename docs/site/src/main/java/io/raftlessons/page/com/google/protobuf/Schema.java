@@ -1,6 +1,0 @@
-package io.raftlessons.page.com.google.protobuf;
-
-/** The type that {@link Protobuf} returns. */
-interface Schema<T> {
-  void makeImmutable(T message);
-}

@@ -1,9 +1,0 @@
-package io.raftlessons.page.java.util.concurrent;
-
-/** Carries the failure of a {@link CompletableFuture}. */
-@SuppressWarnings("serial")
-public final class CompletionException extends RuntimeException {
-  public CompletionException(Throwable cause) {
-    super(cause);
-  }
-}

@@ -1,7 +1,0 @@
-package io.raftlessons.page.java.util.concurrent;
-
-import java.util.ArrayDeque;
-
-/** A queue for one thread. */
-@SuppressWarnings("serial")
-public final class ConcurrentLinkedQueue<T> extends ArrayDeque<T> {}

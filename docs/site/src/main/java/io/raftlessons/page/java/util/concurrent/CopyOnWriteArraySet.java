@@ -1,7 +1,0 @@
-package io.raftlessons.page.java.util.concurrent;
-
-import java.util.LinkedHashSet;
-
-/** A set for one thread. */
-@SuppressWarnings("serial")
-public final class CopyOnWriteArraySet<T> extends LinkedHashSet<T> {}

@@ -1,4 +1,0 @@
-package io.raftlessons.page.tools.jackson.databind.json;
-
-/** The type of a constant in {@link io.raftlessons.cluster.log.Chain}. */
-public final class JsonMapper {}

@@ -1,8 +1,0 @@
-package io.raftlessons.site.lesson.substitutes.java.lang;
-
-/** Methods of {@link ClassLoader} that TeaVM lacks. */
-class ClassLoaderMethods {
-  public String getName() {
-    return "app";
-  }
-}

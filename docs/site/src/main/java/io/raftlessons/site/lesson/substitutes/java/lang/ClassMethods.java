@@ -1,8 +1,0 @@
-package io.raftlessons.site.lesson.substitutes.java.lang;
-
-/** Methods of {@link Class} that TeaVM lacks. */
-class ClassMethods {
-  public boolean isAnonymousClass() {
-    return ((Class<?>) (Object) this).getSimpleName().isEmpty();
-  }
-}

@@ -1,0 +1,6 @@
+package io.raftlessons.substitutes.com.google.protobuf;
+
+/** The type that {@link Protobuf} returns. */
+interface Schema<T> {
+  void makeImmutable(T message);
+}
