@@ -42,9 +42,8 @@ public abstract class AbstractReads implements Reads {
    *
    * <p>A read must never miss a write that any leader has acknowledged before the read arrived.
    *
-   * <p>You can use {@code replication.startReadRound}, which sends the heartbeats and returns the
-   * number of the round, {@code queue.started}, {@code replication.commitIndex()} and {@code
-   * replication.committedInOwnTerm}.
+   * <p>You can use {@link #replication}, which sends the heartbeats and knows what is committed,
+   * and {@link #queue}, which holds the waiting reads.
    */
   protected abstract void startRound(Step step);
 
@@ -54,8 +53,8 @@ public abstract class AbstractReads implements Reads {
    *
    * <p>An answer to a message that is older than the reads must never confirm them.
    *
-   * <p>You can use {@code queue.round()}, {@code step.self()} and {@code replication.readRound},
-   * the newest round that a follower has answered.
+   * <p>You can use {@link #queue}, which holds the reads and their round, {@link #replication},
+   * which receives the answers of the followers, and {@code step}.
    */
   protected abstract boolean hasAnswered(Step step, String voter);
 

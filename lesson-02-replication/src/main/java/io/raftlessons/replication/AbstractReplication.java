@@ -59,8 +59,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>Entries of earlier terms must never stay in doubt only because no client sends a command.
    *
-   * <p>You can use {@link #next}, which builds an entry, and {@link #append}. An entry without a
-   * command has the type {@code Entry.Type.NOOP} and the data {@code ByteString.EMPTY}.
+   * <p>You can use the methods that this class has for building and adding entries. {@code
+   * Entry.Type} lists the kinds of entries.
    */
   protected abstract void startTerm(Step step);
 
@@ -69,7 +69,7 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>The entry must never lack anything that the client has sent.
    *
-   * <p>You can use {@link #next}, which returns the builder of an entry, and {@link #append}.
+   * <p>You can use the methods that this class has for building and adding entries.
    *
    * @param extensions data that the entry contains beside the command
    */
@@ -108,8 +108,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>The leader must never count an entry that the follower has not confirmed.
    *
-   * <p>You can use {@code follower.acknowledged}, which takes an index, and {@code
-   * log.lastIndex()}.
+   * <p>You can use {@code follower}, which holds what the leader knows about that server, and the
+   * leader's {@link #log}.
    */
   protected abstract void onSuccess(Progress follower, AppendEntriesReply reply);
 

@@ -84,9 +84,8 @@ public abstract class AbstractMembership implements Membership {
    * whichever leaders have appended them. A leader that is about to go, because it has lost its
    * vote or hands over its leadership, leaves changes to its successor.
    *
-   * <p>You can use {@code changes.isOpen()} (a change is uncommitted), {@code
-   * replication.committedInOwnTerm}, {@code history.votes}, {@code transfer.underWay()} and {@code
-   * step.self()}.
+   * <p>You can use {@link #changes} (the requested changes), {@link #history} (the configurations
+   * in the log), {@link #replication}, {@link #transfer} (of the leadership) and {@code step}.
    */
   protected abstract boolean mayChange(Step step);
 
@@ -97,8 +96,8 @@ public abstract class AbstractMembership implements Membership {
    * <p>A server must never count votes or copies by an outdated configuration. The other parts
    * expect one notice for each call that changes the configuration, and none otherwise.
    *
-   * <p>You can use {@link #use}, which takes an entry of the type {@code Entry.Type.CONFIGURATION},
-   * and {@link #configurationChanged}, which sends the notice.
+   * <p>You can use the types of the entries, and the methods that this class has for adopting a
+   * configuration and for sending the notice.
    */
   @Override
   public abstract void appended(Step step, List<Entry> entries);
@@ -110,8 +109,8 @@ public abstract class AbstractMembership implements Membership {
    * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
    * configuration has changed.
    *
-   * <p>You can use {@link #configurationChanged} and {@code history.truncate}, which returns
-   * whether it has dropped a configuration.
+   * <p>You can use {@link #history}, which holds the configurations in the log, and the method of
+   * this class that sends the notice.
    */
   @Override
   public abstract void truncated(Step step, long from);
@@ -156,9 +155,9 @@ public abstract class AbstractMembership implements Membership {
    * server that may be down, which in this course means that it was not heard for an election
    * timeout.
    *
-   * <p>You can use {@code changes.addVote}, {@link #mayChange}, {@code server.id()}, {@code
-   * server.fellSilent()} (the server must catch up again), {@code step.heardAt}, {@code step.now()}
-   * and {@code config.electionTimeoutNanos()}.
+   * <p>You can use {@code server}, which records how far the new server has caught up, {@link
+   * #changes}, which appends configurations, {@link #config}, {@code step}, and the methods of your
+   * earlier exercises.
    */
   protected abstract void promote(Step step, Staging server);
 

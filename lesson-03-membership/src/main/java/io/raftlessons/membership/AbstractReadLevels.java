@@ -75,9 +75,8 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * <p>A read by lease must never miss an acknowledged write, whether an earlier leader has
    * acknowledged it or a later one that this server has not heard of.
    *
-   * <p>You can use {@link #keepsLease}, {@code electorate.isQuorum}, {@code
-   * replication.committedInOwnTerm}, {@code step.currentTerm()}, {@code transfer.underWay()} and
-   * {@code transfer.saidIn}, which says whether this server has sent {@code TimeoutNow} in a term.
+   * <p>You can use {@link #options}, {@link #replication}, {@link #electorate}, {@link #transfer}
+   * (of the leadership), {@code step}, and the other method of this exercise.
    */
   protected abstract boolean leaseHolds(Step step);
 
@@ -87,9 +86,8 @@ public abstract class AbstractReadLevels implements ReadLevels {
    *
    * <p>The leader must never rely on an answer for longer than that answer binds the voter.
    *
-   * <p>You can use {@code lease.holds}, which takes a round and the current time, {@code
-   * replication.readRound} (the newest round that a follower has answered), {@code step.now()} and
-   * {@code step.self()}.
+   * <p>You can use {@link #lease}, which knows when each round of heartbeats began, {@link
+   * #replication}, which receives the answers of the followers, and {@code step}.
    */
   protected abstract boolean keepsLease(Step step, String voter);
 
@@ -101,8 +99,8 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * answer or for entries that no leader sends to it. A repeated request must not cause a second
    * read.
    *
-   * <p>You can use {@link #ask}, {@link #isWaiting}, {@link #refuse}, {@code question.follower()},
-   * {@code electorate.members()} and {@code step.role()}.
+   * <p>You can use {@code question}, {@link #electorate}, {@code step}, and the methods of this
+   * class that take a {@code Question}.
    */
   protected abstract void onReadIndex(Step step, Question question);
 

@@ -104,8 +104,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>The leader must never send bytes before it knows which ones the follower lacks.
    *
-   * <p>You can use {@link #latest}, {@code new Outgoing(meta, patienceNanos)}, {@code
-   * outgoing.put}, {@link #ask} and {@code config.electionTimeoutNanos()}.
+   * <p>You can use {@link #latest}, {@link #config}, {@link #outgoing}, which holds an {@code
+   * Outgoing} for each running transfer, and the methods of this class that take an {@code
+   * Outgoing}.
    */
   @Override
   public abstract void fellBehind(Step step, String peer);
@@ -116,8 +117,8 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>A follower must never get a chunk that its transfer does not wait for.
    *
-   * <p>You can use {@code outgoing.get}, which returns null if there is no transfer, {@code
-   * Outgoing.isLoading} and {@link #send}.
+   * <p>You can use {@link #outgoing}, which holds an {@code Outgoing} for each running transfer,
+   * and the methods of this class that take an {@code Outgoing}.
    *
    * @param to the follower
    */
@@ -133,9 +134,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>An answer must never affect the transfer of another snapshot. The leader must never count
    * entries that the follower does not have.
    *
-   * <p>You can use {@code outgoing.get} (null if there is no transfer), {@code outgoing.remove},
-   * {@code Outgoing.meta()}, {@code Outgoing.answered}, {@code step.now()} and {@code
-   * replication.snapshotEnded}, which resumes replication after an index.
+   * <p>You can use {@link #outgoing}, which must hold an {@code Outgoing} only while its transfer
+   * runs, {@link #replication}, which sends the follower no entries during a transfer, and {@code
+   * step}.
    */
   protected abstract void onReply(Step step, String from, InstallSnapshotReply reply);
 
@@ -182,10 +183,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>The server must not lose anything that the replaced entries contained, and an entry must
    * never be committed by an outdated configuration.
    *
-   * <p>You can use {@link #incoming} (null without a transfer), {@link #keepNewest}, {@link
-   * #installed}, {@code replication.restored} with a {@code LogStart}, {@code membership.restored},
-   * {@code step.role()} and {@code step.leader()}. {@code meta} has the values that these methods
-   * need.
+   * <p>You can use {@code meta}, {@link #incoming} (null without a transfer), {@link #membership},
+   * {@link #replication}, {@code step}, and the methods of this class that take a {@code
+   * SnapshotMeta}.
    */
   @Override
   public abstract void restored(Step step, SnapshotMeta meta);

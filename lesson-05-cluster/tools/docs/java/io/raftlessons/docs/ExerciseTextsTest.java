@@ -26,6 +26,12 @@ class ExerciseTextsTest {
   /** A comment that has this many words in a row in common with a hint gives the hint away. */
   private static final int COPIED_WORDS = 12;
 
+  /**
+   * The exercises whose solution is little more than a list of calls. Only hints name the calls.
+   */
+  private static final Set<String> CALLS_ARE_THE_ANSWER =
+      Set.of("2.1", "2.4", "2.7", "2.8", "3.1", "3.2", "3.5", "3.7", "3.8", "4.2", "4.5");
+
   private static final Pattern CODE = Pattern.compile("\\{@(?:code|link) ([^}]*)}");
 
   static List<Named<Assignment>> exercises() throws IOException {
@@ -50,13 +56,35 @@ class ExerciseTextsTest {
 
   @ParameterizedTest
   @MethodSource("exercises")
-  void commentNamesEveryGivenMemberThatTheSolutionUses(Assignment exercise) throws IOException {
+  void commentOrHintsNameEveryGivenMemberThatTheSolutionUses(Assignment exercise)
+      throws IOException {
     for (ExerciseMethod method : exercise.methods()) {
       Set<String> missing = new TreeSet<>(GivenMembers.usedBy(method));
-      CODE.matcher(comment(method))
-          .results()
-          .forEach(code -> List.of(code.group(1).split("\\W+")).forEach(missing::remove));
-      assertThat(missing).as("members that %s uses and its comment lacks", method).isEmpty();
+      missing.removeAll(namesIn(comment(method)));
+      if (CALLS_ARE_THE_ANSWER.contains(exercise.id())) {
+        List.of(String.join(" ", Hints.of(exercise)).split("\\W+")).forEach(missing::remove);
+      }
+      assertThat(missing).as("members that %s uses and its texts lack", method).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void commentNamesTheObjectsButNotTheCallsIfTheCallsAreTheAnswer(Assignment exercise)
+      throws IOException {
+    if (!CALLS_ARE_THE_ANSWER.contains(exercise.id())) {
+      return;
+    }
+    for (ExerciseMethod method : exercise.methods()) {
+      Set<String> fields = GivenMembers.fieldsUsedBy(method);
+      assertThat(namesIn(comment(method)))
+          .as("names in the comment of %s", method)
+          .containsAll(fields);
+      Set<String> calls = new TreeSet<>(GivenMembers.usedBy(method));
+      calls.removeAll(fields);
+      calls.removeIf(name -> Character.isUpperCase(name.charAt(0))); // a constructor names a type
+      calls.retainAll(namesIn(comment(method).split("<p>", -1)[2]));
+      assertThat(calls).as("calls that the comment of %s gives away", method).isEmpty();
     }
   }
 
@@ -126,6 +154,15 @@ class ExerciseTextsTest {
   private static String comment(ExerciseMethod method) throws IOException {
     String contract = String.join("\n", method.contract());
     return contract.substring(0, contract.indexOf("*/")).replaceAll("\\s*\n\\s*\\*?\\s*", " ");
+  }
+
+  /** Returns the identifiers that a text marks as code. */
+  private static Set<String> namesIn(String text) {
+    Set<String> names = new TreeSet<>();
+    CODE.matcher(text)
+        .results()
+        .forEach(code -> names.addAll(List.of(code.group(1).split("\\W+"))));
+    return names;
   }
 
   private static List<String> words(String text) {
