@@ -27,7 +27,7 @@ record TimedAnswers(UnaryOperator<String> answers, Duration limit)
       return PlayAnswers.refused(
           "the servers did not finish this step within "
               + limit.toSeconds()
-              + " s. Look for an endless loop, and start ./lab play again");
+              + " s. Start ./lab play again");
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {

@@ -28,9 +28,8 @@ import java.util.stream.Collectors;
 
 /** Searches for a story about the student's servers, saves its script and describes it. */
 public final class StoryReport {
-  /** The report if the search was stopped. */
-  public static final String ENDLESS =
-      "The search for a story did not end. Look for an endless loop in your code.";
+  /** The report if the search has run out of time, which proves no endless loop. */
+  public static final String ENDLESS = "The search for a story was stopped at its time limit.";
 
   /** The start of the report if the search threw an exception. */
   public static final String FAILED = "The search for a story failed: ";

@@ -80,7 +80,7 @@ class StoryReportTest {
                 return List.of();
               });
 
-      assertThat(lines).singleElement().asString().contains("endless loop");
+      assertThat(lines).singleElement().asString().contains("stopped at its time limit");
       assertThat(report.isStuck()).isTrue();
     } finally {
       testHasEnded.countDown();

@@ -22,6 +22,9 @@ public final class Calm {
   /** Ticks within which the group must reach each aim. */
   private static final int DEADLINE = 1_000;
 
+  /** Ticks for each aim of a short calm. They suffice to show an exchange that repeats. */
+  private static final int SHORT_DEADLINE = 100;
+
   /** Ticks for which a leader must stay: more than the longest election timeout. */
   private static final int STABLE = 70;
 
@@ -53,8 +56,20 @@ public final class Calm {
 
   /** Requires a stable leader that finishes its old work, rests, and accepts new work. */
   public void requireProgress() {
-    awaitLeader();
-    awaitCommand(false);
+    requireProgress(DEADLINE);
+  }
+
+  /**
+   * Requires the same as {@link #requireProgress()}, but gives up early. A slow right server can
+   * fail here, so only a failure that the full time confirms may become a verdict.
+   */
+  public void requireEarlyProgress() {
+    requireProgress(SHORT_DEADLINE);
+  }
+
+  private void requireProgress(int deadline) {
+    awaitLeader(Math.max(deadline, 2 * TWO_TIMEOUTS));
+    awaitCommand(false, deadline);
     int before = referee.messages;
     for (int time = 0; time < IDLE; time++) {
       round();
@@ -65,7 +80,7 @@ public final class Calm {
           "The servers send %s messages in %s ticks without work.",
           referee.messages - before, IDLE);
     }
-    awaitCommand(true);
+    awaitCommand(true, deadline);
   }
 
   /** Lets a stopped server campaign again and again. It hears no answer, and its clock is fast. */
@@ -85,16 +100,17 @@ public final class Calm {
     }
   }
 
-  private void awaitLeader() {
+  private void awaitLeader(int deadline) {
     int before = referee.leaders;
     int stable = 0;
     for (int time = 0; stable < STABLE; time++) {
-      if (time >= DEADLINE && stable == 0) {
+      if (time >= deadline && stable == 0) {
         throw referee.leaders == before
-            ? Rule.LEADER_IS_ELECTED.broken("No leader is elected in 10 s.")
+            ? Rule.LEADER_IS_ELECTED.broken(
+                "The servers campaign up to term %s, but none becomes the only leader.",
+                running.stream().mapToInt(server -> server.campaignTerm).max().orElse(0))
             : Rule.LEADER_IS_ELECTED.broken(
-                "In 10 s, %s elections are won, but no server stays the only leader for %s ticks.",
-                referee.leaders - before, STABLE);
+                "The servers win elections, but none stays the only leader for %s ticks.", STABLE);
       }
       int elected = referee.leaders;
       round();
@@ -109,18 +125,20 @@ public final class Calm {
   /**
    * Gives each leader a command in its own term, because without a no-op it can commit no other.
    */
-  private void awaitCommand(boolean fresh) {
+  private void awaitCommand(boolean fresh, int deadline) {
     if (!referee.goal.hasCommands()) {
       return;
     }
     String awaited = "";
-    for (int time = 0; time < DEADLINE; time++) {
+    WatchedServer leader = null;
+    for (int time = 0; time < deadline; time++) {
       for (WatchedServer server : running) {
         if (server.isLeader()) {
           if ((fresh && awaited.isEmpty()) || server.commandTerm != server.campaignTerm) {
             driver.propose(server.id, referee.nextCommand());
           }
           awaited = server.command;
+          leader = server;
           if (isAppliedByAll(awaited)) {
             return;
           }
@@ -128,22 +146,35 @@ public final class Calm {
       }
       round();
     }
-    StringJoiner applied = new StringJoiner(", ");
-    running.forEach(server -> applied.add(server + " " + server.lastApplied));
+    if (leader == null) {
+      throw Rule.LEADER_IS_ELECTED.broken("The leader steps down, and no server replaces it.");
+    }
+    StringJoiner behind = new StringJoiner(", ");
+    for (WatchedServer server : running) {
+      if (!hasApplied(server, awaited)) {
+        behind.add(server + " stops at index " + server.lastApplied);
+      }
+    }
     throw Rule.COMMANDS_ARE_APPLIED.broken(
-        "After 10 s, not every server has applied the leader's command %s. The last applied indexes are: %s.",
-        awaited, applied);
+        "%s leads term %s and has accepted %s, but these servers do not apply it: %s.",
+        leader, leader.commandTerm, awaited, behind);
   }
 
   private boolean isAppliedByAll(String command) {
-    int applied = referee.committed.size();
     for (WatchedServer server : running) {
-      applied = Math.min(applied, server.lastApplied);
+      if (!hasApplied(server, command)) {
+        return false;
+      }
     }
-    while (applied > 0 && !command.equals(referee.committed.get(applied - 1).command())) {
-      applied--;
+    return true;
+  }
+
+  private boolean hasApplied(WatchedServer server, String command) {
+    int index = Math.min(referee.committed.size(), server.lastApplied);
+    while (index > 0 && !command.equals(referee.committed.get(index - 1).command())) {
+      index--;
     }
-    return applied > 0;
+    return index > 0;
   }
 
   /** Lets 10 ms pass. */

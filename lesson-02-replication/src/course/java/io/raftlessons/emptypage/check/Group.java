@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Servers and their network. Nothing happens in a group unless a move causes it. */
 final class Group implements Calm.Driver {
+  private static final int MAX_STEPS = 150;
+
   final Referee referee;
 
   /** The moves that were played. */
@@ -26,6 +28,15 @@ final class Group implements Calm.Driver {
   /** The messages that were neither delivered nor lost. */
   final List<Sent> inFlight = new ArrayList<>();
 
+  /**
+   * The first steps of the last long move as single moves. A tick that sends something is a {@code
+   * TIMER}, and other ticks are left out.
+   */
+  final List<Move> steps = new ArrayList<>();
+
+  /** The number of {@link #steps} up to the first won election, or 0 if they contain none. */
+  int stepsUntilElected;
+
   /** A hash of all messages and applied entries. */
   int digest;
 
@@ -33,6 +44,10 @@ final class Group implements Calm.Driver {
   private final int[] sentInMove;
   private int moveId = -1;
   private boolean inLongMove;
+
+  /** The id of the last step of a long move. These ids are negative, unlike those of a walk. */
+  private int stepId = -1;
+
   private @Nullable BrokenRule broken;
 
   Group(Factory factory, Goal goal, int size, @Nullable Narrator narrator) {
@@ -66,6 +81,13 @@ final class Group implements Calm.Driver {
     return broken != null && broken.rule() == rule;
   }
 
+  /** Returns whether the group has failed because it makes no progress or floods the network. */
+  boolean isStalled() {
+    return breaks(Rule.LEADER_IS_ELECTED)
+        || breaks(Rule.COMMANDS_ARE_APPLIED)
+        || breaks(Rule.FEW_MESSAGES);
+  }
+
   boolean endsInLongMove() {
     return inLongMove;
   }
@@ -87,10 +109,14 @@ final class Group implements Calm.Driver {
     moveId = move.id();
     inLongMove = move.isLong();
     Arrays.fill(sentInMove, 0);
+    stepId = Math.min(stepId, moveId);
+    steps.clear();
+    stepsUntilElected = 0;
     if (narrator != null) {
       narrator.begins(move, referee);
     }
     boolean couldWin = !inLongMove && !isLeader(server);
+    boolean led = !inLongMove && move.kind() != Move.Kind.RESTART && isLeader(server);
     switch (move.kind()) {
       case TIMER -> referee.server(server).tickUntilItSends(() -> tick(server));
       case TICK -> tick(server);
@@ -103,10 +129,13 @@ final class Group implements Calm.Driver {
       case PROPOSE -> propose(server, referee.nextCommand());
       case RESTART -> start(server);
       case CALM -> new Calm(referee, this, server).requireProgress();
+      case SHORT_CALM -> new Calm(referee, this, server).requireEarlyProgress();
       case DISTURB -> new Calm(referee, this, 1 << server).disturb(server);
     }
     if (narrator != null && couldWin && isLeader(server)) {
       narrator.add("leads");
+    } else if (narrator != null && led && !isLeader(server)) {
+      narrator.add("steps down");
     }
   }
 
@@ -145,7 +174,18 @@ final class Group implements Calm.Driver {
         if (narrator != null) {
           narrator.deliveredInLongMove(message);
         }
+        beginStep(Move.Kind.DELIVER, message.to(), message);
+        int leaders = referee.leaders;
         deliver(message);
+        if (referee.leaders > leaders) {
+          stepsUntilElected = stepsUntilElected == 0 ? steps.size() : stepsUntilElected;
+          if (narrator != null) {
+            narrator.milestone(
+                Words.server(message.to())
+                    + " wins the election of term "
+                    + message.message().term());
+          }
+        }
       }
     }
     if (due > 0) {
@@ -155,12 +195,31 @@ final class Group implements Calm.Driver {
 
   @Override
   public void tick(int server) {
+    boolean noted = beginStep(Move.Kind.TIMER, server, null);
+    int before = referee.messages;
     referee.server(server).tick();
+    if (noted && referee.messages == before) {
+      steps.remove(steps.size() - 1);
+    }
   }
 
   @Override
   public void propose(int server, String command) {
+    beginStep(Move.Kind.PROPOSE, server, null);
+    if (narrator != null && inLongMove) {
+      narrator.milestone(Words.server(server) + ": propose " + command);
+    }
     referee.server(server).propose(command);
+  }
+
+  /** Adds a move to {@link #steps} during a long move. Returns whether it has added the move. */
+  private boolean beginStep(Move.Kind kind, int server, @Nullable Sent message) {
+    if (!inLongMove || steps.size() == MAX_STEPS) {
+      return false;
+    }
+    moveId = --stepId;
+    Arrays.fill(sentInMove, 0);
+    return steps.add(new Move(moveId, kind, server, message));
   }
 
   private void start(int server) {
@@ -174,6 +233,9 @@ final class Group implements Calm.Driver {
             digest = 31 * (31 * digest + referee.calls) + message.term() + to;
             if (!inLongMove) {
               sent.add(one);
+            }
+            if (narrator != null) {
+              narrator.sent(one);
             }
           }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One step of a walk.
  *
  * @param id unique in a walk, and unchanged when other moves are removed
- * @param server the server that acts; for {@code CALM}, the stopped servers as bits
+ * @param server the server that acts; for a calm, the stopped servers as bits
  * @param sent the message of a {@code DELIVER}; otherwise null
  */
 record Move(int id, Kind kind, int server, @Nullable Sent sent) {
@@ -24,6 +24,8 @@ record Move(int id, Kind kind, int server, @Nullable Sent sent) {
     RESTART,
     /** Runs {@link Calm#requireProgress}. */
     CALM,
+    /** Runs {@link Calm#requireEarlyProgress}. */
+    SHORT_CALM,
     /** Runs {@link Calm#disturb}. */
     DISTURB
   }
@@ -39,8 +41,13 @@ record Move(int id, Kind kind, int server, @Nullable Sent sent) {
         : kind == Kind.TICK && server == previous.server;
   }
 
+  /** Returns this move with the kind {@code to} if it has the kind {@code from}. */
+  Move replacing(Kind from, Kind to) {
+    return kind == from ? new Move(id, to, server, sent) : this;
+  }
+
   /** Returns whether this move stands for many ticks of all servers. */
   boolean isLong() {
-    return kind == Kind.CALM || kind == Kind.DISTURB;
+    return kind == Kind.CALM || kind == Kind.SHORT_CALM || kind == Kind.DISTURB;
   }
 }

@@ -1,36 +1,49 @@
 package io.raftlessons.emptypage.check;
 
-import java.util.ArrayDeque;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.Message;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Describes the moves of a group, one line for each. */
+/** Describes the moves of a group, one text for each. */
 final class Narrator {
   private static final int LAST_MESSAGES = 6;
+  private static final int MAX_MILESTONES = 4;
+  private static final int MAX_SENT = 3;
+  private static final String ELECTION_TIMEOUT = ": election timeout";
 
   final List<String> lines = new ArrayList<>();
 
-  /** The last messages that the last move has delivered, if that move is a long one. */
-  final Deque<String> lastMessages = new ArrayDeque<>();
+  /** The messages that the current move has delivered, if that move is a long one. */
+  private final List<Sent> delivered = new ArrayList<>();
+
+  /** The messages that the current move has sent, with their receivers as bits. */
+  private final Map<Message, Integer> sent = new LinkedHashMap<>();
+
+  private int milestones;
+  private boolean inLongMove;
 
   void begins(Move move, Referee referee) {
     String server = Words.server(move.server());
-    lastMessages.clear();
+    delivered.clear();
+    sent.clear();
+    milestones = 0;
+    inLongMove = move.isLong();
     lines.add(
         switch (move.kind()) {
           case TIMER ->
               server
-                  + (referee.server(move.server()).isLeader()
-                      ? ": heartbeat"
-                      : ": election timeout");
+                  + (referee.server(move.server()).isLeader() ? ": heartbeat" : ELECTION_TIMEOUT);
           case TICK -> server + ": 1 tick";
           case WAIT -> server + ": " + Move.WAIT_TICKS + " ticks";
           case DELIVER -> move.delivered().inWords();
           case PROPOSE -> server + ": propose " + referee.nextCommand();
           case RESTART ->
               server + ": crashes and restarts with " + Words.saved(referee.saved(move.server()));
-          case CALM ->
+          case CALM, SHORT_CALM ->
               "time passes, and every new message arrives after 1 tick"
                   + (move.server() == 0 ? "" : "; unreachable: " + Words.servers(move.server()));
           case DISTURB ->
@@ -40,15 +53,65 @@ final class Narrator {
 
   /** Adds what the server of the current move does. A constructor runs before the first move. */
   void add(String effect) {
+    append("; " + effect);
+  }
+
+  private void append(String text) {
     if (!lines.isEmpty()) {
-      lines.add(lines.remove(lines.size() - 1) + "; " + effect);
+      lines.add(lines.remove(lines.size() - 1) + text);
     }
   }
 
-  void deliveredInLongMove(Sent message) {
-    lastMessages.add(message.inWords());
-    if (lastMessages.size() > LAST_MESSAGES) {
-      lastMessages.remove();
+  /** Adds an election or a command of a long move on a line of its own. */
+  void milestone(String event) {
+    if (++milestones <= MAX_MILESTONES) {
+      append("\n" + event);
+    } else if (milestones == MAX_MILESTONES + 1) {
+      append("\nand so on");
     }
+  }
+
+  void sent(Sent one) {
+    if (inLongMove || lines.isEmpty()) {
+      return;
+    }
+    int last = lines.size() - 1;
+    if (sent.isEmpty() && one.message() instanceof AppendEntries) {
+      lines.set(last, lines.get(last).replace(ELECTION_TIMEOUT, ": heartbeat"));
+    }
+    sent.put(one.message(), sent.getOrDefault(one.message(), 0) | (1 << one.to()));
+  }
+
+  void deliveredInLongMove(Sent message) {
+    delivered.add(message);
+  }
+
+  /**
+   * Ends the last move with what it has sent, because no later move delivers those messages.
+   *
+   * @return the messages that end a long move; empty after any other move
+   */
+  List<String> ends(Group failed) {
+    sent.entrySet().stream()
+        .skip(Math.max(0, sent.size() - MAX_SENT))
+        .forEach(
+            one ->
+                append(
+                    "\nsends "
+                        + Words.servers(one.getValue())
+                        + "  "
+                        + Words.message(one.getKey())));
+    if (delivered.isEmpty()) {
+      return List.of();
+    }
+    Optional<Exchange> exchange =
+        failed.isStalled() ? Exchange.thatRepeats(delivered, failed) : Optional.empty();
+    append("\n" + exchange.map(Exchange::heading).orElse("The last messages are:"));
+    return exchange
+        .map(Exchange::messages)
+        .orElse(delivered.subList(Math.max(0, delivered.size() - LAST_MESSAGES), delivered.size()))
+        .stream()
+        .map(Sent::inWords)
+        .toList();
   }
 }

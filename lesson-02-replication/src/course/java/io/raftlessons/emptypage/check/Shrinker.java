@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.check.Move.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +22,69 @@ final class Shrinker {
   }
 
   Group shrink(Group failed) {
+    if (!failed.endsInLongMove()) {
+      return withFewerMoves(failed);
+    }
+    // Each try with a full calm costs as much as hundreds of others, so a short calm stands in.
+    Group brief = replay(failed, replacing(failed.moves, Kind.CALM, Kind.SHORT_CALM));
+    if (brief.broken().isPresent()) {
+      Group best = withSingleSteps(withFewerMoves(brief));
+      Group full = replay(best, replacing(best.moves, Kind.SHORT_CALM, Kind.CALM));
+      if (full.breaks(rule(failed)) || (full.breaks(rule(best)) && failed.isStalled())) {
+        return best;
+      }
+    }
+    return withSingleSteps(withFewerMoves(failed));
+  }
+
+  /**
+   * Turns the start of a final long move into single moves, and shrinks those. A stall keeps its
+   * long move, but an election in single moves replaces the ticks that only chose the winner.
+   */
+  private Group withSingleSteps(Group best) {
+    if (!best.endsInLongMove()) {
+      return best;
+    }
+    List<Move> moves = new ArrayList<>(best.moves);
+    int last = moves.size() - 1;
+    moves.addAll(
+        last, best.isStalled() ? best.steps.subList(0, best.stepsUntilElected) : best.steps);
+    Group tried = replay(best, moves);
+    if (moves.size() == best.moves.size() || !tried.breaks(rule(best))) {
+      return best;
+    }
+    tried = withFewerMoves(tried);
+    boolean clearer =
+        tried.endsInLongMove()
+            ? tried.moves.size() + 2 * ticks(tried) < best.moves.size() + 2 * ticks(best)
+            : tried.moves.size() <= Story.MAX_MOVES;
+    return clearer ? tried : best;
+  }
+
+  private static long ticks(Group group) {
+    return group.moves.stream().filter(move -> move.kind() == Kind.TICK).count();
+  }
+
+  private static List<Move> replacing(List<Move> moves, Kind from, Kind to) {
+    return moves.stream().map(move -> move.replacing(from, to)).toList();
+  }
+
+  private static Rule rule(Group failed) {
+    return failed.broken().orElseThrow().rule();
+  }
+
+  /** Plays moves in a new group with the stage and the size of another one. */
+  private Group replay(Group like, List<Move> moves) {
+    Group tried =
+        new Group(factory, like.referee.goal, like.referee.size(), null)
+            .run(group -> moves.forEach(group::play));
+    calls += tried.referee.calls;
+    return tried;
+  }
+
+  private Group withFewerMoves(Group failed) {
     Group best = without(failed, 0, Math.max(0, failed.moves.size() - 1));
+    best = shorter(best, best.moves.stream().filter(move -> move.kind() != Kind.TICK).toList());
     for (int before = -1; before != best.moves.size(); ) {
       before = best.moves.size();
       for (int server = 0; server < best.referee.size(); server++) {
@@ -57,13 +120,8 @@ final class Shrinker {
     if (isExhausted()) {
       return best;
     }
-    Group tried =
-        new Group(factory, best.referee.goal, best.referee.size(), null)
-            .run(group -> fewer.forEach(group::play));
-    calls += tried.referee.calls;
-    boolean alike =
-        tried.breaks(best.broken().orElseThrow().rule())
-            && (best.endsInLongMove() || !tried.endsInLongMove());
+    Group tried = replay(best, fewer);
+    boolean alike = tried.breaks(rule(best)) && (best.endsInLongMove() || !tried.endsInLongMove());
     return alike && tried.moves.size() < best.moves.size() ? tried : best;
   }
 }

@@ -9,8 +9,9 @@ import java.util.List;
  *
  * @param seen what happened in the last move
  * @param moves the text of each move. A message that no move delivers is lost
- * @param lastMessages the last delivered messages, if the last move lets time pass
- * @param script the same moves as commands of {@code ./lab play}
+ * @param lastMessages the exchange that repeats, or else the last delivered messages, if the last
+ *     move lets time pass
+ * @param script the same moves as commands of {@code ./lab play}, with their numbers as comments
  */
 public record Story(
     Rule rule,
@@ -29,6 +30,7 @@ public record Story(
     Group group =
         new Group(factory, failed.referee.goal, size, narrator)
             .run(again -> failed.moves.forEach(again::play));
+    List<String> lastMessages = narrator.ends(group);
     return group
         .broken()
         .map(
@@ -38,7 +40,7 @@ public record Story(
                     String.valueOf(broken.getMessage()),
                     size,
                     joined(group.moves, narrator.lines),
-                    List.copyOf(narrator.lastMessages),
+                    lastMessages,
                     script(group)))
         .orElseGet(Story::notRepeatable);
   }
@@ -47,11 +49,16 @@ public record Story(
   private static List<String> joined(List<Move> moves, List<String> lines) {
     List<String> joined = new ArrayList<>();
     for (int i = 0; i < moves.size(); i++) {
-      boolean continues =
-          moves.size() > MAX_MOVES && i > 0 && moves.get(i).continues(moves.get(i - 1));
-      joined.add(continues ? joined.remove(joined.size() - 1) + "\n" + lines.get(i) : lines.get(i));
+      joined.add(
+          continues(moves, i)
+              ? joined.remove(joined.size() - 1) + "\n" + lines.get(i)
+              : lines.get(i));
     }
     return List.copyOf(joined);
+  }
+
+  private static boolean continues(List<Move> moves, int i) {
+    return moves.size() > MAX_MOVES && i > 0 && moves.get(i).continues(moves.get(i - 1));
   }
 
   /** Reports static fields that have changed. All servers share them, so no move is to blame. */
@@ -100,9 +107,13 @@ public record Story(
     lines.add("cluster " + Words.servers((1 << group.referee.size()) - 1));
     List<Sent> inFlight = new ArrayList<>(sentIn(group, -1));
     int commands = 0;
+    int number = 0;
     for (int i = 0; i < group.moves.size(); i++) {
       Move move = group.moves.get(i);
       String server = Words.server(move.server());
+      if (!continues(group.moves, i)) {
+        lines.add("# Move " + ++number);
+      }
       switch (move.kind()) {
         case TIMER -> lines.add("timeout " + server);
         case TICK -> lines.add("tick " + server);
@@ -110,6 +121,7 @@ public record Story(
         case PROPOSE -> lines.add("propose " + server + " x" + ++commands);
         case RESTART -> lines.addAll(List.of("crash " + server, "restart " + server));
         case CALM -> lines.add(("calm " + Words.servers(move.server())).strip());
+        case SHORT_CALM -> lines.add(("short-calm " + Words.servers(move.server())).strip());
         case DISTURB -> lines.add("disturb " + server);
         case DELIVER -> {
           Sent message = move.delivered();
@@ -146,7 +158,7 @@ public record Story(
 
   /** Returns the story as the verdict prints it. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>(List.of("Rule: " + rule.sentence()));
+    List<String> lines = new ArrayList<>(List.of("Broken rule: " + rule.sentence()));
     if (!moves.isEmpty()) {
       lines.add(
           servers
@@ -159,10 +171,7 @@ public record Story(
         margin = "      ";
       }
     }
-    if (!lastMessages.isEmpty()) {
-      lines.add("      The last messages are:");
-      lastMessages.forEach(message -> lines.add("        " + message));
-    }
+    lastMessages.forEach(message -> lines.add("        " + message));
     lines.add(seen);
     return lines;
   }

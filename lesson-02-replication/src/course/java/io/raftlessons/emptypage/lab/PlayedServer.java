@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.course.trace.DescribedStep;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
@@ -66,13 +67,23 @@ final class PlayedServer implements Server {
     return new Violation(broken.rule().sentence(), String.valueOf(broken.getMessage()));
   }
 
+  static Envelope envelope(int from, int to, Message message) {
+    return Envelopes.wrap(message).setFrom(Words.server(from)).setTo(Words.server(to)).build();
+  }
+
   /** A server from one start to the next crash. */
   static final class Running implements Referee.Listener {
+    /** The input of a step that receives a message which the diagram does not show. */
+    private static final String HIDDEN = "hidden message";
+
     final Referee referee;
     final int id;
 
-    /** The messages that this server has sent since the list was last cleared. */
-    final List<Envelope> outgoing = new ArrayList<>();
+    /** The driver that carries this server's messages while time passes; otherwise null. */
+    @Nullable StageDriver driver;
+
+    /** Whether a step that the diagram does not show has changed the state since the last one. */
+    private boolean changedUnseen;
 
     private final Host host;
     private final Actor actor;
@@ -125,12 +136,27 @@ final class PlayedServer implements Server {
     }
 
     private void receive(int from, Envelope envelope) {
-      if (envelope.getTerm() > term
-          || (envelope.getTerm() == term && envelope.hasAppendEntries())) {
+      receive(from, Envelopes.unwrap(envelope), envelope);
+    }
+
+    void receiveHidden(int from, Message message) {
+      receive(from, message, HIDDEN);
+    }
+
+    private void receive(int from, Message message, Object input) {
+      boolean fromLeader = message instanceof AppendEntries;
+      if (message.term() > term || (message.term() == term && fromLeader)) {
         role = "FOLLOWER";
-        leader = envelope.hasAppendEntries() ? envelope.getFrom() : "-";
+        leader = fromLeader ? Words.server(from) : "-";
       }
-      step(envelope, () -> watched().receive(from, Envelopes.unwrap(envelope)));
+      step(input, () -> watched().receive(from, message));
+    }
+
+    void leaveDriver() {
+      driver = null;
+      if (changedUnseen && !actor.isDown()) {
+        step("time", () -> done.add("its state after more steps that are not shown"));
+      }
     }
 
     private void step(Object input, Runnable call) {
@@ -140,19 +166,33 @@ final class PlayedServer implements Server {
         done.add("starts: term " + term); // the page recognizes a start by this label
       }
       String before = role;
+      boolean breaksRule = false;
       try {
         call.run();
       } catch (BrokenRule broken) {
+        breaksRule = true;
         throw violation(broken);
       } finally {
         role = watched().isLeader() ? "LEADER" : role.equals("LEADER") ? "FOLLOWER" : role;
-        if (!input.equals("time") || !sent.isEmpty() || !done.isEmpty() || !role.equals(before)) {
-          actor.stepped(
-              new DescribedStep(input, state(), List.copyOf(done), List.copyOf(sent), Set.of()));
+        boolean changed = !done.isEmpty() || !role.equals(before);
+        boolean routine = input.equals("time") || input.equals(HIDDEN);
+        boolean hasRoom = driver == null || !driver.isDiagramFull();
+        if (breaksRule || !routine || !sent.isEmpty() || (changed && hasRoom)) {
+          show(input);
+        } else {
+          changedUnseen |= changed;
         }
-        outgoing.addAll(sent);
-        sent.forEach(host.transport()::send);
       }
+    }
+
+    private void show(Object input) {
+      if (input.equals(HIDDEN)) {
+        done.add(0, "receives a message that is not shown");
+      }
+      changedUnseen = false;
+      actor.stepped(
+          new DescribedStep(input, state(), List.copyOf(done), List.copyOf(sent), Set.of()));
+      sent.forEach(host.transport()::send);
     }
 
     /**
@@ -178,7 +218,10 @@ final class PlayedServer implements Server {
     public void sent(int to, Message message) {
       term = Math.max(term, message.term());
       role = message instanceof RequestVote ? "CANDIDATE" : role;
-      sent.add(Envelopes.wrap(message).setFrom(Words.server(id)).setTo(Words.server(to)).build());
+      Envelope envelope = driver == null ? envelope(id, to, message) : driver.send(id, to, message);
+      if (envelope != null) {
+        sent.add(envelope);
+      }
     }
 
     @Override

@@ -1,60 +1,111 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.check.Calm;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.script.Command;
 import io.raftlessons.script.Stage;
 import io.raftlessons.wire.Envelope;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Lets time pass for the servers of a play. The trace shows only a step that breaks a rule. */
-record StageDriver(Stage stage, Command command) implements Calm.Driver {
+/**
+ * Lets time pass for the servers of a play. A stalled group sends thousands of equal messages,
+ * which would take long to record and push the story out of the diagram. So only the first copies
+ * of a message cross the stage, and this driver hands the others directly to their receivers.
+ */
+final class StageDriver implements Calm.Driver {
   static final int TICK_MILLIS = 10;
+
+  /** Copies of a message that the diagram shows. The second copy shows that an exchange repeats. */
+  private static final int SHOWN_COPIES = 2;
+
+  private static final int MAX_SHOWN_MESSAGES = 120;
+
+  private record Post(int from, int to, Message message) {}
+
+  /** A message on its way. Its envelope is null if the diagram does not show the message. */
+  private record InFlight(Post post, @Nullable Envelope envelope) {}
+
+  private final Stage stage;
+  private final Command command;
+  private final List<PlayedServer.Running> servers = new ArrayList<>();
+  private final List<InFlight> inFlight = new ArrayList<>();
+
+  /** How often each message was sent, until the diagram is full. */
+  private final Map<Post, Integer> copies = new HashMap<>();
+
+  private int shown;
+
+  /** Carries the messages of all servers until {@link #end} is called. */
+  StageDriver(Stage stage, Command command) {
+    this.stage = stage;
+    this.command = command;
+    for (int server = 0; server < stage.actors().size(); server++) {
+      servers.add(PlayedServer.of(stage.actor(command, Words.server(server))));
+    }
+    servers.forEach(server -> server.driver = this);
+  }
+
+  /** Returns the network to the stage, and shows the states that hidden steps have changed. */
+  void end() {
+    stage.hide(() -> servers.forEach(PlayedServer.Running::leaveDriver));
+  }
+
+  boolean isDiagramFull() {
+    return shown == MAX_SHOWN_MESSAGES;
+  }
+
+  /** Takes a message, and returns its envelope if the sender has to send it across the stage. */
+  @Nullable Envelope send(int from, int to, Message message) {
+    Post post = new Post(from, to, message);
+    Envelope envelope = null;
+    if (!isDiagramFull() && copies.merge(post, 1, Integer::sum) <= SHOWN_COPIES) {
+      shown++;
+      envelope = PlayedServer.envelope(from, to, message);
+    }
+    inFlight.add(new InFlight(post, envelope));
+    return envelope;
+  }
 
   @Override
   public void dropAll() {
     stage.drop(message -> true);
-    takeOutgoing();
+    inFlight.clear();
   }
 
   @Override
   public void deliverAll(int deaf) {
-    List<Envelope> due = takeOutgoing();
+    List<InFlight> due = List.copyOf(inFlight);
+    inFlight.clear();
     stage.pass(TICK_MILLIS);
-    for (int server = 0; server < stage.actors().size(); server++) {
-      String name = Words.server(server);
-      if (((deaf >> server) & 1) == 1) {
-        stage.drop(message -> message.getTo().equals(name));
+    stage.hide(() -> due.forEach(one -> deliver(one, deaf)));
+  }
+
+  private void deliver(InFlight one, int deaf) {
+    Post post = one.post();
+    boolean lost = ((deaf >> post.to()) & 1) == 1;
+    if (one.envelope() == null) {
+      if (!lost) {
+        servers.get(post.to()).receiveHidden(post.from(), post.message());
       }
+    } else if (lost) {
+      stage.drop(message -> message == one.envelope());
+    } else {
+      stage.deliverUntilQuiet(command, message -> message == one.envelope());
     }
-    // An answer can equal a message that is due, but has to wait for the next tick.
-    stage.hide(
-        () ->
-            stage.deliverUntilQuiet(
-                command, message -> due.stream().anyMatch(one -> one == message)));
   }
 
   @Override
   public void tick(int server) {
-    stage.hide(server(server)::tick);
+    stage.hide(servers.get(server)::tick);
   }
 
   @Override
   public void propose(int server, String proposed) {
-    stage.hide(() -> server(server).propose(proposed));
-  }
-
-  private PlayedServer.Running server(int server) {
-    return PlayedServer.of(stage.actor(command, Words.server(server)));
-  }
-
-  private List<Envelope> takeOutgoing() {
-    List<Envelope> all = new ArrayList<>();
-    for (int server = 0; server < stage.actors().size(); server++) {
-      all.addAll(server(server).outgoing);
-      server(server).outgoing.clear();
-    }
-    return all;
+    stage.hide(() -> servers.get(server).propose(proposed));
   }
 }

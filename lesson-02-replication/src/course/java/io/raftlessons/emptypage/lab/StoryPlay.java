@@ -68,6 +68,12 @@ public record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
             MAX_SERVERS,
             StoryPlay::calm)
         .add(
+            "short-calm [SERVER...]",
+            "does the same as calm, but waits only 1 s for a command, which can be too short for slow servers",
+            0,
+            MAX_SERVERS,
+            (stage, command) -> passTime(stage, command, Calm::requireEarlyProgress))
+        .add(
             "disturb SERVER",
             "lets time pass while the server receives nothing and its clock runs 5 times as fast",
             1,
@@ -144,11 +150,14 @@ public record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
     }
     stage.heal();
     stage.trace().event("time passes");
+    StageDriver driver = new StageDriver(stage, command);
     try {
-      check.accept(new Calm(referee, new StageDriver(stage, command), stopped));
+      check.accept(new Calm(referee, driver, stopped));
     } catch (BrokenRule broken) {
+      driver.end();
       throw PlayedServer.violation(broken);
     }
+    driver.end();
   }
 
   private static PlayedServer.Running running(Stage stage, Command command) {

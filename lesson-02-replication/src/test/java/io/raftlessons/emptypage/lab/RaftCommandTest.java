@@ -86,7 +86,8 @@ class RaftCommandTest {
     write("votes.clear();", "");
     String report = lab();
     assertThat(report)
-        .containsSubsequence("FAILED", "waits", "Rule: A leader has the votes", "1. s", "0 of 100")
+        .containsSubsequence(
+            "FAILED", "waits", "Broken rule: A leader has the votes", "1. s", "0 of 100")
         .isEqualTo(lab());
     assertThat(passed).isFalse();
   }
@@ -94,7 +95,7 @@ class RaftCommandTest {
   @Test
   void timerThatRestartsAtEveryHigherTermCostsFivePoints() throws IOException {
     write("votedFor = NOBODY;", "votedFor = NOBODY; resetElectionTimer();");
-    assertThat(lab()).contains("95 of 100", "Rule: A higher term alone does not restart");
+    assertThat(lab()).contains("95 of 100", "Broken rule: A higher term alone does not restart");
     assertThat(passed).isTrue();
   }
 

@@ -51,8 +51,7 @@ final class StudentPlay {
         throw failure;
       }
       String why = String.valueOf(stop.get().getMessage());
-      return Json.text(
-          Map.of("refused", why.replace("the test", "the server") + ". Look for an endless loop"));
+      return Json.text(Map.of("refused", why.replace("the test", "the server")));
     } finally {
       List<String> printed = prints.take();
       prints.end();

@@ -1,5 +1,6 @@
 package io.raftlessons.site.raft;
 
+import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
@@ -15,7 +16,8 @@ import java.util.Optional;
 
 /** One grading of the empty page in a browser, with its progress and its result for the page. */
 final class BrowserGrading implements Grading.Solution {
-  private static final int WALKS_BETWEEN_REPORTS = 25;
+  private static final long NANOS_BETWEEN_REPORTS = 200_000_000;
+  private static final int CALLS_BETWEEN_CLOCK_READS = 200;
 
   private final InterpretedSolution solution;
   private final Factory factory;
@@ -23,6 +25,12 @@ final class BrowserGrading implements Grading.Solution {
   private final Prints prints;
   private final List<String> report = new ArrayList<>();
   private final Grading grading;
+
+  /** The progress at the start of the current walk, and when any progress was last reported. */
+  private Map<String, Object> progress = Map.of();
+
+  private long reportedAt = System.nanoTime();
+  private int calls;
 
   BrowserGrading(InterpretedSolution solution, List<Goal> goals, Prints prints) {
     this.solution = solution;
@@ -51,24 +59,21 @@ final class BrowserGrading implements Grading.Solution {
   public Verdict check(Goal goal) {
     int before = walks(goals.subList(0, goals.indexOf(goal)));
     if (before > 0) {
-      Map<String, Object> progress = progress(goal, before);
-      progress.put("first", result("Stage " + (goal.number() - 1) + " has passed."));
-      Page.progress(progress);
+      Map<String, Object> passed = progress(goal, before);
+      passed.put("first", result("Stage " + (goal.number() - 1) + " has passed."));
+      Page.progress(passed);
     }
-    return Checker.check(
-        factory,
-        goal,
-        0,
-        walks -> {
-          if (walks % WALKS_BETWEEN_REPORTS == 0) {
-            Page.progress(progress(goal, before + walks));
-          }
-        });
+    Factory reporting =
+        (me, servers, saved, outside) ->
+            new ReportingServer(factory.start(me, servers, saved, outside));
+    return prints.discardedDuring(
+        () ->
+            Checker.check(reporting, goal, 0, walks -> progress = progress(goal, before + walks)));
   }
 
   @Override
   public boolean hasPrinted() {
-    return !prints.isEmpty();
+    return prints.hasDiscarded();
   }
 
   private static int walks(List<Goal> some) {
@@ -126,5 +131,47 @@ final class BrowserGrading implements Grading.Solution {
       plays.play(verdict.goal(), story.script());
     }
     return Map.of("lines", story.lines(), "play", plays.start(verdict.goal(), story.script()));
+  }
+
+  /**
+   * Reports progress while calls to the student's server return. A report between walks would not
+   * do, because the watchdog would stop a long walk or the shortening of a story.
+   */
+  private final class ReportingServer implements RaftServer {
+    private final RaftServer server;
+
+    ReportingServer(RaftServer server) {
+      this.server = server;
+    }
+
+    @Override
+    public void tick() {
+      server.tick();
+      reportIfDue();
+    }
+
+    @Override
+    public void receive(int from, Message message) {
+      server.receive(from, message);
+      reportIfDue();
+    }
+
+    @Override
+    public boolean isLeader() {
+      return server.isLeader();
+    }
+
+    @Override
+    public void propose(String command) {
+      server.propose(command);
+    }
+  }
+
+  private void reportIfDue() {
+    if (++calls % CALLS_BETWEEN_CLOCK_READS == 0
+        && System.nanoTime() - reportedAt > NANOS_BETWEEN_REPORTS) {
+      reportedAt = System.nanoTime();
+      Page.progress(progress);
+    }
   }
 }

@@ -20,6 +20,7 @@ import io.raftlessons.browser.Chromium;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.site.SiteFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -194,6 +195,26 @@ class SiteBrowserTest {
     write(right);
     page.keyboard().press("Control+Enter");
     assertThat(page.locator("a[data-task='1']")).hasAttribute("data-state", "passed");
+  }
+
+  @Test
+  void stallWithPrintsHasAStoryItsOutputAndADiagramWithMoveNumbers() throws IOException {
+    Variant stalls =
+        Variant.all().stream()
+            .filter(one -> one.name().equals("noRetry"))
+            .findFirst()
+            .orElseThrow();
+    String receive = "public void receive(int from, Message message) {";
+    open(page, EMPTY_PAGE + "#task-2");
+    write(
+        replaced(
+            stalls.source("MyRaft"), receive, receive + "System.out.println(\"got \" + message);"));
+    click("Run stage 2");
+    assertThat(page.locator(".story")).containsText("Then this exchange repeats.");
+    assertThat(page.locator(".printed")).containsText("got AppendEntries");
+    click("Open it in the diagram");
+    assertThat(diagram().locator("#alarm")).containsText("do not apply it");
+    assertThat(diagram().locator("#events")).containsText("Move 1");
   }
 
   @Test

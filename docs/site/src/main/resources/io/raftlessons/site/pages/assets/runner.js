@@ -2,7 +2,7 @@
 'use strict';
 
 class Runner {
-  /** The time limit for a run without progress. A program itself detects most endless loops much earlier. */
+  /** The time limit for a run without progress. It proves no endless loop: the programs count steps for that. */
   static PATIENCE_SECONDS = 30;
 
   /** Number of the latest run. An earlier run must not change the page any more. */
@@ -88,7 +88,7 @@ class Runner {
     if (this.#phase === 'story') {
       this.results.addNote(`The search for a short run that shows the failure was aborted. ${failure.message}`);
     } else if (failure instanceof Stuck) {
-      const advice = this.#phase === 'compiling' ? 'Run again.' : 'Look for an endless loop in your code, and run again.';
+      const advice = 'This is not a verdict on your code. Run again, or download your file and run ./lab in a clone.';
       this.results.say('bad', 'The page has stopped the run.', el('p', {}, `${failure.message} ${advice}`));
     } else {
       this.results.say('bad', 'The run has failed without a verdict.', el('p', {className: 'lines'}, failure.message),

@@ -72,7 +72,7 @@ class Viewer {
       try {
         reply({id: message.id, answer: await this.servers.call('answer', [message.request])});
       } catch (failure) {
-        const advice = failure instanceof Stuck ? ' Look for an endless loop in your code.' : '';
+        const advice = failure instanceof Stuck ? ' The page has stopped the servers. Try again.' : '';
         if (!(failure instanceof Stopped)) reply({id: message.id, failure: failure.message + advice});
       }
     }
