@@ -1,6 +1,8 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
@@ -18,7 +20,18 @@ final class ElectionRules implements Rules {
     if (message instanceof RequestVote request) {
       term.claimed[server.id] = Term.rank(request.lastLogIndex(), request.lastLogTerm());
     } else if (message instanceof RequestVoteReply reply && reply.granted()) {
+      if (!Group.contains(term.askedBy[server.id], to)) {
+        throw Rule.OLD_TERM_IS_REFUSED.broken(
+            "%s grants %s a vote in term %s, but has received no request from %s in that term. It has reached term %s.",
+            server, Words.server(to), term.number, Words.server(to), server.statedTerm);
+      }
       vote(server, to, term);
+    } else if (message instanceof AppendEntriesReply reply
+        && reply.success()
+        && !Group.contains(term.reached, server.id)) {
+      throw Rule.OLD_TERM_IS_REFUSED.broken(
+          "%s answers %s with success in term %s, but has received no AppendEntries in that term. It has reached term %s.",
+          server, Words.server(to), term.number, server.statedTerm);
     }
   }
 
@@ -26,6 +39,10 @@ final class ElectionRules implements Rules {
   public void received(WatchedServer server, int from, Message message, Term term) {
     if (message instanceof RequestVoteReply reply && reply.granted()) {
       term.votesReceived[server.id] |= 1 << from;
+    } else if (message instanceof RequestVote && term.number >= server.statedTerm) {
+      term.askedBy[server.id] |= 1 << from;
+    } else if (message instanceof AppendEntries && term.number >= server.statedTerm) {
+      term.reached |= 1 << server.id;
     }
   }
 
@@ -33,9 +50,13 @@ final class ElectionRules implements Rules {
   public void elected(WatchedServer server, Term term) {
     int votes = term.votesReceived[server.id] | (1 << server.id);
     if (Integer.bitCount(votes) <= servers / 2) {
+      String act =
+          term.firstAppend == null
+              ? "returns true from isLeader in term " + term.number
+              : "sends " + Words.message(term.firstAppend) + " as a leader";
       throw Rule.LEADER_HAS_MAJORITY.broken(
-          "%s acts as the leader of term %s. Of %s servers, it has only the votes of %s in this term.",
-          server, term.number, servers, Words.servers(votes));
+          "%s %s. Of %s servers, it has only the votes of %s in this term.",
+          server, act, servers, Words.servers(votes));
     }
     vote(server, server.id, term);
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the servers of one group, keeps their disks, and applies the rules of a stage to all that
@@ -102,9 +103,14 @@ public final class Referee {
     return recent;
   }
 
-  /** Notes that a server acts as the leader of a term. */
-  void leads(WatchedServer server, Term term) {
+  /**
+   * Notes that a server acts as the leader of a term.
+   *
+   * @param sent the AppendEntries that the server sends; null if its {@code isLeader} returns true
+   */
+  void leads(WatchedServer server, Term term, @Nullable Message sent) {
     if (term.leader != server.id) {
+      term.firstAppend = sent;
       rules.forEach(each -> each.elected(server, term));
       term.leader = server.id;
       leaders++;

@@ -7,6 +7,7 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The rules of stage 2. They use messages and applied entries, and ignore what a server saves. */
 final class ReplicationRules implements Rules {
@@ -37,7 +38,36 @@ final class ReplicationRules implements Rules {
       }
     } else if (message instanceof AppendEntriesReply reply && reply.success()) {
       int upTo = reply.prevLogIndex() + reply.count();
-      term.confirmed[server.id] = Math.max(term.confirmed[server.id], upTo);
+      if (upTo > term.confirmed[server.id]) {
+        requireReceived(server, upTo, term);
+        term.confirmed[server.id] = upTo;
+      }
+    }
+  }
+
+  @Override
+  public void received(WatchedServer server, int from, Message message, Term term) {
+    if (message instanceof AppendEntries request && request.prevLogIndex() >= 0) {
+      int index = request.prevLogIndex();
+      for (Entry entry : request.entries()) {
+        referee.term(entry.term()).entriesReceived.set(++index * referee.size() + server.id);
+      }
+    }
+  }
+
+  /** Requires that a server has received or created each entry that it confirms. */
+  private void requireReceived(WatchedServer server, int upTo, Term term) {
+    for (Map.Entry<Integer, Integer> stated : term.leaderLog.entrySet()) {
+      int index = stated.getKey();
+      if (index > term.confirmed[server.id] && index <= upTo) {
+        Term origin = referee.term(stated.getValue());
+        if (origin.leader != server.id
+            && !origin.entriesReceived.get(index * referee.size() + server.id)) {
+          throw Rule.SUCCESS_NEEDS_MATCH.broken(
+              "%s answers with success up to index %s, but it has never received the leader's entry %s:%s.",
+              server, upTo, index, origin.number);
+        }
+      }
     }
   }
 

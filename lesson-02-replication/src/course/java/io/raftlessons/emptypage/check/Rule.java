@@ -10,6 +10,14 @@ public enum Rule {
       "A server that hears no current leader and grants no vote starts an election (Figure 2, followers)."),
   TIMER_KEEPS_RUNNING(
       "A higher term alone does not restart the election timer, or a candidate that cannot win keeps all others from campaigning (Figure 2, followers)."),
+  TIMER_RESTARTS(
+      "A server restarts its election timer when it grants a vote or hears the current leader, or its needless elections depose working leaders (Figure 2, followers and candidates)."),
+  TIMEOUT_IS_RANDOM(
+      "Each election timeout has a new random length, or two candidates with equal timeouts split the vote again and again (section 5.2)."),
+  HEARTBEATS_IN_TIME(
+      "A leader sends heartbeats more often than the shortest election timeout, or its followers start needless elections (Figure 2, leaders)."),
+  OLD_TERM_IS_REFUSED(
+      "A server accepts only requests of its current term (Figure 2, step 1 of both receivers)."),
   ONE_VOTE_PER_TERM("A server votes for at most one candidate in each term (section 5.2)."),
   LEADER_HAS_MAJORITY(
       "A leader has the votes of more than half of all servers in its own term (section 5.2)."),
@@ -19,6 +27,8 @@ public enum Rule {
   FEW_MESSAGES("A group without work sends only heartbeats, at most one every 2 ticks."),
   COMMANDS_ARE_APPLIED(
       "When a majority can communicate, all of its servers apply the leader's commands (section 5.3)."),
+  SUCCESS_NEEDS_MATCH(
+      "A server accepts AppendEntries, even a heartbeat, only if its log has the entry at prevLogIndex with prevLogTerm (Figure 2, AppendEntries step 2)."),
   APPLY_IN_ORDER("A server applies each entry once, in the order of the log (section 5.3)."),
   COMMIT_NEEDS_MAJORITY(
       "An entry is committed only when a majority has confirmed it to the same leader (section 5.3)."),
@@ -44,6 +54,14 @@ public enum Rule {
 
   public String sentence() {
     return sentence;
+  }
+
+  /** Returns whether a server that breaks this rule is only slower, and still passes its stage. */
+  public boolean onlyCostsTime() {
+    return this == TIMER_KEEPS_RUNNING
+        || this == TIMER_RESTARTS
+        || this == TIMEOUT_IS_RANDOM
+        || this == HEARTBEATS_IN_TIME;
   }
 
   /** Returns the error that reports this rule, with what happened as a format and its values. */

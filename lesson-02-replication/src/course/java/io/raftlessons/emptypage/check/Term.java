@@ -1,15 +1,30 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.Message;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What the messages of a group have shown of one term. Arrays are indexed by server. */
 final class Term {
   final int number;
   int leader = RaftServer.NOBODY;
   final int[] votedFor;
+
+  /** The message by which the leader first acted as one; null if {@code isLeader} came first. */
+  @Nullable Message firstAppend;
+
+  /** The candidates whose requests have reached each server before a higher term, as bits. */
+  final int[] askedBy;
+
+  /** The servers that an AppendEntries of this term has reached before a higher term, as bits. */
+  int reached;
+
+  /** The entries of this term that servers have received, at {@code index * servers + server}. */
+  final BitSet entriesReceived = new BitSet();
 
   /** The servers whose votes have reached each candidate, as bits. */
   final int[] votesReceived;
@@ -29,6 +44,7 @@ final class Term {
   Term(int number, int servers) {
     this.number = number;
     votedFor = new int[servers];
+    askedBy = new int[servers];
     votesReceived = new int[servers];
     claimed = new long[servers];
     confirmed = new int[servers];

@@ -53,7 +53,7 @@ public final class WatchedServer {
   private boolean leader;
 
   /** The highest term that this server has started with or sent. Its own term is not lower. */
-  private int statedTerm;
+  int statedTerm;
 
   /** The highest term in a received AppendEntries or its reply. A leader may ignore candidates. */
   private int bindingTerm;
@@ -61,7 +61,19 @@ public final class WatchedServer {
   /** Like {@link #ticksWithoutReason}, but a higher term also counts as a reason. */
   private int quietTicks;
 
+  /** The number of messages received since {@link #quietTicks} was 0, and the last of them. */
+  private int quietMessages;
+
+  private @Nullable Message lastReceived;
+
+  /** The ticks so far of a running {@link #tickUntilItSends}; otherwise 0. */
+  private int awaitedTicks;
+
+  private final TimerRules timerRules;
   private int effects;
+
+  /** The first failure of the current call, even if the student's code has caught it; or null. */
+  private @Nullable Throwable failure;
 
   WatchedServer(Referee referee, int id, SplittableRandom random, Referee.Listener listener) {
     this.referee = referee;
@@ -70,10 +82,12 @@ public final class WatchedServer {
     this.listener = listener;
     statedTerm = referee.saved(id).currentTerm();
     highestTerm = statedTerm;
+    timerRules = new TimerRules(this);
   }
 
   void start(Factory factory) {
-    call(() -> server = factory.start(id, referee.size(), referee.saved(id), new WatchedOutside()));
+    Saved saved = Copies.of(referee.saved(id));
+    call(() -> server = factory.start(id, referee.size(), saved, new WatchedOutside()));
   }
 
   public boolean isLeader() {
@@ -87,7 +101,14 @@ public final class WatchedServer {
   public void tick() {
     quietTicks++;
     ticksWithoutReason++;
+    timerRules.ticked();
+    int messages = referee.messages;
     call(running()::tick);
+    if (quietTicks > PATIENCE && quietMessages > 0 && lastReceived != null) {
+      throw Rule.ELECTION_TIMEOUT.broken(
+          "%s has started no election for %s ticks, in which it has only received messages such as %s. A request that it refuses or a reply must not restart its timer.",
+          this, PATIENCE, Words.message(lastReceived));
+    }
     if (quietTicks > PATIENCE) {
       throw Rule.ELECTION_TIMEOUT.broken(
           "%s has sent no RequestVote for %s ticks. Its timeout should be 15 to 60 ticks.",
@@ -97,20 +118,32 @@ public final class WatchedServer {
       throw Rule.HIGHER_TERM.broken(
           "%s has received term %s, but still leads term %s.", this, bindingTerm, campaignTerm);
     }
+    // Other ticks are not judged, or a mistake that costs time would hide a lack of progress.
+    if (referee.goal == Goal.ELECTION && awaitedTicks > 0 && referee.messages > messages) {
+      timerRules.expired(awaitedTicks);
+    }
   }
 
   /** Ticks until this server sends a message, or until a message is overdue. */
   public void tickUntilItSends(Runnable tick) {
     int before = referee.messages;
-    for (int i = 0; i <= PATIENCE && referee.messages == before; i++) {
-      tick.run();
+    try {
+      while (awaitedTicks <= PATIENCE && referee.messages == before) {
+        awaitedTicks++;
+        tick.run();
+      }
+    } finally {
+      awaitedTicks = 0;
     }
   }
 
   public void receive(int from, Message message) {
+    quietMessages++;
+    lastReceived = message;
     if (message.term() > highestTerm) {
       highestTerm = message.term();
       quietTicks = 0;
+      quietMessages = 0;
     }
     if (message instanceof AppendEntries || message instanceof AppendEntriesReply) {
       bindingTerm = Math.max(bindingTerm, message.term());
@@ -122,7 +155,9 @@ public final class WatchedServer {
     for (Rules rules : referee.rules) {
       rules.received(this, from, message, term);
     }
-    call(() -> running().receive(from, message));
+    timerRules.received(from, message);
+    Message copy = Copies.of(message);
+    call(() -> running().receive(from, copy));
   }
 
   public void propose(String proposed) {
@@ -138,28 +173,45 @@ public final class WatchedServer {
 
   private void mayRestartTimer() {
     quietTicks = 0;
+    quietMessages = 0;
     ticksWithoutReason = 0;
   }
 
   private void call(Runnable call) {
     referee.calls++;
     effects = 0;
+    failure = null;
     try {
       call.run();
       leader = running().isLeader();
-    } catch (EndlessLoop loop) {
-      throw Rule.CALLS_RETURN.broken(
-          "%s is in an endless loop%s.", this, place(loop.getStackTrace()));
-    } catch (StackOverflowError overflow) {
-      throw Rule.CALLS_RETURN.broken(
-          "%s is in an endless recursion%s.", this, place(overflow.getStackTrace()));
-    } catch (RuntimeException | AssertionError | LinkageError e) {
-      throw Rule.NO_EXCEPTION.broken("%s throws%s: %s", this, place(e.getStackTrace()), e);
+    } catch (BrokenRule
+        | EndlessLoop
+        | StackOverflowError
+        | RuntimeException
+        | AssertionError
+        | LinkageError e) {
+      failure = failure == null ? e : failure;
+    }
+    if (failure != null) {
+      throw asBrokenRule(failure);
     }
     if (leader) {
       mayRestartTimer();
-      referee.leads(this, referee.term(campaignTerm));
+      referee.leads(this, referee.term(campaignTerm), null);
     }
+  }
+
+  private BrokenRule asBrokenRule(Throwable thrown) {
+    if (thrown instanceof BrokenRule broken) {
+      return broken;
+    }
+    String place = place(thrown.getStackTrace());
+    if (thrown instanceof EndlessLoop) {
+      return Rule.CALLS_RETURN.broken("%s is in an endless loop%s.", this, place);
+    } else if (thrown instanceof StackOverflowError) {
+      return Rule.CALLS_RETURN.broken("%s is in an endless recursion%s.", this, place);
+    }
+    return Rule.NO_EXCEPTION.broken("%s throws%s: %s", this, place, thrown);
   }
 
   /** Returns the innermost lines of the student's code in a stack trace, or "" if it has none. */
@@ -184,7 +236,42 @@ public final class WatchedServer {
   private final class WatchedOutside implements Outside {
     @Override
     public void send(int to, Message message) {
-      countEffect();
+      watch(() -> sent(to, message));
+    }
+
+    @Override
+    public void save(Saved state) {
+      watch(() -> saved(state));
+    }
+
+    @Override
+    public void apply(int index, Entry entry) {
+      watch(() -> applied(index, entry));
+    }
+
+    @Override
+    public int random(int bound) {
+      timerRules.drewRandomNumber();
+      return random.nextInt(bound);
+    }
+
+    /** Records a failure before it passes through the student's code, which may catch it. */
+    private void watch(Runnable effect) {
+      if (failure != null) {
+        throw asBrokenRule(failure);
+      }
+      try {
+        if (++effects > MAX_EFFECTS_PER_CALL) {
+          throw new EndlessLoop();
+        }
+        effect.run();
+      } catch (BrokenRule | EndlessLoop | RuntimeException e) {
+        failure = e;
+        throw e;
+      }
+    }
+
+    private void sent(int to, Message message) {
       if (to < 0 || to >= referee.size()) {
         throw new IllegalArgumentException(
             "send to " + to + ", but the servers are 0 to " + (referee.size() - 1));
@@ -200,16 +287,15 @@ public final class WatchedServer {
       } else if (message instanceof RequestVoteReply reply && reply.granted()) {
         mayRestartTimer();
       } else if (message instanceof AppendEntries) {
-        referee.leads(WatchedServer.this, term);
+        referee.leads(WatchedServer.this, term, message);
       }
+      timerRules.sent(to, message);
       for (Rules rules : referee.rules) {
         rules.sent(WatchedServer.this, to, message, term);
       }
     }
 
-    @Override
-    public void save(Saved state) {
-      countEffect();
+    private void saved(Saved state) {
       Saved before = referee.saved(id);
       referee.save(id, Objects.requireNonNull(state, "save(null)"));
       listener.saved(before, state);
@@ -218,25 +304,12 @@ public final class WatchedServer {
       }
     }
 
-    @Override
-    public void apply(int index, Entry entry) {
-      countEffect();
+    private void applied(int index, Entry entry) {
       listener.applied(index, Objects.requireNonNull(entry, "apply of null"));
       for (Rules rules : referee.rules) {
         rules.applied(WatchedServer.this, index, entry);
       }
       lastApplied = index;
-    }
-
-    @Override
-    public int random(int bound) {
-      return random.nextInt(bound);
-    }
-
-    private void countEffect() {
-      if (++effects > MAX_EFFECTS_PER_CALL) {
-        throw new EndlessLoop();
-      }
     }
   }
 }

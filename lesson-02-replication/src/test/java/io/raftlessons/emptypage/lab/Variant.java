@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  * A solution that differs from PlainRaft in a few places. The file {@code right.txt} describes the
  * format.
  *
- * @param failedStage the stage that this variant must fail; 0 for a right design
+ * @param failedStage the stage that this variant must fail or lose points in; 0 for a right design
+ * @param onlyCostsTime whether the variant passes that stage, and loses a few points
  */
-public record Variant(String name, int failedStage, List<Edit> edits) {
+public record Variant(String name, int failedStage, boolean onlyCostsTime, List<Edit> edits) {
   public record Edit(String find, String replace) {}
 
   /** The directory of lesson 2, as the tests of any lesson reach it. */
@@ -30,12 +31,12 @@ public record Variant(String name, int failedStage, List<Edit> edits) {
       LESSON.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
 
   private static final Pattern EDIT = Pattern.compile("(?m)((?:^-.*\n)+)((?:^\\+.*\n)+)");
-  private static final Pattern STAGE = Pattern.compile("(?m)^fails stage (\\d)$");
+  private static final Pattern STAGE = Pattern.compile("(?m)^(fails|costs time in) stage (\\d)$");
 
-  /** Returns the right variants, and then the wrong ones. */
+  /** Returns the right and the harmless variants, and then the wrong ones. */
   public static List<Variant> all() throws IOException {
     Map<String, Variant> variants = new LinkedHashMap<>();
-    for (String file : List.of("right.txt", "wrong.txt")) {
+    for (String file : List.of("right.txt", "harmless.txt", "wrong.txt")) {
       String text = TextFile.readString(LESSON.resolve("src/test/resources/emptypage/" + file));
       Stream.of(text.split("(?m)^== ", -1))
           .skip(1)
@@ -58,7 +59,19 @@ public record Variant(String name, int failedStage, List<Edit> edits) {
               oneLine(edit.group(2).replaceAll("(?m)^\\+", ""))));
     }
     Matcher stage = STAGE.matcher(block);
-    return new Variant(names.get(0), stage.find() ? Integer.parseInt(stage.group(1)) : 0, edits);
+    if (!stage.find()) {
+      return new Variant(names.get(0), 0, false, edits);
+    }
+    int failedStage = Integer.parseInt(stage.group(2));
+    return new Variant(names.get(0), failedStage, !stage.group(1).equals("fails"), edits);
+  }
+
+  /** Returns the expected verdict in the words of {@code figure2.txt}. */
+  String verdict() {
+    if (failedStage == 0) {
+      return "passes";
+    }
+    return (onlyCostsTime ? "costs time in" : "fails") + " stage " + failedStage;
   }
 
   private static String oneLine(String code) {

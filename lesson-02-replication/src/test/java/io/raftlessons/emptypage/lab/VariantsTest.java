@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -92,10 +93,29 @@ class VariantsTest {
     assertThat(verdict.story()).as("a story").isPresent();
     Story story = verdict.story().orElseThrow();
     assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
-    assertThat(verdict.points())
-        .isEqualTo(story.rule() == Rule.TIMER_KEEPS_RUNNING ? goal.points() - 5 : 0);
+    assertThat(verdict.points()).isEqualTo(variant.onlyCostsTime() ? goal.points() - 5 : 0);
+    if (variant.onlyCostsTime()) {
+      Stream.of(Goal.values()).skip(goal.number()).forEach(later -> assertPasses(factory, later));
+    }
     assertThat(play(factory, goal, story.script()))
         .contains(story.rule().sentence(), story.seen().replaceFirst(" in \\w+ \\(.*", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "heartbeatAlwaysSucceeds, SUCCESS_NEEDS_MATCH, AppendEntries, never received the leader's entry",
+    "catchesEverything, SAVE_BEFORE_ANSWER, RequestVote, but has saved",
+    "timerResetOnRefusal, ELECTION_TIMEOUT, ticks, messages such as RequestVote",
+    "deposedLeaderSendsHeartbeats, LEADER_HAS_MAJORITY, heartbeat, sends AppendEntries term="
+  })
+  void storyEndsWithWhatTheServerDid(String name, Rule rule, String lastMove, String seen)
+      throws IOException {
+    Variant variant = wrong().filter(each -> each.name().equals(name)).findAny().orElseThrow();
+    Goal goal = Goal.values()[variant.failedStage() - 1];
+    Story story = Checker.check(factory(variant), goal).story().orElseThrow();
+    assertThat(story.rule()).isEqualTo(rule);
+    assertThat(story.moves()).last().asString().contains(lastMove);
+    assertThat(story.seen()).contains(seen);
   }
 
   /** Returns a play as the page receives it. */

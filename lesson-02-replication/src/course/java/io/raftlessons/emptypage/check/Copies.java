@@ -1,0 +1,56 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Copies messages and saved states down to their strings, as a network and a disk do. Without the
+ * copies, a server that compares entries with {@code ==} would work only in the checker.
+ */
+final class Copies {
+  private Copies() {}
+
+  static Saved of(Saved state) {
+    return new Saved(state.currentTerm(), state.votedFor(), of(state.log()));
+  }
+
+  static Message of(Message message) {
+    if (message instanceof RequestVote request) {
+      return new RequestVote(request.term(), request.lastLogIndex(), request.lastLogTerm());
+    } else if (message instanceof RequestVoteReply reply) {
+      return new RequestVoteReply(reply.term(), reply.granted());
+    } else if (message instanceof AppendEntries request) {
+      return new AppendEntries(
+          request.term(),
+          request.prevLogIndex(),
+          request.prevLogTerm(),
+          of(request.entries()),
+          request.leaderCommit());
+    }
+    AppendEntriesReply reply = (AppendEntriesReply) message;
+    return new AppendEntriesReply(
+        reply.term(),
+        reply.success(),
+        reply.prevLogIndex(),
+        reply.count(),
+        reply.hintIndex(),
+        reply.hintTerm());
+  }
+
+  private static List<Entry> of(List<Entry> entries) {
+    List<Entry> copies = new ArrayList<>(entries.size());
+    for (Entry entry : entries) {
+      String command = entry.command();
+      copies.add(
+          new Entry(entry.term(), command == null ? command : new String(command.toCharArray())));
+    }
+    return copies;
+  }
+}
