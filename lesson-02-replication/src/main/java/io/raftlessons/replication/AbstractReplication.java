@@ -250,7 +250,7 @@ public abstract class AbstractReplication implements Replication {
   public void endOfStep(Step step) {
     if (step.role() == Role.LEADER) {
       advanceCommit(step);
-      followers.sendMissingEntries(step);
+      followers.sendWhatTheyLack(step);
     }
     log.takeWrite().ifPresent(step::emit);
     machine.handOut(step, commitIndex); // Figure 2, All Servers: apply committed entries

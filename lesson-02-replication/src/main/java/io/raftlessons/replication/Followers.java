@@ -171,7 +171,7 @@ final class Followers {
    * up to the limits for each follower. Called at the end of every step, in which members may have
    * joined or left.
    */
-  void sendMissingEntries(Step step) {
+  void sendWhatTheyLack(Step step) {
     update(step);
     progress.forEach((peer, follower) -> sendMissingEntriesTo(step, peer, follower));
   }

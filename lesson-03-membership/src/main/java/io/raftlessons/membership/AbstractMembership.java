@@ -207,7 +207,7 @@ public abstract class AbstractMembership implements Membership {
     if (step.currentTerm() == 0) {
       step.enterTerm(Bootstrap.TERM);
     }
-    replication.bootstrap(step, Configurations.asInitial(configuration).toByteString());
+    replication.bootstrap(step, Configurations.fromTheStart(configuration).toByteString());
     return Optional.empty();
   }
 
@@ -225,7 +225,7 @@ public abstract class AbstractMembership implements Membership {
   @Override
   public void endOfStep(Step step) {
     if (step.role() == Role.LEADER) {
-      changes.advance(step);
+      changes.goOn(step);
       recorder
           .next(step, history.latest())
           .filter(recorded -> mayChange(step))
@@ -233,7 +233,7 @@ public abstract class AbstractMembership implements Membership {
       if (transfer.underWay()) {
         handOver(step);
       }
-      contacts.checkContacts(step, history.members());
+      contacts.look(step, history.members());
       refusals.endOfStep(step);
     }
   }
@@ -325,7 +325,7 @@ public abstract class AbstractMembership implements Membership {
    * Tells a voter to start an election at once. From then on, the leader answers no reads by lease.
    */
   protected final void sendTimeoutNow(Step step, String target) {
-    transfer.noteTimeoutNowSent(step.currentTerm());
+    transfer.said(step.currentTerm());
     step.sendNow(target, Envelope.newBuilder().setTimeoutNow(TimeoutNow.getDefaultInstance()));
   }
 
@@ -373,7 +373,7 @@ public abstract class AbstractMembership implements Membership {
 
   @Override
   public void complete(Envelope.Builder message) {
-    message.setReceiverLife(disks.latestIncarnationOf(message.getTo()));
+    message.setReceiverLife(disks.latestLifeOf(message.getTo()));
   }
 
   @Override
@@ -396,7 +396,7 @@ public abstract class AbstractMembership implements Membership {
 
   /** Returns whether a member has sent a message from the disk with its votes. */
   private boolean isFromItsDisk(Step step, Envelope message, Server sender) {
-    if (disks.answersOtherIncarnation(message)) {
+    if (disks.answersAnother(message)) {
       return false;
     }
     boolean ofThisTerm = message.getTerm() == step.currentTerm();
@@ -405,7 +405,7 @@ public abstract class AbstractMembership implements Membership {
     }
     Optional<String> refused = disks.refuse(message, sender, ofThisTerm);
     if (step.role() == Role.LEADER && ofThisTerm && disks.isFromItsAddress(message, ofThisTerm)) {
-      refusals.noteVerdict(step, message, refused);
+      refusals.judged(step, message, refused);
     }
     return refused.isEmpty();
   }

@@ -47,7 +47,7 @@ final class Bootstrap {
               + " same configuration for all servers of a group");
     }
     log.write(
-        FIRST_INDEX, List.of(entry(FIRST_INDEX, TERM, Configurations.asInitial(configuration))));
+        FIRST_INDEX, List.of(entry(FIRST_INDEX, TERM, Configurations.fromTheStart(configuration))));
     log.sync();
   }
 

@@ -73,7 +73,7 @@ final class ConfigurationChanges {
   }
 
   /** Makes all changes that are possible now. Called at the end of each step of a leader. */
-  void advance(Step step) {
+  void goOn(Step step) {
     for (Staging server : List.copyOf(staged.values())) {
       if (server.reached() == Reached.NONVOTER) {
         catchUp(step, server);

@@ -97,7 +97,7 @@ public final class Configurations {
    * Returns a first configuration. The joining indexes are removed, in case the configuration was
    * copied from another group.
    */
-  static Configuration asInitial(Configuration configuration) {
+  static Configuration fromTheStart(Configuration configuration) {
     Configuration.Builder first = configuration.toBuilder();
     first.getServersBuilderList().forEach(Server.Builder::clearJoined);
     return first.build();

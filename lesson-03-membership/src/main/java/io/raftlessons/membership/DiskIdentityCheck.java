@@ -119,7 +119,7 @@ final class DiskIdentityCheck {
    * Returns whether a message answers another server with the same id, or an earlier start of this
    * server. Such a message must not count as a vote or an acknowledgement for this server.
    */
-  boolean answersOtherIncarnation(Envelope message) {
+  boolean answersAnother(Envelope message) {
     boolean answer =
         switch (message.getBodyCase()) {
           case PRE_VOTE_REPLY, REQUEST_VOTE_REPLY, APPEND_ENTRIES_REPLY -> true;
@@ -132,7 +132,7 @@ final class DiskIdentityCheck {
   }
 
   /** Returns the start in the latest message of a member; 0 if there was none. */
-  long latestIncarnationOf(String member) {
+  long latestLifeOf(String member) {
     return latestLife.getOrDefault(member, 0L);
   }
 
@@ -242,7 +242,7 @@ final class DiskIdentityCheck {
    * Returns how many voters have no recorded disk. Nonvoters are not counted: their
    * acknowledgements do not matter yet, and their disk is recorded when they get their vote.
    */
-  static long countVotersWithoutDisk(Configuration configuration) {
+  static long disksLacking(Configuration configuration) {
     long lacking = 0;
     for (Server server : configuration.getServersList()) {
       lacking += lacksDisk(server) ? 1 : 0;

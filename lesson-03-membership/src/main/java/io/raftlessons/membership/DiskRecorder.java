@@ -36,7 +36,7 @@ final class DiskRecorder {
    * nothing to record yet.
    */
   Optional<Configuration> next(Step step, Configuration latest) {
-    long lacking = DiskIdentityCheck.countVotersWithoutDisk(latest);
+    long lacking = DiskIdentityCheck.disksLacking(latest);
     if (stored.getStorage() == 0 || lacking == 0) {
       return Optional.empty();
     }

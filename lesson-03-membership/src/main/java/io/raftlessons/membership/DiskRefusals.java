@@ -48,12 +48,17 @@ final class DiskRefusals {
     graceNanos = GRACE_TIMEOUTS * config.electionTimeoutNanos();
   }
 
+  /** Reports every refusal at once. Students' solutions for version 0.2 call this constructor. */
+  DiskRefusals() {
+    graceNanos = 0;
+  }
+
   /**
    * Notes whether a message was refused. If so, tells the sender the reason.
    *
    * @param why the reason; empty if the message was accepted
    */
-  void noteVerdict(Step step, Envelope message, Optional<String> why) {
+  void judged(Step step, Envelope message, Optional<String> why) {
     String member = message.getFrom();
     Starts known = starts.get(member);
     if (why.isPresent()) {
@@ -91,7 +96,16 @@ final class DiskRefusals {
     }
   }
 
+  /** Reports a member at once if there is a reason. Solutions for version 0.2 call this method. */
+  void noted(Step step, String member, Optional<String> why) {
+    why.ifPresent(reason -> report(step, member, reason));
+  }
+
   private void suspect(Step step, String member, String why, boolean late) {
+    if (graceNanos == 0) {
+      report(step, member, why);
+      return;
+    }
     Suspicion before = suspicions.get(member);
     long since = before == null ? step.now() : before.since();
     suspicions.put(member, new Suspicion(why, since, step.now(), late));

@@ -27,7 +27,7 @@ final class FollowerContactMonitor {
   }
 
   /** Checks all members. Called at the end of a leader's step. */
-  void checkContacts(Step step, SortedSet<String> members) {
+  void look(Step step, SortedSet<String> members) {
     silent.retainAll(members);
     knownSince.keySet().retainAll(members);
     for (String id : members) {

@@ -50,7 +50,7 @@ public final class Transfer implements Gate {
    * Notes that this server has sent TimeoutNow in this term. From now on another server may start
    * an election in which the others vote for it at once.
    */
-  void noteTimeoutNowSent(long term) {
+  void said(long term) {
     saidInTerm = Math.max(saidInTerm, term);
   }
 

@@ -107,13 +107,13 @@ class DiskIdentityCheckTest {
 
   @Test
   void answerToCopyOfThisServerIsDetected() {
-    assertThat(guard.answersOtherIncarnation(hearing(life(2), acknowledged(9)))).isTrue();
-    assertThat(guard.answersOtherIncarnation(hearing(life(2), vote("s2", 5)))).isTrue();
-    assertThat(guard.answersOtherIncarnation(acknowledged(9))).isFalse();
-    assertThat(guard.answersOtherIncarnation(hearing(0, acknowledged(9))))
+    assertThat(guard.answersAnother(hearing(life(2), acknowledged(9)))).isTrue();
+    assertThat(guard.answersAnother(hearing(life(2), vote("s2", 5)))).isTrue();
+    assertThat(guard.answersAnother(acknowledged(9))).isFalse();
+    assertThat(guard.answersAnother(hearing(0, acknowledged(9))))
         .as("is an answer from a server of an earlier version")
         .isFalse();
-    assertThat(guard.answersOtherIncarnation(hearing(life(2), heartbeat())))
+    assertThat(guard.answersAnother(hearing(life(2), heartbeat())))
         .as("is a heartbeat, which answers nothing")
         .isFalse();
   }
@@ -251,7 +251,7 @@ class DiskIdentityCheckTest {
             UNKNOWN,
             voter("s3").toBuilder().setStorage(33).build(),
             Configurations.voter("s4", "s4"));
-    assertThat(DiskIdentityCheck.countVotersWithoutDisk(group)).isEqualTo(3);
+    assertThat(DiskIdentityCheck.disksLacking(group)).isEqualTo(3);
     assertThat(guard.disksToRecord(group, "s1"))
         .as("disks to record: only the one of this server")
         .isEqualTo(1);
@@ -261,7 +261,7 @@ class DiskIdentityCheckTest {
     assertThat(filled.getServersList())
         .extracting(Server::getStorage)
         .containsExactly(11L, 2L, 33L, 0L);
-    assertThat(DiskIdentityCheck.countVotersWithoutDisk(filled)).isEqualTo(1);
+    assertThat(DiskIdentityCheck.disksLacking(filled)).isEqualTo(1);
     assertThat(guard.disksToRecord(filled, "s1"))
         .as("disks to record when all known ones are recorded")
         .isZero();
@@ -275,7 +275,7 @@ class DiskIdentityCheckTest {
   void disksOfNonvotersAreNotRecorded() {
     refused(UNKNOWN, heartbeat());
     Configuration group = MembershipFixture.configuration(Configurations.nonvoter("s2", "s2"));
-    assertThat(DiskIdentityCheck.countVotersWithoutDisk(group)).isZero();
+    assertThat(DiskIdentityCheck.disksLacking(group)).isZero();
     assertThat(guard.disksToRecord(group, "s2")).isZero();
     assertThat(guard.withDisks(group, "s1", 11)).isEqualTo(group);
   }

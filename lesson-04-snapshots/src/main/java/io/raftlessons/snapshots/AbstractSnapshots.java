@@ -275,7 +275,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
     if (sending != null && sending.isLoading(meta, sending.offset()) && latest != null) {
       if (latest.equals(meta)) {
         step.emit(new TakeAnother());
-        sending.restartAfterPause(step.now());
+        sending.beginAnew(step.now());
       } else {
         sending.replaceBy(latest);
       }
@@ -286,7 +286,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   public void onTime(Step step) {
     outgoing.forEach(
         (peer, sending) -> {
-          if (sending.isRetryDue(step.now())) {
+          if (sending.isToBeAskedAgain(step.now())) {
             ask(step, peer, sending);
           }
         });

@@ -90,7 +90,7 @@ final class Outgoing {
    * Starts again from the beginning of the snapshot after a pause, because this server cannot read
    * it.
    */
-  void restartAfterPause(long now) {
+  void beginAnew(long now) {
     offset = 0;
     state = State.ASKED;
     askAgainAt = now + nextPause(now);
@@ -178,7 +178,7 @@ final class Outgoing {
     return state == State.LOADING && offset == at && meta.equals(loaded);
   }
 
-  boolean isRetryDue(long now) {
+  boolean isToBeAskedAgain(long now) {
     return (state == State.ASKED || state == State.PAUSED) && now - askAgainAt >= 0;
   }
 

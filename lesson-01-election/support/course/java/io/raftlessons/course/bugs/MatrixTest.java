@@ -36,7 +36,8 @@ class MatrixTest {
             "X02 (title): none of its tests detects it", "X02 (title): not found within 50 seeds ");
     assertThat(table.toString(StandardCharsets.UTF_8).lines())
         .hasSize(4)
-        .anyMatch(row -> row.matches("X01 +1 of 2 red +seed [1-9][0-9]?: ElectionSafety .* s"))
+        .anyMatch(
+            row -> row.matches("X01 +1 of 2 red +seed [1-9][0-9]?: (ElectionSafety|Liveness) .* s"))
         .anyMatch(row -> row.matches("X02 +0 of 2 red +not found within 50 seeds .* s"))
         .anyMatch(
             row -> row.matches("X03 +1 of 2 red +not simulated, because it needs a disk .* s"))

@@ -186,7 +186,7 @@ public abstract class AbstractSequencer implements Sequencer {
     if (copy.disk != disk) {
       copy.onNewDisk(disk, base);
     }
-    copy.answered(step, answer.getSentAt(), config);
+    copy.answered(step.now(), step.runningTime(), answer.getSentAt(), config);
     switch (answer.getState()) {
       case SEALED -> copy.sealed = true;
       case OPEN -> copy.onOpenAnswer(answer, step.now());
@@ -341,7 +341,7 @@ public abstract class AbstractSequencer implements Sequencer {
       others |=
           !keepsUp(current, copy.getKey(), copy.getValue())
               && voters.contains(copy.getKey())
-              && copy.getValue().answersSteadily(runningTime, STEADY_NANOS, config)
+              && copy.getValue().answersSteadily(runningTime, STEADY_NANOS)
               && (stuck || now - ledSince > minAge(current, copy.getKey(), copy.getValue()));
     }
     return left || sealedCopies > 0 || others;
@@ -369,7 +369,7 @@ public abstract class AbstractSequencer implements Sequencer {
         && copy != null
         && led.isOn(node, copy.disk)
         && isUpToDate(copy, now)
-        && copy.answersSteadily(runningTime, TAKE_OVER_NANOS, config);
+        && copy.answersSteadily(runningTime, TAKE_OVER_NANOS);
   }
 
   /**

@@ -41,6 +41,9 @@ final class CopyProgress {
   /** The {@link LogStep#runningTime} of the last answer. */
   private long answeredAt = NEVER;
 
+  /** The running time after which the node counts as silent, unless it answers again. */
+  private long silentAfter = NEVER;
+
   /** How long the node has answered in time, minus how long it has not; never negative. */
   private long steadyNanos;
 
@@ -64,9 +67,9 @@ final class CopyProgress {
    * before it is older than that. A late answer costs only the time since the previous answer, so a
    * node with an occasional pause still becomes steady.
    */
-  void answered(LogStep step, long sentAt, LogConfig config) {
-    roundTrip = step.now() - sentAt;
-    long interval = step.runningTime() - answeredAt;
+  void answered(long now, long runningTime, long sentAt, LogConfig config) {
+    roundTrip = now - sentAt;
+    long interval = runningTime - answeredAt;
     if (answeredAt == NEVER) {
       beganLate = roundTrip > config.electionTimeoutNanos();
     } else if (Math.max(roundTrip, interval) <= config.electionTimeoutNanos()) {
@@ -76,7 +79,13 @@ final class CopyProgress {
       steadyNanos =
           Math.max(0, Math.min(steadyNanos, AbstractSequencer.TAKE_OVER_NANOS) - interval);
     }
-    answeredAt = step.runningTime();
+    answeredAt = runningTime;
+    silentAfter = runningTime + config.electionTimeoutNanos();
+  }
+
+  /** Notes an answer without regard to pauses. Solutions for version 0.2 call this method. */
+  void answered(long now, long sentAt, LogConfig config) {
+    answered(now, now, sentAt, config);
   }
 
   /** Handles the answer of an open copy. Acknowledgements only rise, so late answers do no harm. */
@@ -107,7 +116,7 @@ final class CopyProgress {
   }
 
   /** Returns whether the node still answers, and has answered in time for {@code nanos}. */
-  boolean answersSteadily(long runningTime, long nanos, LogConfig config) {
-    return steadyNanos >= nanos && runningTime - answeredAt <= config.electionTimeoutNanos();
+  boolean answersSteadily(long runningTime, long nanos) {
+    return steadyNanos >= nanos && runningTime <= silentAfter;
   }
 }
