@@ -48,7 +48,7 @@ final class Diagrams {
         PlayPage.html(workbench.play(), Html.resource("embedded/play-servers.js")));
   }
 
-  /** Adds a page for each {@code ./lab trace NAME} in a text. {@code commands.js} links to them. */
+  /** Adds a page for each {@code ./lab trace NAME} in a text. */
   void addTracesNamedIn(Markdown text) throws IOException {
     for (String name : scenarios("trace", text)) {
       Scenarios.Place place = Scenarios.find(name);

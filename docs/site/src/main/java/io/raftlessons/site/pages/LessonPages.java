@@ -19,9 +19,8 @@ final class LessonPages {
       """;
   private static final String WITH_EDITOR =
       """
-      <p class="note">You write your code in the editor of this page. The text also names the files
-      and commands of a clone of the repository. A command that works
-      here has a button. You can skip the other commands.</p>
+      <p class="note">You write your code in the editor of this page. You can skip the steps
+      that need a clone of the repository.</p>
       """;
   private static final String NOT_BUILT =
       """
@@ -76,6 +75,7 @@ final class LessonPages {
           workbench.isPresent() ? WITH_EDITOR : planned.isPresent() ? NOT_BUILT : NEEDS_A_CLONE;
       StringBuilder main = new StringBuilder(chapterLinks(address, lesson));
       for (Markdown text : shown) {
+        workbench.ifPresent(found -> new Commands(found).rewrite(text));
         planned.ifPresent(found -> found.markTasksIn(text));
         diagrams.addTracesNamedIn(text);
         String end = neighbours(address, course, course.indexOf(text)) + "</article>";

@@ -51,6 +51,10 @@ final class Markdown {
     return source;
   }
 
+  Node document() {
+    return document;
+  }
+
   /** Returns the first heading as plain text. */
   String title() {
     return heading("").map(Markdown::text).orElse(path);
@@ -71,7 +75,7 @@ final class Markdown {
     return Optional.empty();
   }
 
-  private static String text(Heading heading) {
+  static String text(Heading heading) {
     return TextContentRenderer.builder().build().render(heading).strip();
   }
 
@@ -89,7 +93,7 @@ final class Markdown {
     last.insertAfter(block(html));
   }
 
-  private static HtmlBlock block(String html) {
+  static HtmlBlock block(String html) {
     HtmlBlock block = new HtmlBlock();
     block.setLiteral(html);
     return block;

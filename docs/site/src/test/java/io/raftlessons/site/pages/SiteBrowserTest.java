@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -177,12 +178,7 @@ class SiteBrowserTest {
 
   @Test
   void emptyPageTellsAStoryAndPassesAStage() throws IOException {
-    Path plain =
-        Lesson.all()
-            .get(1)
-            .directory()
-            .resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
-    String right = Files.readString(plain).replace("PlainRaft", "MyRaft");
+    String right = plainRaft();
     open(page, EMPTY_PAGE);
     click("MyRaft");
     assertThat(page.locator("#editor textarea")).isFocused();
@@ -215,6 +211,81 @@ class SiteBrowserTest {
     click("Open it in the diagram");
     assertThat(diagram().locator("#alarm")).containsText("do not apply it");
     assertThat(diagram().locator("#events")).containsText("Move 1");
+  }
+
+  @Test
+  void paneGrowsWithAStoryAndBackClosesItsDiagram() throws IOException {
+    open(page, "index.html");
+    click("2.9 Your own Raft");
+    double height = page.locator("#panel").boundingBox().height;
+    write(replaced(plainRaft(), "votedFor == NOBODY || votedFor == from", "true"));
+    click("Run stage 1");
+    assertThat(page.locator(".ending")).isInViewport();
+    assertThat(page.locator("#panel").boundingBox().height).isGreaterThan(height);
+
+    click("Open it in the diagram");
+    assertThat(diagram().locator("#alarm")).not().isEmpty();
+    page.evaluate("history.back()");
+    assertThat(page.locator("#viewer")).isHidden();
+    assertThat(page.locator(".ending")).isInViewport();
+
+    page.setViewportSize(375, 600);
+    page.click("#editor");
+    assertThat(page.locator("#splitter")).hasAttribute("aria-valuenow", "33");
+    page.click("#tab-result");
+    assertThat(page.locator(".ending")).isInViewport();
+
+    click("Open it in the diagram");
+    click("Back to the code");
+    page.waitForFunction("() => !history.state");
+    page.goBack();
+    assertThat(page.locator("h1")).hasText("Learn Raft by writing it");
+  }
+
+  @Test
+  void verdictsOnOlderCodeLookOldAndAStageThatDidNotRunLosesItsTick() {
+    open(page, EMPTY_PAGE);
+    page.evaluate(
+        """
+        progress.record('raft', progress.codeOf([workbench.files[0].name]),
+            {1: 'passed', 2: 'passed', 3: 'passed'}, '100 of 100 points')""");
+    assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasCount(3);
+    append("// edited");
+    assertThat(page.locator(".chip[data-state=passed].old")).hasCount(3);
+    open(page, "index.html");
+    assertThat(page.locator(".chip.old")).hasCount(3);
+    assertThat(page.locator(".score.old")).hasText("100 of 100 points");
+
+    open(page, EMPTY_PAGE);
+    click("Run stage 1");
+    assertThat(page.locator(".chip[data-state=failed]:not(.old)")).hasText("Stage 1");
+    assertThat(page.locator(".score")).isEmpty();
+    click("Run all stages");
+    assertThat(page.locator(".score:not(.old)")).hasText("0 of 100 points");
+    assertThat(page.locator(".chip[data-state=passed]")).hasCount(0);
+    assertThat(page.locator("#panel-result.old")).hasCount(0);
+    append(" again");
+    assertThat(page.locator("#panel-result.old")).isVisible();
+    page.keyboard().press("Control+z");
+    assertThat(page.locator(".old")).hasCount(0);
+  }
+
+  @Test
+  void everyButtonOfATextHasAnActionAndPlayReplacesTheRunOfAClone() {
+    for (String address : List.of(LESSON, EMPTY_PAGE)) {
+      open(page, address);
+      Object withoutAction =
+          page.evaluate(
+              """
+              all('[data-command]').map(({dataset}) => dataset.command)
+                  .filter(command => !offerFor(command, workbench))""");
+      assertThat(withoutAction).isEqualTo(List.of());
+      page.click("h2:text-is('Two-minute run') + .commands button");
+      assertThat(diagram().locator("#cards")).not().isEmpty();
+    }
+    open(page, LESSON);
+    click("Open the diagram");
+    assertThat(page).hasURL(Pattern.compile("traces/election.html"));
   }
 
   @Test
@@ -351,6 +422,12 @@ class SiteBrowserTest {
     return StudentPart.of(Lesson.all().get(0)).get(0);
   }
 
+  private static String plainRaft() throws IOException {
+    Path lesson = Lesson.all().get(1).directory();
+    return Files.readString(lesson.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java"))
+        .replace("PlainRaft", "MyRaft");
+  }
+
   private static String solved() throws IOException {
     return Starter.solved(part(), exercise -> true);
   }
@@ -378,6 +455,12 @@ class SiteBrowserTest {
   private void write(String text) {
     page.click("#editor");
     page.keyboard().press("Control+a");
+    page.keyboard().insertText(text);
+  }
+
+  private void append(String text) {
+    page.click("#editor");
+    page.keyboard().press("Control+End");
     page.keyboard().insertText(text);
   }
 

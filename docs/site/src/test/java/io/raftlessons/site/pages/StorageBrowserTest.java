@@ -121,7 +121,7 @@ class StorageBrowserTest {
       page.reload();
       assertThat(page.locator("#begin")).containsText("Continue: 1.2");
       assertThat(page.locator("[data-task='1.1']")).hasAttribute("data-state", "passed");
-      assertThat(page.locator("[data-score='lesson-1']")).hasText("15 of 100 points");
+      assertThat(page.locator(".old[data-score='lesson-1']")).hasText("15 of 100 points");
       page.navigate(site + LESSON);
       assertThat(text()).isEqualTo("// old work");
       page.click("#tab-hints");

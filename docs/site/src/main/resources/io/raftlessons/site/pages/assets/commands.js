@@ -1,4 +1,4 @@
-// Adds a button to each command of a text that works on the site, and marks the other commands as needing a clone.
+// Runs the commands of ./lab that work on the site. Commands.java puts their buttons into the lessons, and this script into results.
 'use strict';
 
 /**
@@ -63,10 +63,10 @@ function offerToPlay(words, bench) {
 }
 
 /** Returns the link or the button that runs a command on this page. @param {Offer} offer */
-function control(offer, content = offer.label) {
+function control(offer) {
   return offer.href
-    ? el('a', {className: 'button command', href: offer.href, title: offer.label}, content)
-    : el('button', {className: 'command', title: offer.label, onclick: () => offer.action()}, content);
+    ? el('a', {className: 'button command', href: offer.href}, offer.label)
+    : el('button', {className: 'command', onclick: () => offer.action()}, offer.label);
 }
 
 const needsClone = () => el('span', {className: 'needs-clone'}, 'needs a clone');
@@ -80,33 +80,19 @@ function withCommands(message, bench) {
   });
 }
 
-/**
- * Adds buttons to the commands of the page's text. A page without a workbench says once that its
- * commands need a clone, so its commands get no marks.
- */
+/** Connects the buttons of the page's text with the workbench. */
 function offerCommands(bench) {
-  const isCommand = line => /^(\$ )?(\.\/|cd )/.test(line);
-  for (const code of all('article code')) {
-    const block = code.parentElement.matches('pre');
-    const lines = code.textContent.trimEnd().split('\n');
-    if (!isCommand(lines[0]) || code.closest('a')) continue;
-    const offers = lines.map(line => offerFor(line, bench));
-    if (!bench && !offers.some(Boolean)) continue;
-    if (!block) {
-      if (offers[0]) code.replaceWith(control(offers[0], code.cloneNode(true)));
-      else code.after(' ', needsClone());
-    } else if (lines.every(isCommand)) {
-      code.parentElement.replaceWith(el('div', {className: 'commands'}, lines.map((line, index) => commandRow(line, offers[index]))));
-    } else {
-      code.parentElement.after(el('p', {className: 'caption'}, 'This is the output of the command. To run it yourself, you need a clone.'));
-    }
+  for (const command of all('button[data-command]')) {
+    command.onclick = () => {
+      const {href, action} = offerFor(command.dataset.command, bench);
+      if (href) location.assign(href);
+      else action();
+    };
   }
 }
 
-/** @param {string} line a command, perhaps with a comment @param {Offer} [offer] */
-function commandRow(line, offer) {
-  const [command, comment] = line.split(/\s+# /);
-  return el('div', {}, el('span', {}, el('code', {}, command), comment && el('small', {}, comment)), offer ? control(offer) : needsClone());
+// A page without a workbench shows the commands of a clone. Only the diagrams that they name work here.
+for (const code of $('workbench') ? [] : all('article code:not(a code)')) {
+  const links = code.textContent.split('\n').map(line => offerFor(line)).filter(Boolean).map(offer => [' ', control(offer)]).flat();
+  (code.closest('pre') ?? code).after(...links);
 }
-
-if (!$('workbench')) offerCommands();

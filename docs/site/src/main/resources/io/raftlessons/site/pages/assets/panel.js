@@ -2,6 +2,12 @@
 'use strict';
 
 const panel = {
+  /** The height up to which a result enlarges the panel, in percent of the workbench. A few lines of code stay visible. */
+  MAX_GROWN_PERCENT: 66,
+
+  /** The height that the student has chosen, in percent of the workbench. */
+  chosenPercent: Number($('splitter').ariaValueNow),
+
   /** @param {'task' | 'result' | 'hints' | 'solution'} name */
   show(name) {
     for (const tab of all('[role=tab]')) {
@@ -10,14 +16,34 @@ const panel = {
       tab.tabIndex = chosen ? 0 : -1;
       $(tab.getAttribute('aria-controls')).hidden = !chosen;
     }
+    if (name === 'result') this.grow();
+    else this.shrink();
+  },
+
+  /** Makes the panel as high as the result needs, if the tab Result is shown. */
+  grow() {
+    const result = $('panel-result');
+    if (result.hidden) return;
+    this.shrink();
+    const needed = 100 * ($('tabs').offsetHeight + result.scrollHeight) / $('workbench').clientHeight;
+    if (result.scrollHeight > result.clientHeight) this.setHeight(Math.max(this.chosenPercent, Math.min(this.MAX_GROWN_PERCENT, Math.ceil(needed))));
+  },
+
+  /** Returns to the height that the student has chosen, so that the editor has room again. */
+  shrink() {
+    this.setHeight(this.chosenPercent);
   },
 
   /** @param {number} percent the panel's share of the height of the workbench */
   resize(percent) {
     const {ariaValueMin, ariaValueMax} = $('splitter');
-    const height = Math.round(Math.min(Number(ariaValueMax), Math.max(Number(ariaValueMin), percent)));
-    $('splitter').ariaValueNow = height;
-    $('panel').style.height = `${height}%`;
+    this.chosenPercent = Math.round(Math.min(Number(ariaValueMax), Math.max(Number(ariaValueMin), percent)));
+    this.setHeight(this.chosenPercent);
+  },
+
+  setHeight(percent) {
+    $('splitter').ariaValueNow = percent;
+    $('panel').style.height = `${percent}%`;
   },
 };
 

@@ -1,44 +1,81 @@
 // Remembers the last verdict on each task, and shows it on the links to the tasks.
 'use strict';
 
-/** @typedef {'passed' | 'failed' | 'not started'} TaskState */
+/**
+ * @typedef {'passed' | 'failed' | 'not started'} TaskState
+ *
+ * @typedef {object} Code identifies the texts that a run has tested
+ * @property {string[]} files the names of the files
+ * @property {number} checksum
+ *
+ * @typedef {object} Progress Version 0.5 has stored only `tasks` and `score`, so its verdicts count as old.
+ * @property {Record<string, TaskState>} tasks the last verdicts, by the ids of their tasks
+ * @property {string} [score] the score of the last run of all tasks
+ * @property {Record<string, Code>} [tested] the code of each verdict by the id of its task, and of the score under "score"
+ */
 
 const progress = {
-  /** @returns {{tasks: Record<string, TaskState>, score?: string}} */
+  /** @returns {Progress} */
   of: program => store.get(`progress:${program}`, {tasks: {}}),
+
+  /** Returns the present code of some files. @param {string[]} files @returns {Code} */
+  codeOf: files => ({files, checksum: crc32(utf8(JSON.stringify(files.map(name => store.get(`file:${name}`)))))}),
+
+  /** Returns whether the files still have this code. @param {Code} [code] */
+  isCurrent(code) {
+    return Array.isArray(code?.files) && this.codeOf(code.files).checksum === code.checksum;
+  },
 
   /**
    * @param {string} program
-   * @param {Record<string, TaskState>} tasks the new verdicts, by the ids of their tasks
+   * @param {Code} code the code that was graded
+   * @param {Record<string, TaskState | undefined>} tasks the new verdicts, by the ids of their tasks. Undefined deletes a verdict.
    * @param {string} [score] the score, if all tasks were graded together
    */
-  record(program, tasks, score) {
+  record(program, code, tasks, score) {
     const old = this.of(program);
-    store.set(`progress:${program}`, {tasks: {...old.tasks, ...tasks}, score: score ?? old.score});
-    this.show();
+    const tested = {...old.tested};
+    for (const id of Object.keys(tasks)) tested[id] = code;
+    if (score) tested.score = code;
+    this.save(program, {tasks: {...old.tasks, ...tasks}, score: score ?? old.score, tested});
   },
 
   /** Deletes the verdicts of a program. They are invalid after one of its files is replaced. */
   forget(program) {
-    store.set(`progress:${program}`, {tasks: {}});
-    this.show();
+    this.save(program, {tasks: {}});
   },
 
-  /** Replaces the verdicts of a program by uploaded ones. Ignores every part that is not a verdict or a score. */
+  /** Replaces the verdicts of a program by uploaded ones. Ignores every verdict or score that is malformed. */
   restore(program, uploaded) {
     const tasks = Object.entries(uploaded?.tasks ?? {}).filter(([, state]) => ['passed', 'failed', 'not started'].includes(state));
-    this.forget(program);
-    this.record(program, Object.fromEntries(tasks), typeof uploaded?.score === 'string' ? uploaded.score : undefined);
+    const score = typeof uploaded?.score === 'string' ? uploaded.score : undefined;
+    this.save(program, {tasks: Object.fromEntries(tasks), score, tested: uploaded?.tested});
+  },
+
+  /** @param {string} program @param {Progress} value */
+  save(program, value) {
+    store.set(`progress:${program}`, value);
+    this.show();
   },
 
   show() {
     for (const element of all('[data-task]')) {
-      element.dataset.state = this.of(element.dataset.program).tasks[element.dataset.task] ?? '';
+      const {tasks, tested} = this.of(element.dataset.program);
+      const state = tasks[element.dataset.task] ?? '';
+      const old = ['passed', 'failed'].includes(state) && !this.isCurrent(tested?.[element.dataset.task]);
+      element.dataset.state = state;
+      element.classList.toggle('old', old);
       if (element.matches('a')) {
-        element.ariaLabel = [element.textContent, element.title, element.dataset.state].filter(Boolean).join(', ');
+        element.ariaLabel = [element.textContent, element.title, state, old && 'with older code'].filter(Boolean).join(', ');
       }
     }
-    for (const element of all('[data-score]')) element.textContent = this.of(element.dataset.score).score ?? '';
+    for (const element of all('[data-score]')) {
+      const {tasks, score = '', tested} = this.of(element.dataset.score);
+      // A later run of a single task can disprove a full score.
+      const disproved = /^(\d+) of \1 /.test(score) && Object.values(tasks).some(state => state && state !== 'passed');
+      element.textContent = disproved ? '' : score;
+      element.classList.toggle('old', element.textContent !== '' && !this.isCurrent(tested?.score));
+    }
     const last = store.get('last-task');
     const link = last && $('begin') && all('a[data-task]').find(a => a.dataset.program === last.program && a.dataset.task === last.id);
     if (link) Object.assign($('begin'), {href: link.href, textContent: `Continue: ${link.textContent} ${link.title}`});

@@ -54,6 +54,7 @@ class Results {
     const hadFocus = area.contains(document.activeElement);
     area.classList.remove('outdated');
     fill(area, el('h2', {className: `verdict ${tone}`}, headline), details);
+    this.#makeRoom();
     area.scrollTop = 0;
     if (hadFocus) area.focus();
     announce(headline);
@@ -93,13 +94,14 @@ class Results {
       otherFailures,
       notes.filter(isWarning).map(paragraph),
       this.#rows(result),
-      el('details', {}, el('summary', {}, 'The report as ./lab prints it'), el('pre', {}, result.report.join('\n'))));
+      el('details', {}, el('summary', {}, 'The report as plain text'), el('pre', {}, result.report.join('\n'))));
   }
 
   /** Adds the story that was found after the verdict. @param {Story} story */
   addStory(story) {
     this.lastStory = story.play ?? this.lastStory;
     fill($('story'), this.#story(story));
+    this.#makeRoom();
     announce('A story shows how your servers break a rule.');
   }
 
@@ -109,11 +111,19 @@ class Results {
     announce(sentence);
   }
 
+  /** Enlarges the panel, unless the student has gone on typing during the run. */
+  #makeRoom() {
+    if (!$('panel-result').classList.contains('old')) panel.grow();
+  }
+
   #story(story) {
-    const lines = story.lines.filter(line => !line.includes('./lab play'));
+    const lines = story.lines.filter(line => !line.includes('./lab play')).join('\n').replace(/^\n+|\s+$/g, '').split('\n');
+    // The last line says what went wrong. The style sheet keeps this line in view while the moves scroll.
+    const ending = lines.pop();
     return el('section', {className: 'story'},
       el('h3', {}, 'A run that shows the failure ', story.play && button('Open it in the diagram', () => this.bench.play(story.play, true), 'primary')),
-      el('pre', {}, withCommands(lines.join('\n').replace(/^\n+|\s+$/g, ''), this.bench)));
+      lines.length > 0 && el('pre', {className: 'moves'}, withCommands(lines.join('\n'), this.bench)),
+      el('pre', {className: 'ending'}, withCommands(ending, this.bench)));
   }
 
   #failures(result) {

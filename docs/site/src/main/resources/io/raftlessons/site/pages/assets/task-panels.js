@@ -71,8 +71,13 @@ class TaskPanels {
         ? el('p', {}, button(`Add ${methods} to your file`, () => this.bench.write(task.id), 'primary'))
         : el('p', {}, 'Write ', links, '. Replace the call of ', el('code', {}, 'super'), ' with your own code, then click Run or press Ctrl+Enter.'),
       this.#given(task),
-      task.methods.map(method => this.#contract(method.contract)),
+      this.contracts(task),
     ];
+  }
+
+  /** Returns the signature and the Javadoc of each method of a task. */
+  contracts(task) {
+    return task.methods.map(method => this.#contract(method.contract));
   }
 
   /** Returns the links to the given classes. They open a new tab, so that the editor stays. */

@@ -11,6 +11,9 @@ class Workbench {
   /** @type {Task} */
   selected;
 
+  /** The code that the tab Result describes, or undefined before the first run. @type {Code | undefined} */
+  #tested;
+
   #checkTimer;
 
   /** Whether a check is running. Checks must not pile up in the compiler while the student types. */
@@ -56,7 +59,19 @@ class Workbench {
     const task = this.task(args.split(' ')[0]);
     if (task) this.#select(task);
     this.#showView('code');
+    this.#beginResult();
     return this.runner.run(args);
+  }
+
+  /** Notes that the next result describes the present code. The student may type while the tests run. */
+  #beginResult() {
+    this.#tested = progress.codeOf(this.files.map(file => file.name));
+    this.#markOldResults();
+  }
+
+  #markOldResults() {
+    $('panel-result').classList.toggle('old', this.#tested !== undefined && !progress.isCurrent(this.#tested));
+    progress.show();
   }
 
   /** Does what `./lab start ID` does, and puts the cursor into the method that needs work. */
@@ -89,6 +104,8 @@ class Workbench {
       const compiled = mine ? await this.#waitFor('Compiling…', this.compiler.compile(textsOf(this.files))) : undefined;
       const errors = compiled?.errors.length ? compiled.errors : await this.#waitFor('Starting the servers…', this.viewer.play(start, compiled));
       if (errors.length) {
+        this.runner.stop();
+        this.#beginResult();
         this.#open(this.selected.id, 'result');
         this.results.showErrors(errors);
       }
@@ -111,12 +128,11 @@ class Workbench {
   onVerdict(args, result, open) {
     const task = this.task(args);
     const states = {};
-    if (task) {
-      states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
-    } else if (args === '') {
-      for (const row of result.rows ?? []) if (this.task(row.id) && row.state !== 'not run') states[row.id] = row.state;
+    if (args === '' || this.program === 'raft') {
+      for (const row of result.rows ?? []) if (this.task(row.id)) states[row.id] = row.state === 'not run' ? undefined : row.state;
     }
-    progress.record(this.program, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined);
+    if (task && !(task.id in states)) states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
+    progress.record(this.program, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined);
     this.panels.update();
     const unwritten = this.task(result.notStarted);
     if (unwritten) {
@@ -125,7 +141,8 @@ class Workbench {
       this.results.say('', `${unwritten.name} is not written yet.`,
         !missing && el('p', {}, 'Your code still calls the reference through ', el('code', {}, method ? `super.${method.name}` : 'super'),
           '. The tests run when you have replaced this call with your own code.'),
-        el('p', {}, button(missing ? 'Add its methods to your file' : 'Go to the method', () => this.write(unwritten.id), 'primary')));
+        el('p', {}, button(missing ? 'Add its methods to your file' : 'Go to the method', () => this.write(unwritten.id), 'primary')),
+        missing && this.panels.contracts(unwritten));
     } else {
       this.results.show(result, task && result.passed ? this.tasks[this.tasks.indexOf(task) + 1] : undefined);
     }
@@ -245,8 +262,11 @@ class Workbench {
       file.doc.on('change', () => {
         this.#remember(this.selected);
         this.#checkLater();
+        this.#markOldResults();
+        panel.shrink();
       });
     }
+    for (const event of ['focusin', 'click']) $('editor').addEventListener(event, () => panel.shrink());
     for (const write of all('[data-write]')) write.onclick = () => this.write(write.dataset.write);
     // A link to the student's file opens the editor, because the linked page is read-only.
     for (const link of all('article a[href$=".java.html"]')) {
@@ -280,7 +300,7 @@ const workbench = new Workbench(JSON.parse($('workbench-data').textContent));
 
 // The programs load after the text and its pictures, so that they do not delay the text.
 addEventListener('load', () => {
-  // Adding buttons to the commands has moved the text, so the browser's own scroll to the anchor may have missed it.
+  // The scripts have changed parts of the text, so the browser's own scroll to the anchor may have missed it.
   if (cameByLink()) $(location.hash.slice(1))?.scrollIntoView();
   workbench.check();
 });

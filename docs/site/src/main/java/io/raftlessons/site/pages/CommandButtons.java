@@ -1,0 +1,67 @@
+package io.raftlessons.site.pages;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** The buttons for the commands that work beside a workbench. {@code commands.js} runs them. */
+final class CommandButtons {
+  private static final Pattern TRACE = Pattern.compile("\\./lab trace [a-z][\\w-]*");
+  private static final Pattern SCENARIO = Pattern.compile("\\./lab play [a-z][\\w-]*");
+  private static final String COMMENT = "\\s+# ";
+
+  /** The label of each button by its command, except for commands that name a scenario. */
+  private final Map<String, String> labels = new HashMap<>();
+
+  CommandButtons(Workbench workbench) {
+    labels.put("./lab play", "Play");
+    labels.put("./lab play --mine", "Play your servers");
+    if (workbench.program().equals(Workbench.EMPTY_PAGE)) {
+      labels.put("./lab raft", "Run all stages");
+      labels.put("./lab play raft", "Play the last story");
+      for (Task stage : workbench.tasks()) {
+        labels.put("./lab raft " + stage.id(), "Run stage " + stage.id());
+      }
+    } else {
+      labels.put("./lab", "Run the lesson");
+      for (Task exercise : workbench.tasks()) {
+        labels.put("./lab " + exercise.id(), "Run " + exercise.id());
+        labels.put("./lab start " + exercise.id(), "Add the methods");
+        labels.put("./lab hint " + exercise.id(), "Show a hint");
+        labels.put("./lab solution " + exercise.id(), "Show the solution");
+      }
+    }
+  }
+
+  /** Returns whether a command works on the site. A comment may follow the command. */
+  boolean has(String line) {
+    String command = line.split(COMMENT)[0];
+    return labels.containsKey(command)
+        || TRACE.matcher(command).matches()
+        || SCENARIO.matcher(command).matches();
+  }
+
+  /** Returns the button of a command that works on the site. */
+  String html(String command) {
+    String ofScenario = TRACE.matcher(command).matches() ? "Open the diagram" : "Play";
+    return "<button class=\"command\" data-command=\"%s\">%s</button>"
+        .formatted(Html.escape(command), labels.getOrDefault(command, ofScenario));
+  }
+
+  /** Returns a box with the button and the comment of each line. */
+  String rows(List<String> lines) {
+    return lines.stream()
+        .map(this::row)
+        .collect(joining("\n", "<div class=\"commands\">", "</div>"));
+  }
+
+  private String row(String line) {
+    String[] parts = line.split(COMMENT, 2);
+    // A button has no flags, so the end of a comment that explains one is left out.
+    String comment = parts.length == 1 ? "" : parts[1].replaceFirst("; --.*", "");
+    return "<div>%s<small>%s</small></div>".formatted(html(parts[0]), Html.escape(comment));
+  }
+}
