@@ -20,15 +20,33 @@ public final class Expectations {
    */
   public static void expect(String situation, String subject, Object actual, Object expected) {
     if (!comparable(actual).equals(comparable(expected))) {
-      throw new AssertionError(
-          "%s\n%s is %s, but should be %s."
-              .formatted(situation, subject, text(actual), text(expected)));
+      throw failure(situation, subject, text(actual), text(expected));
     }
   }
 
   /** Fails the test if two numbers differ. An {@code int} may equal a {@code long}. */
   public static void expect(String situation, String subject, long actual, long expected) {
     expect(situation, subject, Long.valueOf(actual), Long.valueOf(expected));
+  }
+
+  /** Fails the test if a number is below a bound. */
+  public static void expectAtLeast(String situation, String subject, long actual, long least) {
+    if (actual < least) {
+      throw failure(situation, subject, Long.toString(actual), "at least " + least);
+    }
+  }
+
+  /** Fails the test if a number is above a bound. */
+  public static void expectAtMost(String situation, String subject, long actual, long most) {
+    if (actual > most) {
+      throw failure(situation, subject, Long.toString(actual), "at most " + most);
+    }
+  }
+
+  private static AssertionError failure(
+      String situation, String subject, String actual, String expected) {
+    return new AssertionError(
+        "%s\n%s is %s, but should be %s.".formatted(situation, subject, actual, expected));
   }
 
   private static Object comparable(Object value) {

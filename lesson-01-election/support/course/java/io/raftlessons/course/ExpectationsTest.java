@@ -1,6 +1,8 @@
 package io.raftlessons.course;
 
 import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +19,16 @@ class ExpectationsTest {
         .hasMessage("s1 refused s2.\nIts vote is \"s2\", but should be empty.");
     assertThatThrownBy(() -> expect("s1 campaigned.", "Its term", 1L, 2))
         .hasMessage("s1 campaigned.\nIts term is 1, but should be 2.");
+  }
+
+  @Test
+  void numberBeyondABoundFailsAndTheBoundItselfPasses() {
+    expectAtLeast("s1 voted.", "Its term", 2, 2);
+    expectAtMost("s1 voted.", "Its term", 2, 2);
+    assertThatThrownBy(() -> expectAtLeast("s1 voted.", "Its term", 1, 2))
+        .hasMessage("s1 voted.\nIts term is 1, but should be at least 2.");
+    assertThatThrownBy(() -> expectAtMost("s1 voted.", "Its term", 3, 2))
+        .hasMessage("s1 voted.\nIts term is 3, but should be at most 2.");
   }
 
   @Test

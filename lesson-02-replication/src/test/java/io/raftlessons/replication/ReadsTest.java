@@ -58,7 +58,9 @@ class ReadsTest {
     ReplicationFixture f = group(5).start().leadSettled();
     f.read(7);
     assertThat(f.readAnswers())
-        .withFailMessage("The leader confirmed a read before any follower had answered its round.")
+        .withFailMessage(
+            "The leader confirmed a read before any follower had answered its round.\n"
+                + "It should wait for a majority.")
         .isEmpty();
     for (String peer : List.of("s2", "s3", "s4", "s5")) {
       AppendEntries question = f.onlySentTo(peer);
@@ -156,7 +158,9 @@ class ReadsTest {
     f.heartbeat();
     f.read(1);
     assertThat(f.readAnswers())
-        .withFailMessage("The leader confirmed a read before any follower had answered its round.")
+        .withFailMessage(
+            "The leader confirmed a read before any follower had answered its round.\n"
+                + "It should wait for a majority.")
         .isEmpty();
     f.answersRound("s2", 0);
     f.hasAll("s3");

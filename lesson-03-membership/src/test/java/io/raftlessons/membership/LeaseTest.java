@@ -34,10 +34,18 @@ class LeaseTest {
     f.read(1, ReadLevel.LEASE);
     boolean served = f.reads.served().byLease() > before;
     if (served) {
-      assertThat(f.answers()).containsExactly(new ReadReady(1, f.replication.commitIndex()));
-      assertThat(f.sent(BodyCase.APPEND_ENTRIES)).isEmpty();
+      expect(
+          "s1 served a read by lease.",
+          "The list of its answers",
+          f.answers(),
+          List.of(new ReadReady(1, f.replication.commitIndex())));
+      expect(
+          "s1 served a read by lease.",
+          "The number of its messages",
+          f.sent(BodyCase.APPEND_ENTRIES).size(),
+          0);
     } else {
-      assertThat(f.answers()).isEmpty();
+      expect("s1 got a read, and has no lease.", "The list of its answers", f.answers(), List.of());
     }
     return served;
   }

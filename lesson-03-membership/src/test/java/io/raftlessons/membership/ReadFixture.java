@@ -3,7 +3,6 @@ package io.raftlessons.membership;
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.vote;
 import static io.raftlessons.course.Expectations.expect;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.Effect.SaveHardState;
@@ -227,8 +226,11 @@ final class ReadFixture {
   /** Returns the id of the request for a read index that the last step has sent to this leader. */
   long asked(String leader) {
     List<Envelope> sent = sent(BodyCase.READ_INDEX);
-    assertThat(sent).hasSize(1);
-    assertThat(sent.get(0).getTo()).isEqualTo(leader);
+    expect(
+        "A follower needs a read index.",
+        "The list of servers that it asks",
+        sent.stream().map(Envelope::getTo).toList(),
+        List.of(leader));
     return sent.get(0).getReadIndex().getRequestId();
   }
 

@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import static io.raftlessons.course.Expectations.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bugs;
@@ -10,6 +11,7 @@ import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -60,13 +62,24 @@ class InstallTest {
     group.write(21, 21);
     group.run(500);
     String text = group.text(group.leader().id());
-    assertThat(text).as(what).startsWith("command 1\n").endsWith("command 20\ncommand 21\n");
+    String situation = what + " Then the group committed command 21.";
+    List<String> lines = text.lines().toList();
+    expect(
+        situation,
+        "The first command of the leader",
+        lines.subList(0, Math.min(1, lines.size())),
+        List.of("command 1"));
+    expect(
+        situation,
+        "The end of the leader's commands",
+        lines.subList(Math.max(0, lines.size() - 2), lines.size()),
+        List.of("command 20", "command 21"));
     for (String id : group.rafts.keySet()) {
       String own = group.text(id);
       HarmlessFailure.throwIf(
           !own.equals(text) && text.startsWith(own),
-          "%s: %s has not caught up with the leader.".formatted(what, id));
-      assertThat(own).as("%s, %s", what, id).isEqualTo(text);
+          "%s %s is still behind the leader, but should have caught up.".formatted(what, id));
+      group.expectText(situation, id, text);
     }
   }
 
@@ -74,7 +87,7 @@ class InstallTest {
   void serverThatWasDownGetsSnapshot() throws IOException {
     Behind behind = new Behind();
     behind.group.run(2_000);
-    assertAllHaveAll(behind.group, "state at the end");
+    assertAllHaveAll(behind.group, "A server was down while the others took snapshots.");
     assertThat(behind.group.chunks).isPositive();
     assertThat(behind.group.stores(behind.id).snapshots.list()).isNotEmpty();
   }
@@ -99,10 +112,10 @@ class InstallTest {
     takeSnapshots(group, deposed.id());
     group.cutOff.clear();
     group.run(3_000);
-    assertAllHaveAll(group, "state at the end");
+    assertAllHaveAll(group, "A former leader with uncommitted entries needed a snapshot.");
     HarmlessFailure.throwIf(
         group.chunks == 0,
-        "The former leader needs deleted entries, but it received no chunk of a snapshot.");
+        "The former leader needs deleted entries, so it should get a snapshot. It received no chunk.");
   }
 
   @Points(value = 4, section = Section.SCENARIOS)
@@ -115,7 +128,7 @@ class InstallTest {
     ManualCluster group = behind.group;
     HarmlessFailure.throwIf(
         !behind.runToChunk(5),
-        "A follower needs a snapshot of many chunks, but the leader sent fewer than five.");
+        "A follower needs a snapshot of many chunks, but the leader sent fewer than five. It should send all.");
     String first = group.leader().id();
     group.kill(first);
     group.run(4_000);
@@ -123,11 +136,11 @@ class InstallTest {
     String leaders = group.text(group.leader().id());
     HarmlessFailure.throwIf(
         !own.equals(leaders) && leaders.startsWith(own),
-        "The leader crashed during a transfer. The follower has not caught up with the next leader.");
-    assertThat(own).isEqualTo(leaders);
+        "The leader crashed during a transfer. The follower is still behind, but should have caught up with the next leader.");
+    group.expectText("The leader crashed while it sent a snapshot.", behind.id, leaders);
     group.start(first);
     group.run(2_000);
-    assertAllHaveAll(group, "state at the end");
+    assertAllHaveAll(group, "The leader crashed while it sent a snapshot, and restarted.");
   }
 
   /** Crashes the sender or the receiver at each chunk, and starts it again with its stores. */
@@ -149,13 +162,14 @@ class InstallTest {
         group.run(50);
         group.start(dies);
         group.run(4_000);
-        assertAllHaveAll(group, dies + " crashed at chunk " + chunk);
+        assertAllHaveAll(
+            group, dies + " crashed at chunk " + chunk + " of a snapshot, and restarted.");
         deaths++;
       }
     }
     HarmlessFailure.throwIf(
         deaths <= 20,
-        "The transfers had chunks for only %d crashes, but more than 20 are expected."
+        "The transfers had chunks for only %d crashes, but should have them for more than 20."
             .formatted(deaths));
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import static io.raftlessons.course.Expectations.expect;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -180,7 +181,7 @@ final class ManualCluster {
         rafts.values().stream()
             .filter(n -> n.state() == Role.LEADER && !cutOff.contains(n.id()))
             .toList();
-    assertThat(leading).hasSize(1);
+    expect("The group had time to elect a leader.", "The number of leaders", leading.size(), 1);
     return leading.get(0);
   }
 
@@ -189,6 +190,22 @@ final class ManualCluster {
         .filter(id -> raft(id).state() != Role.LEADER)
         .findFirst()
         .orElseThrow();
+  }
+
+  /**
+   * Fails the test unless the state machine of a server holds a text. The failure names the first
+   * command that differs, because the whole texts are too long for a report.
+   */
+  void expectText(String situation, String id, String expected) {
+    List<String> own = List.of(text(id).split("\n", -1));
+    List<String> all = List.of(expected.split("\n", -1));
+    for (int i = 0; i < Math.max(own.size(), all.size()); i++) {
+      expect(
+          situation,
+          "Line %d in the state machine of %s".formatted(i + 1, id),
+          i < own.size() ? own.get(i) : "",
+          i < all.size() ? all.get(i) : "");
+    }
   }
 
   /** Lets {@code millis} milliseconds pass. */
@@ -227,7 +244,9 @@ final class ManualCluster {
     for (int i = 0; i < 10_000 && !call.isDone(); i++) {
       run(1);
     }
-    assertThat(call).isDone();
+    assertThat(call.isDone())
+        .withFailMessage("A server got a call 10 s ago. It has not answered, but should have.")
+        .isTrue();
     return call.join();
   }
 

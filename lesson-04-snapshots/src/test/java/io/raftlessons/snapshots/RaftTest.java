@@ -1,5 +1,7 @@
 package io.raftlessons.snapshots;
 
+import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,19 +65,36 @@ class RaftTest {
     }
     group.run(10);
     ManualCluster.Stores stores = group.stores(raft.id());
-    assertThat(stores.snapshots.list()).containsExactly(taken.get(2), taken.get(1));
+    String situation = "A server took three snapshots, and its store keeps two.";
+    expect(
+        situation,
+        "The list of their last indexes",
+        stores.snapshots.list().stream().map(SnapshotMeta::getIndex).toList(),
+        List.of(taken.get(2).getIndex(), taken.get(1).getIndex()));
+    expect(
+        situation, "Their metadata", stores.snapshots.list(), List.of(taken.get(2), taken.get(1)));
     long first = stores.log.firstIndex();
     long needed = taken.get(1).getIndex() + 1;
-    assertThat(first).as("first index of the log").isLessThanOrEqualTo(needed);
+    assertThat(stores.log.lastIndex())
+        .withFailMessage(
+            "%s It has deleted its whole log, but should keep the entries from %d on, which follow the older snapshot.",
+            situation, needed)
+        .isGreaterThanOrEqualTo(first)
+        .isPositive();
+    expectAtMost(
+        situation + " The older one ends at entry " + (needed - 1) + ".",
+        "The first index of its log",
+        first,
+        needed);
     String text = group.text(raft.id());
     group.kill(raft.id());
     stores.snapshots = new Damaged(stores.snapshots, new TreeSet<>(List.of(taken.get(2).getId())));
     group.start(raft.id());
     group.run(1_000);
-    assertThat(group.text(raft.id())).isEqualTo(text);
+    group.expectText("A server restarted, and its newest snapshot is damaged.", raft.id(), text);
     HarmlessFailure.throwIf(
         first < needed,
-        "The oldest snapshot needs the log from entry %d on, but the server keeps it from entry %d on."
+        "The oldest snapshot needs the log from entry %d on, but the server keeps it from entry %d on. It should delete the rest."
             .formatted(needed, first));
   }
 
@@ -298,21 +317,23 @@ class RaftTest {
     Raft raft = group.leader();
     ManualHost host = group.host(raft.id());
     long applied = raft.indexes().lastApplied();
+    String before = group.text(raft.id());
     CompletableFuture<SnapshotMeta> taken = raft.snapshot();
     host.loop("snapshot").run();
     raft.apply(new byte[] {'x'});
     host.raft().run();
     host.io().run();
     host.raft().run();
-    assertThat(raft.indexes().commitIndex()).isEqualTo(applied + 1);
+    String situation = "The server committed entry %d during a snapshot.".formatted(applied + 1);
+    expect(situation, "Its commitIndex", raft.indexes().commitIndex(), applied + 1);
     host.settle();
-    assertThat(taken.join().getIndex()).isEqualTo(applied);
-    assertThat(group.text(raft.id())).endsWith("x\n");
+    expect(situation, "The snapshot's last index", taken.join().getIndex(), applied);
+    group.expectText(situation, raft.id(), before + "x\n");
     String text = group.text(raft.id());
     group.kill(raft.id());
     group.start(raft.id());
     group.run(1_000);
-    assertThat(group.text(raft.id())).isEqualTo(text);
+    group.expectText(situation + " Then it restarted.", raft.id(), text);
   }
 
   @Points(value = 4, section = Section.SCENARIOS)
@@ -337,7 +358,8 @@ class RaftTest {
     group.stores.put(id, before);
     group.start(id);
     group.run(1_000);
-    assertThat(group.text(id)).isEqualTo(text);
+    group.expectText(
+        "A server took a snapshot, crashed before it shortened its log, and restarted.", id, text);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.raftlessons.snapshots;
 
 import static io.raftlessons.core.CoreFixture.MS;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static io.raftlessons.snapshots.SnapshotsFixture.configuration;
 import static io.raftlessons.snapshots.SnapshotsFixture.empty;
 import static io.raftlessons.snapshots.SnapshotsFixture.entry;
@@ -70,8 +71,8 @@ class ReceivingTest {
     HarmlessFailure.throwIf(
         f.effects.of(Restore.class).isEmpty() && !saysInstalled(f),
         "The follower has stored the last chunk of a snapshot that it needs. It must restore the snapshot.");
-    assertThat(f.only(Restore.class).meta()).isEqualTo(meta);
-    f.step(s -> f.snapshots.restored(s, meta));
+    f.expectSnapshot("The snapshot that it restores", f.only(Restore.class).meta(), meta);
+    f.restored(meta);
     return f;
   }
 
@@ -84,25 +85,24 @@ class ReceivingTest {
   void answerContainsNumberOfStoredBytes() {
     SnapshotsFixture f = empty();
     f.ask("s2", 4, META);
-    assertThat(f.answer().getOffset()).isZero();
-    assertThat(f.answer().getId()).isEqualTo(META.getId());
-    assertThat(f.answer().getInstalled()).isFalse();
+    f.expect("The offset in its answer", f.answer().getOffset(), 0);
+    f.expect("The id in its answer", f.answer().getId(), META.getId());
+    f.expect("The flag \"installed\" in its answer", f.answer().getInstalled(), false);
     f.install("s2", 4, META, 0, 3);
-    assertThat(f.answers()).as("answers before the first chunk is written").isEmpty();
+    f.expect("The number of its answers before the chunk is written", f.answers().size(), 0);
     f.stored();
-    assertThat(f.answer().getOffset()).as("stored bytes after the first chunk").isEqualTo(3);
+    f.expect("The offset in its answer", f.answer().getOffset(), 3);
     f.install("s2", 4, META, 3, 3);
     StoreChunk second = f.only(StoreChunk.class);
     f.ask("s2", 4, META);
-    assertThat(f.answers()).as("answers while the second chunk is being written").isEmpty();
-    f.step(s -> f.snapshots.chunkStored(s, second));
-    assertThat(f.answer().getOffset()).as("stored bytes after the second chunk").isEqualTo(6);
+    f.expect(
+        "The number of its answers while the second chunk is being written", f.answers().size(), 0);
+    f.stored(second);
+    f.expect("The offset in its answer", f.answer().getOffset(), 6);
     Entry[] log = LongStream.rangeClosed(1, 9).mapToObj(i -> entry(i, 3)).toArray(Entry[]::new);
     f.append(4, 0, 0, 9, log);
     f.ask("s2", 4, META);
-    assertThat(f.answer().getInstalled())
-        .as("whether the snapshot counts as installed when the log has all of its entries")
-        .isTrue();
+    f.expect("The flag \"installed\" in its answer", f.answer().getInstalled(), true);
   }
 
   /** Figure 13, step 7: the log lacks the last entry of the snapshot. */
@@ -113,15 +113,15 @@ class ReceivingTest {
   @Test
   void snapshotReplacesShorterLog() {
     SnapshotsFixture f = restored(empty(), META);
-    assertThat(f.log.lastIndex()).isEqualTo(9);
-    assertThat(f.log.lastTerm()).isEqualTo(3);
-    assertThat(f.effects.of(ResetLog.class)).hasSize(1);
-    assertThat(f.replication.commitIndex()).isEqualTo(9);
-    assertThat(f.replication.lastApplied()).isEqualTo(9);
-    assertThat(f.snapshots.latest()).contains(META);
+    f.expect("Its last index", f.log.lastIndex(), 9);
+    f.expect("The term of its last entry", f.log.lastTerm(), 3);
+    f.expectEffects(ResetLog.class, 1);
+    f.expect("Its commitIndex", f.replication.commitIndex(), 9);
+    f.expect("Its lastApplied", f.replication.lastApplied(), 9);
+    f.expectNewest(META);
     f.append(4, 9, 3, 10, entry(10, 4));
-    assertThat(f.log.lastIndex()).isEqualTo(10);
-    assertThat(f.effects.of(LogEffect.Apply.class).get(0).entries()).containsExactly(entry(10, 4));
+    f.expect("Its last index", f.log.lastIndex(), 10);
+    f.expectApplied(entry(10, 4));
   }
 
   /**
@@ -135,17 +135,16 @@ class ReceivingTest {
   @Test
   void followerReportsAnInstalledSnapshotAndAcceptsTheNext() {
     SnapshotsFixture f = restored(empty(), META);
-    assertThat(f.answer().getInstalled())
-        .as("whether the answer says that the snapshot is installed")
-        .isTrue();
+    f.expect("The flag \"installed\" in its answer", f.answer().getInstalled(), true);
     f.install("s2", 4, meta(20, 4), 0, 3);
-    assertThat(f.effects.of(StoreChunk.class))
-        .as("writes for the first chunk of the next snapshot")
-        .hasSize(1);
+    f.expect(
+        "The number of its writes for this next snapshot",
+        f.effects.of(StoreChunk.class).size(),
+        1);
     SnapshotsFixture alone = whole(start(1, 1), META);
     alone.pass(10_000 * MS); // longer than an election timeout, so this server knows no leader
-    alone.step(step -> alone.snapshots.restored(step, META));
-    assertThat(alone.answers()).as("answers if no leader is known").isEmpty();
+    alone.restored(META);
+    alone.expect("The number of its answers while it knows no leader", alone.answers().size(), 0);
   }
 
   @Test
@@ -170,9 +169,9 @@ class ReceivingTest {
     SnapshotsFixture f = start(1, 1);
     f.append(2, 3, 1, 0, configuration(4, 2)); // this entry is never committed
     restored(f, other);
-    assertThat(f.history.members()).containsExactly("s1", "s2", "s7");
-    assertThat(f.history.latestIndex()).isEqualTo(2);
-    assertThat(f.history.committedIndex()).isEqualTo(2);
+    f.expect("Its list of members", f.history.members(), List.of("s1", "s2", "s7"));
+    f.expect("The index of its newest configuration", f.history.latestIndex(), 2);
+    f.expect("The index of its committed configuration", f.history.committedIndex(), 2);
   }
 
   /** Sessions and keys expire by log time, which must never go back. */
@@ -185,9 +184,11 @@ class ReceivingTest {
     long time = 5_000; // the clock of this server says 1,000
     SnapshotsFixture f = restored(empty(), META.toBuilder().setTime(time).build());
     f.lead();
-    assertThat(f.log.get(10).getTime())
-        .as("time of the first entry after the snapshot")
-        .isGreaterThanOrEqualTo(time);
+    expectAtLeast(
+        "s1 restored a snapshot with the log time 5000, and became the leader. Its clock says 1000.",
+        "The time of its first entry",
+        f.log.get(10).getTime(),
+        time);
   }
 
   /** Figure 13, step 6: the follower keeps the entries after the snapshot. */
@@ -209,9 +210,9 @@ class ReceivingTest {
   @Test
   void conflictingLogIsDeleted() {
     SnapshotsFixture f = restored(start(1, 2, 2), meta(3, 3));
-    assertThat(f.log.lastIndex()).isEqualTo(3);
-    assertThat(f.log.lastTerm()).isEqualTo(3);
-    assertThat(f.effects.of(ResetLog.class)).hasSize(1);
+    f.expect("Its last index", f.log.lastIndex(), 3);
+    f.expect("The term of its last entry", f.log.lastTerm(), 3);
+    f.expectEffects(ResetLog.class, 1);
   }
 
   /** Figure 13, step 5: the follower ignores a snapshot that ends before its commitIndex. */
@@ -224,9 +225,9 @@ class ReceivingTest {
     SnapshotsFixture f = start(1, 1, 1);
     f.append(4, 4, 1, 4);
     f.install("s2", 4, meta(3, 1), 0, 3);
-    assertThat(f.effects.of(StoreChunk.class)).isEmpty();
-    assertThat(f.replication.commitIndex()).isEqualTo(4);
-    assertThat(f.log.lastIndex()).isEqualTo(4);
+    f.expectEffects(StoreChunk.class, 0);
+    f.expect("Its commitIndex", f.replication.commitIndex(), 4);
+    f.expect("Its last index", f.log.lastIndex(), 4);
     HarmlessFailure.throwIf(
         !saysInstalled(f),
         "The follower has committed all entries of the snapshot. It must answer that the snapshot is installed.");
@@ -241,23 +242,31 @@ class ReceivingTest {
   void onlyNextChunkIsWritten() {
     SnapshotsFixture f = empty();
     f.install("s2", 4, META, 3, 3);
-    assertThat(f.effects.of(StoreChunk.class)).isEmpty();
-    assertThat(answeredOffset(f)).isZero();
+    f.expect(
+        "The number of its writes for a chunk after a gap",
+        f.effects.of(StoreChunk.class).size(),
+        0);
+    f.expect("The offset in its answer", answeredOffset(f), 0);
     f.install("s2", 4, META, 0, 3);
     StoreChunk first = writtenChunk(f);
     f.install("s2", 4, META, 0, 3);
-    assertThat(f.effects.of(StoreChunk.class))
-        .as("writes for a chunk that arrives twice")
-        .isEmpty();
-    f.step(s -> f.snapshots.chunkStored(s, first));
+    f.expect(
+        "The number of its writes for a chunk that it is writing already",
+        f.effects.of(StoreChunk.class).size(),
+        0);
+    f.stored(first);
     f.install("s2", 4, META, 0, 3);
-    assertThat(f.effects.of(StoreChunk.class)).as("writes for a chunk that arrives late").isEmpty();
+    f.expect(
+        "The number of its writes for a chunk that it has stored already",
+        f.effects.of(StoreChunk.class).size(),
+        0);
     HarmlessFailure.throwIf(
         answeredOffset(f) < 3,
         "The follower has stored 3 bytes, but its answer asks for some of them again.");
-    assertThat(answeredOffset(f)).isEqualTo(3);
-    f.step(s -> f.snapshots.chunkStored(s, first));
-    assertThat(f.answers()).as("answers when the store reports a chunk twice").isEmpty();
+    f.expect("The offset in its answer", answeredOffset(f), 3);
+    f.stored(first);
+    f.expect(
+        "The number of its answers to this second report of the same write", f.answers().size(), 0);
   }
 
   /** Figure 13, step 2: the follower starts a new file for each snapshot. */
@@ -273,17 +282,19 @@ class ReceivingTest {
     SnapshotMeta newer = meta(12, 4);
     f.ask("s2", 4, newer);
     boolean silent = f.answers().isEmpty();
-    assertThat(f.answers()).allMatch(answer -> answer.getOffset() == 0, "offset is 0");
-    f.step(s -> f.snapshots.chunkStored(s, ofTheFirst));
+    f.answers()
+        .forEach(
+            answer ->
+                f.expect(
+                    "The offset in its answer about this new snapshot", answer.getOffset(), 0));
+    f.stored(ofTheFirst);
     f.ask("s2", 4, newer);
-    assertThat(answeredOffset(f)).isZero();
+    f.expect("Its offset, after a write for an earlier snapshot,", answeredOffset(f), 0);
     f.install("s2", 4, newer, 0, 3);
     writtenChunk(f);
     f.stored();
     f.ask("s3", 5, newer.toBuilder().setId("taken-by-s3").build());
-    assertThat(answeredOffset(f))
-        .as("stored bytes of a snapshot that another server took at the same index")
-        .isZero();
+    f.expect("Its offset for this other snapshot with the same index", answeredOffset(f), 0);
     HarmlessFailure.throwIf(
         silent,
         "The leader asked about a newer snapshot. The follower must answer with the offset 0.");
@@ -334,9 +345,9 @@ class ReceivingTest {
     f.install("s2", 4, meta(5, 4), 6, 1);
     StoreChunk last = writtenChunk(f);
     f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
-    f.step(s -> f.snapshots.chunkStored(s, last));
-    assertThat(f.effects.of(Restore.class)).isEmpty();
-    assertThat(f.replication.commitIndex()).isEqualTo(6);
+    f.stored(last);
+    f.expectEffects(Restore.class, 0);
+    f.expect("Its commitIndex", f.replication.commitIndex(), 6);
     HarmlessFailure.throwIf(
         !f.snapshots.latest().equals(Optional.of(meta(5, 4))),
         "The log has overtaken a complete snapshot. The follower must keep it as its newest snapshot.");
@@ -351,7 +362,7 @@ class ReceivingTest {
     level.install("s2", 4, meta(5, 4), 6, 1);
     StoreChunk end = writtenChunk(level);
     level.append(4, 3, 1, 5, entry(4, 4), entry(5, 4));
-    level.step(s -> level.snapshots.chunkStored(s, end));
+    level.stored(end);
     HarmlessFailure.throwIf(
         !level.effects.of(Restore.class).isEmpty(),
         "The follower has committed entry 5, and restores a snapshot that ends at entry 5. It must only keep the snapshot.");
@@ -369,16 +380,20 @@ class ReceivingTest {
   void noEntryIsAppliedDuringRestore() {
     SnapshotsFixture f = whole(start(1, 1), meta(5, 4));
     f.install("s2", 4, meta(12, 4), 0, 3);
-    assertThat(f.effects.of(StoreChunk.class))
-        .as("writes for another snapshot during a restore")
-        .isEmpty();
+    f.expect(
+        "The number of its writes for another snapshot during a restore",
+        f.effects.of(StoreChunk.class).size(),
+        0);
     f.append(4, 3, 1, 6, entry(4, 4), entry(5, 4), entry(6, 4));
-    assertThat(f.effects.of(LogEffect.Apply.class)).isEmpty();
-    f.step(s -> f.snapshots.restored(s, meta(5, 4)));
+    f.expect(
+        "The number of its Apply effects during a restore",
+        f.effects.of(LogEffect.Apply.class).size(),
+        0);
+    f.restored(meta(5, 4));
     HarmlessFailure.throwIf(
         f.effects.of(LogEffect.Apply.class).isEmpty(),
         "The restore has ended at entry 5, and entry 6 is committed. The follower must apply entry 6.");
-    assertThat(f.effects.of(LogEffect.Apply.class).get(0).entries()).containsExactly(entry(6, 4));
+    f.expectApplied(entry(6, 4));
   }
 
   @Test
@@ -386,7 +401,7 @@ class ReceivingTest {
     SnapshotsFixture f = whole(empty(), META);
     f.install("s2", 4, meta(12, 4), 0, 3);
     assertThat(f.effects.of(StoreChunk.class)).isEmpty();
-    f.step(s -> f.snapshots.restored(s, META));
+    f.restored(META);
     assertThat(f.replication.commitIndex()).isEqualTo(9);
   }
 

@@ -1,6 +1,7 @@
 package io.raftlessons.snapshots;
 
 import static io.raftlessons.core.CoreFixture.MS;
+import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.snapshots.SnapshotsFixture.CONTENT;
 import static io.raftlessons.snapshots.SnapshotsFixture.start;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +34,7 @@ class SendingTest {
   private final SnapshotMeta meta = f.snapshots.latest().orElseThrow();
 
   private InstallSnapshot onlyInstall() {
-    assertThat(f.installs()).as("InstallSnapshot messages of this step").hasSize(1);
+    f.expect("The number of InstallSnapshot messages that it sends", f.installs().size(), 1);
     return f.installs().get(0);
   }
 
@@ -59,7 +60,7 @@ class SendingTest {
         SnapshotsFixture.entry(last + 2, 9));
     one.replicate("s3");
     one.step(s -> one.replication.applied(s, last + 2));
-    one.step(s -> one.snapshots.taken(s, SnapshotsFixture.meta(last + 2, 9), 1));
+    one.taken(SnapshotsFixture.meta(last + 2, 9), 1);
     assertThat(one.log.boundary()).isEqualTo(last + 1);
   }
 
@@ -108,20 +109,14 @@ class SendingTest {
     grow();
     f.take();
     f.replies("s2", SnapshotsFixture.meta(2, 1), CONTENT.size(), true);
-    assertThat(f.replication.progress("s2").matchIndex())
-        .as("matchIndex of s2 after a late answer about an earlier snapshot")
-        .isZero();
+    f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), 0);
     f.replies("s2", meta, CONTENT.size(), false);
-    assertThat(f.replication.progress("s2").matchIndex())
-        .as("matchIndex of s2 before it has installed the snapshot")
-        .isZero();
+    f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), 0);
     f.replies("s2", meta, CONTENT.size(), true);
     HarmlessFailure.throwIf(
         f.replication.progress("s2").matchIndex() < meta.getIndex(),
         "s2 has installed the snapshot. The leader must raise its matchIndex to the end of that snapshot.");
-    assertThat(f.replication.progress("s2").matchIndex())
-        .as("matchIndex of s2 after it has installed the snapshot")
-        .isEqualTo(meta.getIndex());
+    f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), meta.getIndex());
   }
 
   @Test
@@ -140,16 +135,23 @@ class SendingTest {
     f.replies("s2", meta, 0, false);
     f.loaded();
     f.pass(PATIENCE - MS);
-    assertThat(f.installs()).isEmpty();
+    expect(
+        "s1 sent a chunk, and s2 has not answered for 1 ms less than an election timeout.",
+        "The number of repeated requests",
+        f.installs().size(),
+        0);
     f.pass(MS);
-    assertThat(onlyInstall().getData().isEmpty()).isTrue();
+    expect(
+        "s1 sent a chunk, and s2 has not answered for an election timeout.",
+        "The number of repeated requests",
+        f.installs().size(),
+        1);
+    f.expect("The number of bytes in its repeated request", onlyInstall().getData().size(), 0);
     f.replies("s2", meta, 3, false);
-    assertThat(f.only(LoadChunk.class).offset()).isEqualTo(3);
+    f.expect("The offset of the chunk that it reads", f.only(LoadChunk.class).offset(), 3);
     f.loaded();
     f.replies("s2", meta, 0, false);
-    assertThat(f.only(LoadChunk.class).offset())
-        .as("offset of the next chunk after the follower has lost its data")
-        .isZero();
+    f.expect("The offset of the chunk that it reads", f.only(LoadChunk.class).offset(), 0);
   }
 
   @Test
@@ -219,17 +221,20 @@ class SendingTest {
     f.pass(PATIENCE);
     f.replies("s2", meta, 0, false);
     f.only(LoadChunk.class);
-    f.step(
-        s -> f.snapshots.chunkLoaded(s, "s2", late.meta(), late.offset(), CONTENT.substring(3, 6)));
-    assertThat(f.installs())
-        .as("messages with bytes 3 to 5 while the follower expects byte 0")
-        .isEmpty();
+    f.loaded(late);
+    f.expect("s2 expects byte 0, so the number of chunks that s1 sends", f.installs().size(), 0);
     f.append(f.core.currentTerm() + 1, 0, 0, 0);
     f.leadWithSnapshot();
-    assertThat(f.snapshots.sending()).containsKey("s2");
-    f.step(
-        s -> f.snapshots.chunkLoaded(s, "s2", late.meta(), late.offset(), CONTENT.substring(3, 6)));
-    assertThat(f.installs()).as("messages with the late chunk in a later term").isEmpty();
+    expect(
+        "s1 leads again, and s2 needs entries that s1 has deleted.",
+        "The list of followers that get a snapshot",
+        f.snapshots.sending().keySet().stream().filter("s2"::equals).toList(),
+        List.of("s2"));
+    f.loaded(late);
+    f.expect(
+        "That read began in an earlier term, so the number of chunks that s1 sends",
+        f.installs().size(),
+        0);
   }
 
   /**
@@ -247,7 +252,7 @@ class SendingTest {
     HarmlessFailure.throwIf(
         f.log.boundary() < meta.getIndex(),
         "The leader keeps entries that are in the snapshot which it sends. It must delete them.");
-    assertThat(f.log.boundary()).isEqualTo(meta.getIndex());
+    f.expect("The last entry that it has deleted", f.log.boundary(), meta.getIndex());
   }
 
   /** The leader must not keep its log for ever because of a server that is down. */
@@ -273,8 +278,8 @@ class SendingTest {
   @Test
   void laterOfTwoSnapshotsWithSameEndIsSent() {
     SnapshotMeta again = meta.toBuilder().setId("again").build();
-    f.step(s -> f.snapshots.taken(s, again, 0));
-    assertThat(f.snapshots.latest()).contains(again);
+    f.taken(again, 0);
+    f.expectNewest(again);
   }
 
   /**
@@ -288,7 +293,7 @@ class SendingTest {
     f.step(s -> f.snapshots.chunkMissing(s, "s2", load.meta()));
     f.only(TakeAnother.class);
     SnapshotMeta another = meta.toBuilder().setId("another").build();
-    f.step(s -> f.snapshots.taken(s, another, 0));
+    f.taken(another, 0);
     f.pass(PATIENCE);
     f.replies("s2", meta, 3, false);
     f.step(s -> f.snapshots.chunkMissing(s, "s2", meta));
@@ -309,11 +314,13 @@ class SendingTest {
     f.replies("s2", meta, 3, false);
     f.only(LoadChunk.class);
     SnapshotMeta newer = SnapshotsFixture.meta(meta.getIndex() + 1, 1);
-    f.step(s -> f.snapshots.taken(s, newer, 1));
-    f.step(s -> f.snapshots.chunkMissing(s, "s2", meta));
+    f.taken(newer, 1);
+    f.step(
+        "Its store has replaced this snapshot with a newer one, so a read failed",
+        s -> f.snapshots.chunkMissing(s, "s2", meta));
     LoadChunk load = f.only(LoadChunk.class);
-    assertThat(load.meta()).isEqualTo(newer);
-    assertThat(load.offset()).isZero();
+    f.expectSnapshot("The snapshot that it reads next", load.meta(), newer);
+    f.expect("The offset of the chunk that it reads", load.offset(), 0);
   }
 
   /**
@@ -326,7 +333,7 @@ class SendingTest {
   @Bugs("B32")
   @Test
   void olderSnapshotDoesNotReplaceNewestOne() {
-    f.step(s -> f.snapshots.taken(s, SnapshotsFixture.meta(2, 1), 0));
-    assertThat(f.snapshots.latest()).contains(meta);
+    f.taken(SnapshotsFixture.meta(2, 1), 0);
+    f.expectNewest(meta);
   }
 }

@@ -2,16 +2,17 @@ package io.raftlessons.snapshots;
 
 import static io.raftlessons.core.CoreFixture.MS;
 import static io.raftlessons.core.CoreFixture.servers;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.core.CoreFixture;
+import io.raftlessons.core.Effect;
 import io.raftlessons.core.Effect.SaveHardState;
 import io.raftlessons.core.Effects;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.RaftCore;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Step;
+import io.raftlessons.course.Expectations;
 import io.raftlessons.election.Election;
 import io.raftlessons.election.ElectionParts;
 import io.raftlessons.membership.ConfigurationHistory;
@@ -20,6 +21,7 @@ import io.raftlessons.membership.Membership;
 import io.raftlessons.membership.MembershipParts;
 import io.raftlessons.membership.Transfer;
 import io.raftlessons.replication.InmemLogStore;
+import io.raftlessons.replication.LogEffect;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.LogWrite;
 import io.raftlessons.replication.RaftLog;
@@ -45,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -72,6 +75,9 @@ final class SnapshotsFixture {
   Effects effects;
   private final Election election;
   private HardState hardState;
+
+  /** The state of s1 before the last step, and the event of that step, in sentences. */
+  private String got = "s1 has started.";
 
   /**
    * Returns a server with a log.
@@ -164,16 +170,117 @@ final class SnapshotsFixture {
   }
 
   Effects receive(Envelope message) {
+    note(inWords(message));
     return keep(core.onMessage(now, message));
   }
 
   Effects step(Consumer<Step> call) {
+    return step("The test called it directly", call);
+  }
+
+  /**
+   * Runs a step.
+   *
+   * @param event the sentence for {@link #got}, without its period
+   */
+  Effects step(String event, Consumer<Step> call) {
+    note(event);
     return keep(core.step(now, call));
   }
 
   Effects pass(long nanos) {
+    note("Then " + nanos / MS + " ms passed");
     now += nanos;
     return keep(core.onTime(now));
+  }
+
+  /** Returns the state of s1 before the last step and the event of that step, for a failure. */
+  String got() {
+    return got;
+  }
+
+  /** Fails the test with a description of the last step if two values differ. */
+  void expect(String subject, Object actual, Object expected) {
+    Expectations.expect(got, subject, actual, expected);
+  }
+
+  void expect(String subject, long actual, long expected) {
+    Expectations.expect(got, subject, actual, expected);
+  }
+
+  /** Fails the test unless the last step has this many effects of a kind. */
+  void expectEffects(Class<? extends Effect> kind, int count) {
+    expect(
+        "The number of its " + kind.getSimpleName() + " effects", effects.of(kind).size(), count);
+  }
+
+  /** Fails the test unless the last step has applied exactly these entries. */
+  void expectApplied(Entry... entries) {
+    List<Entry> applied = new ArrayList<>();
+    effects.of(LogEffect.Apply.class).forEach(apply -> applied.addAll(apply.entries()));
+    expect("The list of entries that it applies", inWords(applied), inWords(List.of(entries)));
+    expect("The content of these entries", applied, List.of(entries));
+  }
+
+  /** Fails the test unless two snapshots have the same metadata. */
+  void expectSnapshot(String subject, SnapshotMeta actual, SnapshotMeta expected) {
+    expect(subject, actual.getId(), expected.getId());
+    expect(subject, actual, expected);
+  }
+
+  void expectNewest(SnapshotMeta expected) {
+    SnapshotMeta newest = snapshots.latest().orElse(SnapshotMeta.getDefaultInstance());
+    expectSnapshot("Its newest snapshot", newest, expected);
+  }
+
+  private void note(String event) {
+    String sent =
+        snapshots.sending().containsKey("s2")
+            ? " It was sending " + inWords(snapshots.sending().get("s2").meta()) + " to s2."
+            : "";
+    got =
+        "s1 was a %s with last index %d and commitIndex %d.%s\n%s."
+            .formatted(
+                core.role().name().toLowerCase(Locale.ROOT),
+                log.lastIndex(),
+                replication.commitIndex(),
+                sent,
+                event);
+  }
+
+  private static String inWords(Envelope message) {
+    InstallSnapshot install = message.getInstallSnapshot();
+    InstallSnapshotReply reply = message.getInstallSnapshotReply();
+    AppendEntries append = message.getAppendEntries();
+    String body =
+        switch (message.getBodyCase()) {
+          case INSTALL_SNAPSHOT ->
+              inWords(install.getMeta(), install.getOffset(), install.getData().size());
+          case INSTALL_SNAPSHOT_REPLY ->
+              reply.getNotStored().isEmpty()
+                  ? "the answer offset=%d installed=%s about snapshot \"%s\""
+                      .formatted(reply.getOffset(), reply.getInstalled(), reply.getId())
+                  : "the answer that it could not store the snapshot";
+          case APPEND_ENTRIES ->
+              "entries %s (index:term) with leaderCommit %d"
+                  .formatted(inWords(append.getEntriesList()), append.getLeaderCommit());
+          default -> message.getBodyCase().name();
+        };
+    return message.getFrom() + " sent " + body;
+  }
+
+  private static String inWords(SnapshotMeta meta, long offset, int bytes) {
+    return bytes == 0
+        ? "a request without data for " + inWords(meta)
+        : "bytes %d to %d of %s".formatted(offset, offset + bytes - 1, inWords(meta));
+  }
+
+  private static String inWords(SnapshotMeta meta) {
+    return "snapshot \"%s\" (up to entry %d)".formatted(meta.getId(), meta.getIndex());
+  }
+
+  private static List<String> inWords(List<Entry> entries) {
+    return entries.stream().map(entry -> entry.getIndex() + ":" + entry.getTerm()).toList();
   }
 
   private static Envelope message(String from, long term, Envelope.Builder body) {
@@ -211,20 +318,41 @@ final class SnapshotsFixture {
 
   /** Reports that the chunk from the last step is stored. */
   Effects stored() {
-    StoreChunk chunk = only(StoreChunk.class);
-    return step(s -> snapshots.chunkStored(s, chunk));
+    return stored(only(StoreChunk.class));
+  }
+
+  Effects stored(StoreChunk chunk) {
+    return step(
+        "Its store has written " + inWords(chunk.meta(), chunk.offset(), chunk.data().size()),
+        s -> snapshots.chunkStored(s, chunk));
+  }
+
+  Effects restored(SnapshotMeta meta) {
+    return step(
+        "It has restored %s of term %d with the members %s"
+            .formatted(
+                inWords(meta),
+                meta.getTerm(),
+                meta.getConfiguration().getServersList().stream()
+                    .map(server -> server.getId())
+                    .toList()),
+        s -> snapshots.restored(s, meta));
+  }
+
+  /** Reports that s1 has taken a snapshot. The arguments are those of {@link Snapshots#taken}. */
+  Effects taken(SnapshotMeta meta, long trailing) {
+    return step("It has taken " + inWords(meta), s -> snapshots.taken(s, meta, trailing));
   }
 
   <E extends SnapshotEffect> E only(Class<E> kind) {
-    List<E> all = effects.of(kind);
-    assertThat(all).as("effects of type %s in this step", kind.getSimpleName()).hasSize(1);
-    return all.get(0);
+    expectEffects(kind, 1);
+    return effects.of(kind).get(0);
   }
 
   /** Returns the only answer to an InstallSnapshot message in the last step. */
   InstallSnapshotReply answer() {
     List<Envelope> sent = CoreFixture.sent(effects, BodyCase.INSTALL_SNAPSHOT_REPLY);
-    assertThat(sent).hasSize(1);
+    expect("The number of its answers", sent.size(), 1);
     return sent.get(0).getInstallSnapshotReply();
   }
 
@@ -262,10 +390,14 @@ final class SnapshotsFixture {
 
   /** Completes the read that the last step has requested from the store. */
   Effects loaded() {
-    LoadChunk load = only(LoadChunk.class);
+    return loaded(only(LoadChunk.class));
+  }
+
+  Effects loaded(LoadChunk load) {
     int from = (int) load.offset();
     int to = Math.min(CONTENT.size(), from + load.maxBytes());
     return step(
+        "Its store has read " + inWords(load.meta(), from, to - from),
         s ->
             snapshots.chunkLoaded(
                 s, load.to(), load.meta(), load.offset(), CONTENT.substring(from, to)));
@@ -291,12 +423,12 @@ final class SnapshotsFixture {
     step(s -> election.persisted(s, state));
     RequestVoteReply vote = RequestVoteReply.newBuilder().setGranted(true).build();
     receive(message("s3", core.currentTerm(), Envelope.newBuilder().setRequestVoteReply(vote)));
-    assertThat(core.role()).isEqualTo(Role.LEADER);
+    expect("Its role", core.role(), Role.LEADER);
   }
 
   SnapshotMeta take() {
     SnapshotMeta meta = meta(log.lastIndex(), log.lastTerm());
-    step(s -> snapshots.taken(s, meta, 0));
+    taken(meta, 0);
     return meta;
   }
 

@@ -40,6 +40,7 @@ public final class Zoo {
   private final Lesson lesson;
   private final PrintStream table;
   private final Duration limit;
+  private final UnclearReports unclear;
   private final List<String> problems = Collections.synchronizedList(new ArrayList<>());
 
   public Zoo(Lesson lesson, PrintStream table) {
@@ -50,6 +51,7 @@ public final class Zoo {
     this.lesson = lesson;
     this.table = table;
     this.limit = limit;
+    unclear = new UnclearReports(lesson);
   }
 
   /** Runs all tests that the bugs name. See {@link #run(List, boolean)}. */
@@ -63,7 +65,7 @@ public final class Zoo {
    * @param quick whether only the first test runs, on the first variant of each bug, and no test on
    *     the reference
    * @return a line for each problem: a test that does not detect its bug, that fails on the
-   *     reference, or that did not run
+   *     reference, that did not run, or whose report a student would not understand
    * @throws BrokenBugException if a bug does not match its source or does not compile
    */
   List<String> run(List<Bug> bugs, boolean quick) throws IOException, InterruptedException {
@@ -169,7 +171,16 @@ public final class Zoo {
             String.format(
                 "%s (%s): %s is %s %s",
                 bug.id(), bug.title(), outcome.test(), colour(outcome), outcome.why()));
+        return;
       }
+      String report = outcome.grade().why();
+      unclear
+          .flaw(outcome.test(), report)
+          .ifPresent(
+              flaw ->
+                  problems.add(
+                      "%s: the report of %s %s. Use Expectations.expect.\n%s"
+                          .formatted(bug.id(), outcome.test(), flaw, report)));
     }
 
     void print(Bug bug, String test) {

@@ -150,23 +150,18 @@ public final class GradeLesson {
                         || grade.why().contains(TestTimeLimit.GIVEN_UP))) {
       return;
     }
-    List<String> red =
-        grades.stream().filter(grade -> grade.state() == State.FAILED).map(Grade::test).toList();
-    String verdict =
-        tests.stream()
-            .filter(test -> red.contains(test.id()))
-            .findFirst()
-            .map(
-                first ->
-                    "%d of %d tests red, first \"%s\""
-                        .formatted(red.size(), grades.size(), first.inWords()))
-            .orElse("no test is red");
     List<GradedTest> ran =
         tests.stream()
             .filter(test -> grades.stream().anyMatch(grade -> grade.test().equals(test.id())))
             .toList();
     try {
       Score score = score(ran, grades);
+      List<Line> red = GradeDetails.of(score).red();
+      String verdict =
+          red.isEmpty()
+              ? "no test is red"
+              : "%d of %d tests red, first \"%s\""
+                  .formatted(red.size(), grades.size(), red.get(0).test().inWords());
       listener.firstVerdict(
           GradeReport.ofPart(
               score,

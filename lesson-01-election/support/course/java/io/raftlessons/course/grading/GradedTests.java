@@ -2,13 +2,20 @@ package io.raftlessons.course.grading;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Points;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,8 +35,10 @@ public final class GradedTests {
   private GradedTests() {}
 
   /**
-   * Returns the graded tests of a lesson, sorted by id. The tests of the lesson must be compiled.
-   * Tests that the lesson inherits from an earlier lesson are not graded again.
+   * Returns the graded tests of a lesson, sorted by class, and then as in the source file. A file
+   * has the ordinary case of a rule before its corner cases, so the first failure says best what is
+   * wrong. The tests of the lesson must be compiled. Tests that the lesson inherits from an earlier
+   * lesson are not graded again.
    */
   public static List<GradedTest> of(Lesson lesson) {
     List<GradedTest> tests = new ArrayList<>();
@@ -44,8 +53,35 @@ public final class GradedTests {
         }
       }
     }
-    tests.sort(Comparator.comparing(GradedTest::id));
+    Map<String, String> sources = new HashMap<>();
+    tests.sort(
+        Comparator.comparing(GradedTests::className)
+            .thenComparingInt(
+                test ->
+                    sources
+                        .computeIfAbsent(className(test), name -> source(lesson, name))
+                        .indexOf("void " + test.id().substring(test.id().indexOf('#') + 1) + "("))
+            .thenComparing(GradedTest::id));
     return tests;
+  }
+
+  private static String className(GradedTest test) {
+    return test.id().substring(0, test.id().indexOf('#'));
+  }
+
+  /** Returns the source of a test class, or "" if the lesson has only its class file. */
+  private static String source(Lesson lesson, String className) {
+    String path = "io/raftlessons/" + className.replace('.', '/') + ".java";
+    try {
+      for (Path root : lesson.sourceRoots()) {
+        if (Files.isRegularFile(root.resolve(path))) {
+          return TextFile.readString(root.resolve(path));
+        }
+      }
+      return "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

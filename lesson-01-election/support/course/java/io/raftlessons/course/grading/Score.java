@@ -1,5 +1,6 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.exercise.Assignment;
@@ -63,10 +64,15 @@ public record Score(
   /** Returns the results of all graded tests in the order of a report. */
   List<Line> lines() {
     List<Line> lines = new ArrayList<>();
-    for (GradedTest test : sorted(tests)) {
+    for (GradedTest test : tests) {
       Grade grade = grades.getOrDefault(test.id(), Grade.notRun(test.id(), "not run"));
       lines.add(new Line(test, grade));
     }
+    // A failure that endangers data says more about an exercise than one that only costs time.
+    lines.sort(
+        Comparator.comparing((Line line) -> line.test().section())
+            .thenComparing(line -> ExerciseId.of(line.test().exercise()))
+            .thenComparing(line -> HarmlessFailure.isIn(line.grade().why())));
     return lines;
   }
 

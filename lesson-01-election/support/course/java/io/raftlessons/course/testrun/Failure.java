@@ -25,6 +25,18 @@ public final class Failure {
   /** The start of AssertJ's message about an assertion without a description. */
   private static final Pattern BARE = Pattern.compile("\\s*[Ee]xpect");
 
+  /** The start of a line in AssertJ's comparison of two values. */
+  private static final Pattern COMPARISON = Pattern.compile("Expect(ing|ed) .*|but was:.*");
+
+  /** The start of a line with which AssertJ introduces one of the compared values. */
+  private static final Pattern VALUE = Pattern.compile("([Ee]xpect|but |to |not to |and ).*");
+
+  /** The words before the expected value in a sentence. */
+  private static final String SHOULD = ", but should ";
+
+  /** The maximum length of a value that AssertJ prints, so that both values fit on a screen. */
+  private static final int MAX_VALUE_LENGTH = 200;
+
   private static final int MAX_LINES = 20;
   private static final int MAX_LINE_LENGTH = 400;
 
@@ -109,13 +121,18 @@ public final class Failure {
    */
   private static List<String> lines(String text) {
     List<String> lines = new ArrayList<>();
-    for (String line : text.lines().map(String::strip).toList()) {
-      if (line.isEmpty() || TRACE.matcher(line).find() || FRAME.matcher(line).matches()) {
-        continue;
-      }
+    List<String> all =
+        text.lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty())
+            .filter(line -> !TRACE.matcher(line).find() && !FRAME.matcher(line).matches())
+            .toList();
+    for (String line : isComparison(text) ? oneLinePerValue(all) : all) {
       int last = lines.size() - 1;
+      int should = Math.max(0, line.lastIndexOf(SHOULD));
       String cut =
-          line.length() <= MAX_LINE_LENGTH ? line : line.substring(0, MAX_LINE_LENGTH) + "...";
+          cut(line.substring(0, should), MAX_LINE_LENGTH)
+              + cut(line.substring(should), MAX_LINE_LENGTH);
       if (last >= 0 && lines.get(last).endsWith(":")) {
         lines.set(last, lines.get(last) + " " + cut);
       } else if (lines.size() < MAX_LINES) {
@@ -123,6 +140,32 @@ public final class Failure {
       }
     }
     return lines;
+  }
+
+  /** Returns whether a failure shows AssertJ's comparison of two values instead of sentences. */
+  public static boolean isComparison(String text) {
+    return text.lines().anyMatch(line -> COMPARISON.matcher(line.strip()).matches());
+  }
+
+  /** Shortens each value of a comparison, so that a long value does not displace the other one. */
+  private static List<String> oneLinePerValue(List<String> lines) {
+    List<String> joined = new ArrayList<>();
+    boolean inValue = false;
+    for (String line : lines) {
+      boolean startsValue = VALUE.matcher(line).matches();
+      if (inValue && !startsValue) {
+        int last = joined.size() - 1;
+        joined.set(last, cut(joined.get(last) + " " + line, MAX_VALUE_LENGTH));
+      } else {
+        joined.add(startsValue ? cut(line, MAX_VALUE_LENGTH) : line);
+      }
+      inValue |= startsValue;
+    }
+    return joined;
+  }
+
+  private static String cut(String text, int length) {
+    return text.length() <= length ? text : text.substring(0, length) + "...";
   }
 
   /** Returns the path of the trace page, or "" if there is none. */

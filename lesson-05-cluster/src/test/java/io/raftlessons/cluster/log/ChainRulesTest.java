@@ -2,6 +2,8 @@ package io.raftlessons.cluster.log;
 
 import static io.raftlessons.cluster.log.LogMessages.chain;
 import static io.raftlessons.cluster.log.LogMessages.segment;
+import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bugs;
@@ -32,14 +34,17 @@ class ChainRulesTest {
   void recordNeedsCopiesOnAMajority() {
     int[] majorities = {1, 2, 2, 3, 3};
     for (int nodes = 1; nodes <= 5; nodes++) {
-      assertThat(rules.copiesToCommit(nodes))
-          .as("copies to commit (nodes: %d)", nodes)
-          .isGreaterThanOrEqualTo(majorities[nodes - 1]);
+      expectAtLeast(
+          "A partition has " + nodes + " nodes.",
+          "The number of copies for a commit",
+          rules.copiesToCommit(nodes),
+          majorities[nodes - 1]);
     }
     for (int nodes = 1; nodes <= 5; nodes++) {
       HarmlessFailure.throwIf(
           rules.copiesToCommit(nodes) > majorities[nodes - 1],
-          "With %d nodes, a commit needs more copies than the smallest majority.".formatted(nodes));
+          "With %d nodes, a commit needs more copies than the smallest majority, which should be enough."
+              .formatted(nodes));
     }
   }
 
@@ -64,7 +69,7 @@ class ChainRulesTest {
     }
     HarmlessFailure.throwIf(
         !Arrays.equals(sealed, expected),
-        "Of 1 to 5 copies, a node seals %s, but %s are enough."
+        "Of 1 to 5 copies, a node seals %s, but should seal only %s."
             .formatted(Arrays.toString(sealed), Arrays.toString(expected)));
   }
 
@@ -83,16 +88,20 @@ class ChainRulesTest {
   @Test
   void segmentWithTheSameBaseIsReplaced() {
     Chain chain = chain(2, FIRST, SECOND);
-    assertThat(text(rules.extended(chain, segment("c", 9, "n3", "n2", "n3"))))
-        .as("chain 2: [a, b] with the new segment c, when b has records")
-        .isEqualTo("3: [a, b, c]");
+    expect(
+        "The chain \"2: [a, b]\" got the segment c, and b has records.",
+        "The new chain",
+        text(rules.extended(chain, segment("c", 9, "n3", "n2", "n3"))),
+        "3: [a, b, c]");
     String sameBase = text(rules.extended(chain, segment("c", 5, "n3", "n2", "n3")));
     HarmlessFailure.throwIf(
         sameBase.equals("3: [a, b, c]"),
         "The new segment c has the same base as b, so b has no records. The chain keeps b, but c must replace it.");
-    assertThat(sameBase)
-        .as("chain 2: [a, b] with the new segment c, when b and c have the same base")
-        .isEqualTo("3: [a, c]");
+    expect(
+        "The chain \"2: [a, b]\" got the segment c, which has the same base as b.",
+        "The new chain",
+        sameBase,
+        "3: [a, c]");
   }
 
   @Points(2)
@@ -105,17 +114,18 @@ class ChainRulesTest {
     String[] trimmed = {"3: [a, b, c]", "3: [b, c]", "3: [b, c]", "3: [c]", "3: [c]"};
     long[] snapshots = {4, 5, 8, 9, 100};
     for (int i = 0; i < snapshots.length; i++) {
-      assertThat(text(rules.trimmed(chain, snapshots[i])))
-          .as(
-              "chain with a from 1, b from 5 and c from 9, when snapshots have the records below %d",
-              snapshots[i])
+      String kept = text(rules.trimmed(chain, snapshots[i]));
+      assertThat(kept)
+          .withFailMessage(
+              "Segment a begins at record 1, b at 5 and c at 9. Snapshots have the records below %d.\nThe chain is %s, but should be %s.",
+              snapshots[i], kept, trimmed[i])
           .isIn(Arrays.asList(trimmed).subList(0, i + 1));
     }
     for (int i = 0; i < snapshots.length; i++) {
       String kept = text(rules.trimmed(chain, snapshots[i]));
       HarmlessFailure.throwIf(
           !kept.equals(trimmed[i]),
-          "Snapshots have the records below %d. The chain is %s, but %s is enough."
+          "Snapshots have the records below %d. The chain is %s, but should be %s."
               .formatted(snapshots[i], kept, trimmed[i]));
     }
   }

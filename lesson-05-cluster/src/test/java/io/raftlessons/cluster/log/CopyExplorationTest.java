@@ -117,17 +117,30 @@ class CopyExplorationTest {
       server = started();
     }
 
+    private static List<String> texts(List<ByteString> records) {
+      return records.stream().map(ByteString::toStringUtf8).toList();
+    }
+
     private void check() {
       long tail = server.copy("a").map(LogServer.Copy::tail).orElse(1L);
-      assertThat(server.recent("a", 1, tail))
-          .as("records of the copy, after %s", events)
-          .isEqualTo(RECORDS.subList(0, (int) tail - 1));
+      List<ByteString> records = server.recent("a", 1, tail);
+      List<ByteString> sent = RECORDS.subList(0, (int) tail - 1);
+      assertThat(records)
+          .withFailMessage(
+              () ->
+                  "After %s, the copy has the records %s, but should have %s."
+                      .formatted(events, texts(records), texts(sent)))
+          .isEqualTo(sent);
       assertThat(tail)
-          .as("tail of the copy, which has acknowledged %d, after %s", acknowledged, events)
+          .withFailMessage(
+              "After %s, the tail of the copy is %d.\nIt should be at least %d, which the copy has acknowledged.",
+              events, tail, acknowledged)
           .isGreaterThanOrEqualTo(acknowledged);
       if (sealedAt > 0) {
         assertThat(tail)
-            .as("tail of the copy, which was sealed at %d, after %s", sealedAt, events)
+            .withFailMessage(
+                "After %s, the tail of the copy is %d.\nIt should be %d, at which the copy was sealed.",
+                events, tail, sealedAt)
             .isEqualTo(sealedAt);
       }
     }
@@ -147,7 +160,7 @@ class CopyExplorationTest {
     }
     HarmlessFailure.throwIf(
         sealed == 0,
-        "The copy refuses the seal in every run, even after an election timeout without its writer.");
+        "The copy refuses the seal in every run, but should accept it after an election timeout without its writer.");
   }
 
   /**

@@ -5,6 +5,8 @@ import static io.raftlessons.cluster.log.LogMessages.chain;
 import static io.raftlessons.cluster.log.LogMessages.seal;
 import static io.raftlessons.cluster.log.LogMessages.segment;
 import static io.raftlessons.cluster.log.LogMessages.store;
+import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.log.RecordingStep.Sent;
@@ -34,7 +36,11 @@ class LogServerTest {
   private Sent answerTo(SegmentMessage message) {
     server.onMessage(step, "n1", message);
     List<Sent> answers = step.take(m -> true);
-    assertThat(answers).as("answers to %s", message.getBodyCase()).hasSize(1);
+    expect(
+        "The log server got a message " + message.getBodyCase() + ".",
+        "The number of its answers",
+        answers.size(),
+        1);
     return answers.get(0);
   }
 
@@ -49,7 +55,11 @@ class LogServerTest {
   private Sent answerToSeal(String node) {
     server.onMessage(step, node, seal("a"));
     List<Sent> answers = step.take(SegmentMessage::hasSealed);
-    assertThat(answers).as("answers to %s, which wants to seal the copy", node).hasSize(1);
+    expect(
+        node + " asked the log server to seal its copy.",
+        "The number of its answers",
+        answers.size(),
+        1);
     return answers.get(0);
   }
 
@@ -70,7 +80,12 @@ class LogServerTest {
   }
 
   private LogServer.Copy copy() {
-    return server.copy("a").orElseThrow();
+    return server
+        .copy("a")
+        .orElseThrow(
+            () ->
+                new AssertionError(
+                    "The log server got records of segment a. It has no copy, but should have one."));
   }
 
   @Points(1)
@@ -81,10 +96,12 @@ class LogServerTest {
   void sealedCopyAcceptsNoRecord() {
     storedBy(store("a", 1, 1, "x"));
     loadSeal();
-    assertThat(storedBy(store("a", 2, 1, "y")).getState())
-        .as("answer of a sealed copy to record 2")
-        .isEqualTo(Stored.State.SEALED);
-    assertThat(copy().tail()).as("tail of the sealed copy").isEqualTo(2);
+    expect(
+        "A sealed copy with record 1 got record 2.",
+        "The state in its answer",
+        storedBy(store("a", 2, 1, "y")).getState(),
+        Stored.State.SEALED);
+    expect("A sealed copy with record 1 got record 2.", "Its tail", copy().tail(), 2);
   }
 
   @Test
@@ -103,11 +120,21 @@ class LogServerTest {
     storedBy(store("a", 1, 1, "x"));
     loadSeal();
     server.chainChanged(step, 0, chain(1, segment("b", 1, "n2", "n2", "n3")));
-    assertThat(server.copy("a")).isEmpty();
-    assertThat(storedBy(store("a", 1, 1, "x")).getState())
-        .as("answer to a record of a segment that was replaced")
-        .isEqualTo(Stored.State.SEALED);
-    assertThat(server.copy("a")).isEmpty();
+    expect(
+        "Segment b has replaced segment a in the chain.",
+        "The number of copies of a",
+        server.copy("a").stream().count(),
+        0);
+    expect(
+        "The log server got a record of segment a, which was replaced in the chain.",
+        "The state in its answer",
+        storedBy(store("a", 1, 1, "x")).getState(),
+        Stored.State.SEALED);
+    expect(
+        "The log server got a record of segment a, which was replaced in the chain.",
+        "The number of copies of a",
+        server.copy("a").stream().count(),
+        0);
   }
 
   @Points(2)
@@ -119,8 +146,9 @@ class LogServerTest {
     storedBy(store("a", 1, 1, "x"));
     sync();
     Stored answer = storedBy(store("a", 3, 1, "z"));
-    assertThat(answer.getTail()).as("tail in the answer").isLessThanOrEqualTo(2);
-    assertThat(copy().tail()).as("tail of the copy").isEqualTo(2);
+    expectAtMost(
+        "A copy with record 1 got record 3.", "The tail in its answer", answer.getTail(), 2);
+    expect("A copy with record 1 got record 3.", "Its tail", copy().tail(), 2);
     HarmlessFailure.throwIf(
         !answer.getGap() || answer.getTail() < 2,
         "The copy has record 1 and received record 3. It must answer with a gap and the tail 2, but gap is %s and the tail is %d."
@@ -134,22 +162,25 @@ class LogServerTest {
   @Test
   void recordsAreAcknowledgedWhenTheyAreOnDisk() {
     Sent first = answerTo(store("a", 1, 1, "x"));
-    assertThat(first.afterSync()).as("whether the answer to record 1 waits for the disk").isTrue();
-    assertThat(first.message().getStored().getTail())
-        .as("tail in the answer to record 1")
-        .isLessThanOrEqualTo(2);
+    assertThat(first.afterSync())
+        .withFailMessage("A copy got record 1. It answered at once, but should wait for the disk.")
+        .isTrue();
+    expectAtMost(
+        "A copy got record 1.", "The tail in its answer", first.message().getStored().getTail(), 2);
     sync();
     answerTo(store("a", 2, 1, "y"));
     Sent repeated = answerTo(store("a", 2, 1, "y"));
     if (!repeated.afterSync()) {
-      assertThat(repeated.message().getStored().getTail())
-          .as("tail in an answer that does not wait for the disk, when record 2 is only in memory")
-          .isLessThanOrEqualTo(2);
+      expectAtMost(
+          "A copy got record 2 again, which is only in its memory, and answered at once.",
+          "The tail in its answer",
+          repeated.message().getStored().getTail(),
+          2);
     }
     HarmlessFailure.throwIf(
         first.message().getStored().getTail() < 2
             || (!repeated.afterSync() && repeated.message().getStored().getTail() < 2),
-        "Record 1 is on disk when the answer leaves, but the tail in the answer is below 2.");
+        "Record 1 is on disk when the answer leaves, so the tail in the answer should be 2. It is lower.");
   }
 
   /** Otherwise a leader would take a node with a slow disk for one that has failed. */
@@ -196,21 +227,27 @@ class LogServerTest {
   void copyThatHearsItsWriterRefusesToBeSealed() {
     storedBy(store("a", 1, 1, "x"));
     step.now = 299;
-    assertThat(sealedFor("n2").getSealed())
-        .as("sealed by n2, 299 after the writer was heard (the election timeout is 300)")
-        .isFalse();
-    assertThat(storedBy(store("a", 2, 1, "y")).getState())
-        .as("answer to record 2 after the refusal")
-        .isEqualTo(Stored.State.OPEN);
+    expect(
+        "A copy heard its writer at time 0, and the election timeout is 300. n2 asked for the seal at time 299.",
+        "The flag \"sealed\" in its answer",
+        sealedFor("n2").getSealed(),
+        false);
+    expect(
+        "A copy refused a seal, and then got record 2.",
+        "The state in its answer",
+        storedBy(store("a", 2, 1, "y")).getState(),
+        Stored.State.OPEN);
     step.now = 299 + 299;
     assertThat(sealedFor("n2").getSealed())
         .withFailMessage(
             "The writer's last record arrived at time 299, and the election timeout is 300. The copy let n2 seal it at time 598, but it must refuse.")
         .isFalse();
     step.now = 299 + 301;
-    assertThat(sealedFor("n2").getSealed())
-        .as("sealed by n2, 301 after the writer was heard")
-        .isTrue();
+    expect(
+        "A copy heard its writer at time 299, and the election timeout is 300. n2 asked for the seal at time 600.",
+        "The flag \"sealed\" in its answer",
+        sealedFor("n2").getSealed(),
+        true);
   }
 
   @Test
@@ -241,13 +278,20 @@ class LogServerTest {
         !answer.message().getSealed().getSealed(),
         "The writer n1 asked for the seal. The copy refused, but it must not refuse its own writer.");
     assertThat(answer.afterSync())
-        .as("whether the answer waits until the seal is on disk")
+        .withFailMessage(
+            "The writer asked for the seal. The copy answered at once, but should wait until the seal is on disk.")
         .isTrue();
-    assertThat(answer.message().getSealed().getTail()).as("tail in the answer").isEqualTo(2);
+    expect(
+        "A copy with record 1 was sealed.",
+        "The tail in its answer",
+        answer.message().getSealed().getTail(),
+        2);
     restart();
-    assertThat(storedBy(store("a", 2, 1, "y")).getState())
-        .as("answer to record 2 after a restart")
-        .isEqualTo(Stored.State.SEALED);
+    expect(
+        "A sealed copy restarted, and got record 2.",
+        "The state in its answer",
+        storedBy(store("a", 2, 1, "y")).getState(),
+        Stored.State.SEALED);
   }
 
   @Test
@@ -282,11 +326,16 @@ class LogServerTest {
               .setSegment("a")
               .setReadRecords(ReadRecords.newBuilder().setFirst(1).setEnd(4))
               .build();
-      assertThat(answerTo(read).message().getRecords().getInSnapshots())
-          .as("inSnapshots in the answer about record 1, when snapshots have records 1 and 2")
-          .isTrue();
-      assertThat(copy().tail()).as("tail of the copy").isEqualTo(4);
-      assertThat(copy().commit()).as("snapshots contain only committed records").isEqualTo(3);
+      String situation =
+          "A copy got records 1 to 3, and snapshots have records 1 and 2."
+              + (start == 1 ? "" : " The node restarted.");
+      expect(
+          situation,
+          "The flag \"inSnapshots\" in its answer about record 1",
+          answerTo(read).message().getRecords().getInSnapshots(),
+          true);
+      expect(situation, "Its tail", copy().tail(), 4);
+      expect(situation, "Its first uncommitted record", copy().commit(), 3);
       restartAfterTrimming();
     }
   }
@@ -300,7 +349,7 @@ class LogServerTest {
   void copyDoesNotClaimRecordsThatOnlySnapshotsHave() {
     storedBy(store("a", 1, 1, "x"));
     server.trim(step, 0, 9);
-    assertThat(copy().tail()).as("tail of a copy with one record").isEqualTo(2);
+    expect("A copy has record 1, and snapshots have records 1 to 8.", "Its tail", copy().tail(), 2);
     ReadRecords second = ReadRecords.newBuilder().setFirst(2).setEnd(3).build();
     Sent answer =
         answerTo(SegmentMessage.newBuilder().setSegment("a").setReadRecords(second).build());
@@ -309,7 +358,11 @@ class LogServerTest {
             "The copy has deleted record 1, and never had record 2. It must not answer that it has deleted record 2.")
         .isFalse();
     restartAfterTrimming();
-    assertThat(copy().tail()).as("tail of a copy with one record after a restart").isEqualTo(2);
+    expect(
+        "A copy has record 1, and snapshots have records 1 to 8. The node restarted.",
+        "Its tail",
+        copy().tail(),
+        2);
   }
 
   /** Restarts like a node whose copy store has dropped what the newest trimming replaces. */

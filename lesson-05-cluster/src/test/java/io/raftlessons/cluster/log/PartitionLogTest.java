@@ -5,6 +5,8 @@ import static io.raftlessons.cluster.log.LogMessages.chain;
 import static io.raftlessons.cluster.log.LogMessages.records;
 import static io.raftlessons.cluster.log.LogMessages.segment;
 import static io.raftlessons.cluster.log.LogMessages.store;
+import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -107,11 +109,25 @@ class PartitionLogTest {
       Sealed sealed = Sealed.newBuilder().setSealed(true).setTail(1).setCommit(1).build();
       answer(node, "a", SegmentMessage.newBuilder().setSealed(sealed));
     }
-    String id = step.take(SegmentMessage::hasStore).get(0).message().getSegment();
+    List<RecordingStep.Sent> stores = step.take(SegmentMessage::hasStore);
+    expectAtLeast(
+        "Two of three copies are sealed, and have no records.",
+        "The number of messages of n2 for the new segment",
+        stores.size(),
+        1);
+    String id = stores.get(0).message().getSegment();
     confirm(id);
+    expectAtLeast(
+        "All copies of the new segment have answered.",
+        "The number of requests to replace the chain",
+        step.replacements.size(),
+        1);
     log.onReplaced(step, step.replacements.get(0).next(), SegmentOpener.Replaced.YES);
     log.endOfStep(step);
-    assertThat(log.leads()).isTrue();
+    assertThat(log.leads())
+        .withFailMessage(
+            "n2 has opened a segment, and Raft has accepted the chain. n2 does not lead, but should.")
+        .isTrue();
     return id;
   }
 
@@ -138,7 +154,7 @@ class PartitionLogTest {
   /** Starts with this chain. Returns how often the chain was read since then. */
   private int start(Chain chain) {
     log.endOfStep(step);
-    assertThat(step.chainReads).as("a node that starts asks for the chain").isEqualTo(1);
+    expect("n2 has started.", "The number of its requests for the chain", step.chainReads, 1);
     step.chainReads = 0;
     log.onChain(step, chain);
     log.endOfStep(step);
@@ -204,12 +220,15 @@ class PartitionLogTest {
     receive("n1", store("a", 1, 1));
     step.now = 300;
     receive("n3", LogMessages.seal("a"));
-    assertThat(server.copy("a").orElseThrow().sealed())
-        .as("whether n3 could seal the copy of n2, 300 after the writer was heard")
+    assertThat(server.copy("a").map(LogServer.Copy::sealed).orElse(false))
+        .withFailMessage(
+            "n3 asked for the seal an election timeout after the last message of the writer. The copy of n2 is not sealed, but should be.")
         .isTrue();
-    assertThat(at(601))
-        .as("attempts of n2 to open a segment, 301 after n3 has sealed the copies and crashed")
-        .isEqualTo(1);
+    expect(
+        "n3 sealed the copy of n2 and crashed. More than an election timeout has passed.",
+        "The number of attempts of n2 to open a segment",
+        at(601),
+        1);
   }
 
   @Test
@@ -232,12 +251,10 @@ class PartitionLogTest {
     receive("n3", LogMessages.seal("a"));
     step.now = 400;
     receive("n3", LogMessages.seal("a"));
-    assertThat(at(499))
-        .as("attempts of n2 to open a segment, 299 after the first request of n3")
-        .isZero();
-    assertThat(at(501))
-        .as("attempts of n2, 301 after the first request of n3, which n3 has repeated")
-        .isEqualTo(1);
+    String situation =
+        "n3 asked for the seal at the times 200 and 400, and the election timeout is 300. The time is ";
+    expect(situation + "499.", "The number of attempts of n2 to open a segment", at(499), 0);
+    expect(situation + "501.", "The number of attempts of n2 to open a segment", at(501), 1);
   }
 
   @Test
@@ -424,16 +441,24 @@ class PartitionLogTest {
     log.readIndex(step, 0, into(answers));
     Stored open = LogMessages.stored(Stored.State.OPEN, 1, 10);
     answer("n2", segment, SegmentMessage.newBuilder().setStored(open));
-    assertThat(answers).as("answers to reads, when only the leader's own copy is open").isEmpty();
+    expect(
+        "The leader got a read, and only its own copy has answered.",
+        "The list of its answers to reads",
+        answers,
+        List.of());
     Stored sealed = LogMessages.stored(Stored.State.SEALED, 1, 10);
     answer("n1", segment, SegmentMessage.newBuilder().setStored(sealed));
     answer("n3", segment, SegmentMessage.newBuilder().setStored(sealed));
     HarmlessFailure.throwIf(
         answers.isEmpty(),
         "Two of three copies are sealed. The read still waits, but the node must answer that it does not lead.");
-    assertThat(answers)
-        .as("answers to reads, when another node may lead")
-        .containsExactly(Sequencer.NOT_LEADER);
+    expect(
+        "The leader got a read, and two of three copies are sealed. NOT_LEADER is "
+            + Sequencer.NOT_LEADER
+            + ".",
+        "The list of its answers to reads",
+        answers,
+        List.of(Sequencer.NOT_LEADER));
   }
 
   /** n1 is the first of three nodes, so it is the home of partition 0. */

@@ -6,6 +6,7 @@ import static io.raftlessons.cluster.log.LogMessages.diskOf;
 import static io.raftlessons.cluster.log.LogMessages.records;
 import static io.raftlessons.cluster.log.LogMessages.segment;
 import static io.raftlessons.cluster.log.LogMessages.stored;
+import static io.raftlessons.course.Expectations.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.log.SegmentOpener.Outcome;
@@ -100,9 +101,11 @@ class SegmentOpenerTest {
     opener.onChain(step, CHAIN);
     step.sent.clear();
     sealed("n3", 99, 1, 1);
-    assertThat(asksToSeal())
-        .as("nodes that are asked next, when n3 has sealed a copy on another disk")
-        .isEmpty();
+    expect(
+        "n3 has sealed a copy on a disk that the segment does not name.",
+        "The list of nodes that n2 asks next",
+        asksToSeal(),
+        List.of());
   }
 
   @Points(1)
@@ -116,9 +119,11 @@ class SegmentOpenerTest {
     SegmentMessage refusal =
         SegmentMessage.newBuilder().setSegment("a").setSealed(Sealed.getDefaultInstance()).build();
     opener.onMessage(step, "n3", 3, refusal);
-    assertThat(asksToSeal())
-        .as("nodes that are asked next, when n3 has refused to seal its copy")
-        .isEmpty();
+    expect(
+        "n3 has refused to seal its copy.",
+        "The list of nodes that n2 asks next",
+        asksToSeal(),
+        List.of());
   }
 
   @Points(2)
@@ -137,22 +142,32 @@ class SegmentOpenerTest {
           step.take(SegmentMessage::hasStore).isEmpty() && step.replacements.isEmpty(),
           "Two of three copies are sealed. The node still waits, but it must ask for their records.");
     }
-    assertThat(reads)
-        .as(
-            "requests for records, when the tails are 5 on n3 and 4 on n2, and the highest commit is 3")
-        .extracting(RecordingStep.Sent::to)
-        .containsExactly("n3");
+    String situation =
+        "The sealed copies have the tails 5 on n3 and 4 on n2, and the highest commit is 3.";
+    expect(
+        situation,
+        "The list of nodes that n2 asks for records",
+        reads.stream().map(RecordingStep.Sent::to).toList(),
+        List.of("n3"));
     long first = reads.get(0).message().getReadRecords().getFirst();
     HarmlessFailure.throwIf(
         first >= LAST.base() && first < 3,
         "A sealed copy knows that the records below 3 are committed. The node copies from record %d on, but it must begin at record 3."
             .formatted(first));
-    assertThat(first).as("first record that is copied").isEqualTo(3);
+    expect(situation, "The first record that n2 copies", first, 3);
     records(3, "x", "y");
     opener.send(step);
-    assertThat(firstSentToN1()).as("first record of the new segment").containsExactly(3L);
+    expect(
+        "n2 has read records 3 and 4 for the new segment.",
+        "The list of records that it sends to n1",
+        firstSentToN1(),
+        List.of(3L));
     stored("n1", 4);
-    assertThat(firstSentToN1()).containsExactly(4L);
+    expect(
+        "n1 has stored record 3 of the new segment.",
+        "The list of records that n2 sends to n1 next",
+        firstSentToN1(),
+        List.of(4L));
   }
 
   /** Returns the first LSN of each message with a record of the new segment. */
@@ -261,7 +276,7 @@ class SegmentOpenerTest {
     next.send(step);
     HarmlessFailure.throwIf(
         step.replacements.isEmpty(),
-        "All records are committed and all nodes have answered, but the node opens no segment.");
+        "All records are committed and all nodes have answered, so the node should open a segment. It opens none.");
     return step.replacements.remove(0).next().segments().stream().map(Segment::base).toList();
   }
 
@@ -271,19 +286,28 @@ class SegmentOpenerTest {
   @Bugs("P24")
   @Test
   void segmentLeavesTheChainWhenTwoNodesHaveItInSnapshots() {
-    assertThat(basesAfterSnapshots(10, 9))
-        .as("bases of the segments, when snapshots end at 10 on n2 and at 9 on n3")
-        .containsExactly(1L, 10L, 12L);
+    String situation =
+        "The segments begin at 1 and 10, and the new one at 12. Snapshots have the records below ";
+    expect(
+        situation + "10 on n2, and below 9 on n3.",
+        "The list of bases in the new chain",
+        basesAfterSnapshots(10, 9),
+        List.of(1L, 10L, 12L));
     List<Long> bases = basesAfterSnapshots(10, 10);
     HarmlessFailure.throwIf(
         bases.equals(List.of(1L, 10L, 12L)),
-        "Two nodes have all records of the first segment in snapshots, but it stays in the chain.");
-    assertThat(bases).as("bases, when snapshots end at 10 on both nodes").containsExactly(10L, 12L);
+        "Two nodes have all records of the first segment in snapshots, so it should leave the chain. It stays.");
+    expect(
+        situation + "10 on two nodes.",
+        "The list of bases in the new chain",
+        bases,
+        List.of(10L, 12L));
     List<Long> last = basesAfterSnapshots(12, 12);
     HarmlessFailure.throwIf(
         last.equals(List.of(10L, 12L)) || last.equals(List.of(1L, 10L, 12L)),
-        "Two nodes have all records of the second segment in snapshots, but it stays in the chain.");
-    assertThat(last).as("bases, when snapshots end at 12 on both nodes").containsExactly(12L);
+        "Two nodes have all records of the second segment in snapshots, so it should leave the chain. It stays.");
+    expect(
+        situation + "12 on two nodes.", "The list of bases in the new chain", last, List.of(12L));
   }
 
   /** After a recovery, the only copy may know of commits that it has not received. */
@@ -306,10 +330,13 @@ class SegmentOpenerTest {
     HarmlessFailure.throwIf(
         step.replacements.isEmpty() && step.take(SegmentMessage::hasStore).isEmpty(),
         "Two of three copies are sealed. The node still waits, but it must begin the new segment.");
-    assertThat(step.replacements).as("requests to replace the chain").hasSize(1);
-    assertThat(step.replacements.get(0).next().last().orElseThrow().base())
-        .as("base of the new segment, when the highest tail is 3 and the highest commit is 9")
-        .isEqualTo(3);
+    String situation = "The highest tail of the sealed copies is 3, and the highest commit is 9.";
+    expect(situation, "The number of requests to replace the chain", step.replacements.size(), 1);
+    expect(
+        situation,
+        "The base of the new segment",
+        step.replacements.get(0).next().last().orElseThrow().base(),
+        3);
   }
 
   /** Lets all nodes store the first record of a partition, and returns the chains that result. */

@@ -5,6 +5,8 @@ import static io.raftlessons.cluster.log.LogMessages.diskOf;
 import static io.raftlessons.cluster.log.LogMessages.records;
 import static io.raftlessons.cluster.log.LogMessages.segment;
 import static io.raftlessons.cluster.log.LogMessages.stored;
+import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -58,25 +60,32 @@ class SequencerTest {
   @Bugs({"P22", "P22-majority"})
   @Test
   void recordIsCommittedWhenEnoughCopiesHaveIt() {
-    assertThat(append("x")).isEqualTo(1);
+    expect("The leader of an empty segment got a record.", "Its LSN", append("x"), 1);
     answer("n1", 2);
     sequencer.send(step);
-    assertThat(sequencer.commit()).as("commit when one of three copies has record 1").isEqualTo(1);
+    expect(
+        "One of three copies has record 1.", "The first uncommitted record", sequencer.commit(), 1);
     answer("n3", 2);
     sequencer.send(step);
     HarmlessFailure.throwIf(
         sequencer.commit() < 2,
-        "Two of three copies have record 1, but the leader has not committed it.");
-    assertThat(sequencer.commit()).as("commit when two of three copies have record 1").isEqualTo(2);
+        "Two of three copies have record 1, so the leader should commit it. It has not.");
+    expect(
+        "Two of three copies have record 1.",
+        "The first uncommitted record",
+        sequencer.commit(),
+        2);
     Segment all = new Segment("a", 1, 1, "n1", 3, segment("a", 1, "n1", "n1", "n2", "n3").disks());
     sequencer.lead(all, step.now);
     append("y");
     answer("n1", 3);
     answer("n3", 3);
     sequencer.send(step);
-    assertThat(sequencer.commit())
-        .as("commit when two copies have record 2, but the segment needs three")
-        .isEqualTo(2);
+    expect(
+        "Two copies have record 2, but the segment needs three.",
+        "The first uncommitted record",
+        sequencer.commit(),
+        2);
   }
 
   @Points(1)
@@ -282,16 +291,20 @@ class SequencerTest {
   void leadershipIsConfirmedByAsManyCopiesAsACommitNeeds() {
     step.now = 70;
     answer("n1", 1);
-    assertThat(sequencer.confirmedAt())
-        .as("confirmedAt when one copy has answered the message of time 70")
-        .isNotPositive();
+    expectAtMost(
+        "One of three copies has answered the message of time 70.",
+        "confirmedAt",
+        sequencer.confirmedAt(),
+        0);
     answer("n2", 1);
     HarmlessFailure.throwIf(
         sequencer.confirmedAt() < 70,
-        "Two of three copies have answered the message of time 70, but confirmedAt is earlier.");
-    assertThat(sequencer.confirmedAt())
-        .as("confirmedAt when two copies have answered it")
-        .isEqualTo(70);
+        "Two of three copies have answered the message of time 70, so confirmedAt should be 70. It is earlier.");
+    expect(
+        "Two of three copies have answered the message of time 70.",
+        "confirmedAt",
+        sequencer.confirmedAt(),
+        70);
   }
 
   private void answerMessageOf(long sentAt, String... nodes) {
@@ -315,17 +328,26 @@ class SequencerTest {
     List<String> asked =
         step.take(SegmentMessage::hasStore).stream().map(RecordingStep.Sent::to).toList();
     answerMessageOf(9, "n1", "n2", "n3");
-    assertThat(answers).as("answers to reads, when no copy has answered a later message").isEmpty();
+    expect(
+        "The leader got a read. The copies have only answered an earlier message.",
+        "The list of its answers to reads",
+        answers,
+        List.of());
     answerMessageOf(10, "n1");
-    assertThat(answers).as("answers to reads, when one copy has answered").isEmpty();
+    expect(
+        "The leader got a read. One of three copies has answered a later message.",
+        "The list of its answers to reads",
+        answers,
+        List.of());
     answerMessageOf(10, "n3");
     HarmlessFailure.throwIf(
         answers.isEmpty(),
-        "Two of three copies have confirmed the leader after a read arrived, but the read still waits.");
-    assertThat(answers)
-        .as(
-            "answers to reads, when two copies have answered the message that was sent because of the read")
-        .containsExactly(1L);
+        "Two of three copies have confirmed the leader after a read arrived, so the leader should answer. The read still waits.");
+    expect(
+        "The leader got a read. Two of three copies have answered a later message.",
+        "The list of its answers to reads",
+        answers,
+        List.of(1L));
     HarmlessFailure.throwIf(
         !asked.equals(List.of("n1", "n2", "n3")),
         "A read arrived. The leader asked %s, but it must ask n1, n2 and n3 at once."

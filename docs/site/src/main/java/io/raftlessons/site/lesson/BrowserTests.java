@@ -58,7 +58,7 @@ public final class BrowserTests {
     return tests;
   }
 
-  /** Returns the graded tests of the lesson, sorted by id. */
+  /** Returns the graded tests of the lesson, in the order of {@code GradedTests.of}. */
   public static List<GradedTest> all() {
     return TESTS.values().stream().map(Listed::test).toList();
   }

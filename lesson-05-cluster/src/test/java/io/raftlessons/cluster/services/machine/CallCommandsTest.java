@@ -7,6 +7,8 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.getPromise
 import static io.raftlessons.cluster.services.machine.ServiceMessages.send;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.value;
+import static io.raftlessons.course.Expectations.expect;
+import static io.raftlessons.course.Expectations.expectAtLeast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.services.AttemptStart;
@@ -46,12 +48,21 @@ class CallCommandsTest {
 
     replica.start(callee);
     replica.finish(callee, "Hello");
-    assertThat(replica.takeReady())
-        .as("invocations that continue, when the awaited call has ended")
-        .containsExactly(caller);
+    String situation = "A handler was suspended until its call ends, and the call has ended.";
+    expect(
+        situation, "The list of invocations that continue", replica.takeReady(), List.of(caller));
     List<Frame> journal = Replica.frames(replica.start(caller));
-    assertThat(completion(journal.get(3)).getInvocationId()).isEqualTo(callee);
-    assertThat(completion(journal.get(4)).getValue()).isEqualTo(value("Hello"));
+    expectAtLeast(situation, "The length of the caller's journal", journal.size(), 5);
+    expect(
+        situation,
+        "The id of the callee in that journal",
+        completion(journal.get(3)).getInvocationId(),
+        callee);
+    expect(
+        situation,
+        "The result in that journal",
+        completion(journal.get(4)).getValue(),
+        value("Hello"));
   }
 
   @Test

@@ -9,6 +9,7 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.run;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.setState;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
+import static io.raftlessons.course.Expectations.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -75,16 +76,17 @@ class JournalRulesTest {
     HarmlessFailure.throwIf(
         notified.isEmpty(),
         "The closure has no result yet. The partition dropped its first result, but must accept it.");
-    assertThat(notified).as("notifications about the first result of the closure").hasSize(1);
+    expect(
+        "A closure proposed its first result.", "The number of notifications", notified.size(), 1);
 
     replica.tell(id, proposal(1, "second"));
-    assertThat(replica.takeNotified(id))
-        .as("notifications about a second result of the closure")
-        .isEmpty();
-    assertThat(journal(replica.machine.start(id).orElseThrow()).subList(2, 3))
-        .as("result of the closure in the journal")
-        .extracting(JournalRulesTest::result)
-        .containsExactly("first");
+    String situation = "A closure with the result \"first\" proposed the result \"second\".";
+    expect(situation, "The number of new notifications", replica.takeNotified(id).size(), 0);
+    expect(
+        situation,
+        "Its result in the journal",
+        result(journal(replica.machine.start(id).orElseThrow()).get(2)),
+        "first");
   }
 
   @Points(2)
@@ -100,10 +102,10 @@ class JournalRulesTest {
     replica.takeReady();
 
     replica.tell(id, suspension(1));
-    assertThat(replica.takeReady())
-        .as("invocations that continue, when the service has missed the awaited result")
-        .containsExactly(id);
-    assertThat(replica.statusOf(id).getStatus().name()).isEqualTo("READY");
+    String situation =
+        "A handler suspended itself for a result that had arrived, but was not sent to it.";
+    expect(situation, "Its status", replica.statusOf(id).getStatus().name(), "READY");
+    expect(situation, "The list of invocations that continue", replica.takeReady(), List.of(id));
 
     PersistentMap<String, Integer> arrived = PersistentMap.<String, Integer>empty().with("a", 3);
     assertThat(TestedServices.RULES.create().isOver(arrived, List.of("a"), 3))
@@ -124,15 +126,16 @@ class JournalRulesTest {
 
     // The handler catches the cancellation and goes on.
     replica.tell(id, sleep(1, replica.time + 5_000), suspension(1));
-    assertThat(replica.takeReady())
-        .as("invocations that continue, when the service knows the cancellation")
-        .isEmpty();
-    assertThat(replica.statusOf(id).getStatus().name()).isEqualTo("SUSPENDED");
+    String situation = "A handler caught a cancellation, and then suspended itself for a sleep.";
+    expect(situation, "The list of invocations that continue", replica.takeReady(), List.of());
+    expect(situation, "Its status", replica.statusOf(id).getStatus().name(), "SUSPENDED");
 
     replica.signal(id, CANCEL.toByteString());
-    assertThat(replica.takeReady())
-        .as("invocations that continue, when a second cancellation arrives")
-        .containsExactly(id);
+    expect(
+        "A suspended handler got a second cancellation.",
+        "The list of invocations that continue",
+        replica.takeReady(),
+        List.of(id));
     assertThat(TestedServices.RULES.create().wakes(List.of("a"), "b"))
         .withFailMessage(
             "A handler waits for result a, and result b arrives. The handler must stay suspended.")
