@@ -36,7 +36,7 @@ final class RandomWalk {
 
   private void walk(long seed) {
     if (goal == Goal.ELECTION && seed % 10 == 4) {
-      timers();
+      timers(5 + Math.floorMod(seed / 10, 50));
       return;
     }
     switch (Math.floorMod(seed, 5)) {
@@ -200,25 +200,26 @@ final class RandomWalk {
     replicate(0, 1 << anyServer());
   }
 
-  /** Lets a part of the timeout of s0 pass, gives s0 a reason to restart it, and lets it expire. */
-  private void timers() {
-    if (oneIn(2)) {
-      for (int i = oneIn(3) ? TimerRules.EQUAL_TIMEOUTS + 1 : 1; i > 0; i--) {
-        move(Kind.TIMER, 0);
-      }
+  /**
+   * Lets some ticks of the timeout of s0 pass, gives s0 a reason to restart its timer, and lets the
+   * timer expire. The reason is a vote after an even number of ticks, and otherwise a heartbeat.
+   */
+  private void timers(int ticks) {
+    if (ticks % 2 == 1) {
+      move(Kind.TIMER, 0);
+      elect(2, all() & ~0b1);
     }
-    for (int i = 1 + random.nextInt(3); i > 0; i--) {
+    for (int i = 0; i < ticks / Move.WAIT_TICKS; i++) {
       move(Kind.WAIT, 0);
     }
-    for (int i = random.nextInt(Move.WAIT_TICKS / 2); i > 0; i--) {
+    for (int i = 0; i < ticks % Move.WAIT_TICKS; i++) {
       move(Kind.TICK, 0);
     }
-    elect(2, oneIn(2) ? all() & ~0b1 : all());
-    if (oneIn(2)) {
-      heartbeat(2);
-    }
+    heartbeat(2);
     exchange(2, 0, 1);
-    move(Kind.TIMER, 0);
+    for (int i = 0; i <= TimerRules.EQUAL_TIMEOUTS; i++) {
+      move(Kind.TIMER, 0);
+    }
   }
 
   /** Delivers one message again and again. An outdated message must not hold back an election. */
