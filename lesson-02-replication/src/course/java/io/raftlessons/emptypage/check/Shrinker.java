@@ -27,10 +27,12 @@ final class Shrinker {
     }
     // Each try with a full calm costs as much as hundreds of others, so a short calm stands in.
     Group brief = replay(failed, replacing(failed.moves, Kind.CALM, Kind.SHORT_CALM));
-    if (brief.broken().isPresent()) {
+    // An exchange that repeats can grow into a flood, which a short calm does not wait for.
+    if (brief.breaks(rule(failed))
+        || (brief.breaks(Rule.COMMANDS_ARE_APPLIED) && failed.breaks(Rule.FEW_MESSAGES))) {
       Group best = withSingleSteps(withFewerMoves(brief));
       Group full = replay(best, replacing(best.moves, Kind.SHORT_CALM, Kind.CALM));
-      if (full.breaks(rule(failed)) || (full.breaks(rule(best)) && failed.isStalled())) {
+      if (full.breaks(rule(failed)) || full.breaks(rule(best))) {
         return best;
       }
     }
