@@ -155,8 +155,13 @@ final class PlayedServer implements Server {
     void leaveDriver() {
       driver = null;
       if (changedUnseen && !actor.isDown()) {
-        step("time", () -> done.add("its state after more steps that are not shown"));
+        note("takes more steps that are not shown");
       }
+    }
+
+    /** Shows a step that only has a label and the present state. */
+    void note(String label) {
+      step("time", () -> done.add(label));
     }
 
     private void step(Object input, Runnable call) {

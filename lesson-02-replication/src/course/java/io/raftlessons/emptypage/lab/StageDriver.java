@@ -55,6 +55,17 @@ final class StageDriver implements Calm.Driver {
     stage.hide(() -> servers.forEach(PlayedServer.Running::leaveDriver));
   }
 
+  /** Adds a last step, because the page marks the last step as the one that breaks the rule. */
+  void showStall() {
+    List<PlayedServer.Running> up =
+        servers.stream()
+            .filter(server -> !stage.actor(command, Words.server(server.id)).isDown())
+            .toList();
+    PlayedServer.Running last =
+        up.stream().filter(server -> server.watched().isLeader()).findFirst().orElse(up.get(0));
+    stage.hide(() -> last.note("goes on like this until the time is up"));
+  }
+
   boolean isDiagramFull() {
     return shown == MAX_SHOWN_MESSAGES;
   }

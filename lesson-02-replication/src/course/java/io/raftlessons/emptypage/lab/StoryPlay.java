@@ -155,6 +155,7 @@ public record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
       check.accept(new Calm(referee, driver, stopped));
     } catch (BrokenRule broken) {
       driver.end();
+      driver.showStall();
       throw PlayedServer.violation(broken);
     }
     driver.end();

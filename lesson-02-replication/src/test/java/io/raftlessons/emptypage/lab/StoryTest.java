@@ -41,7 +41,7 @@ class StoryTest {
         new PlayAnswers((lesson, bug) -> Optional.of(play))
             .answer(play.lesson() + " free\n" + String.join("\n", story.script()));
 
-    assertThat(answer).contains(story.seen()).hasSizeLessThan(60_000);
+    assertThat(answer).contains(story.seen(), "goes on like this").hasSizeLessThan(60_000);
     for (int move = 1; move <= story.moves().size(); move++) {
       assertThat(answer).contains("\"Move " + move + "\"");
     }
