@@ -147,7 +147,7 @@ public record Assignment(
     lines.add("Exercise %s: %s. %s".formatted(id, title, summary()));
     for (ExerciseMethod method : methods) {
       lines.add("");
-      lines.addAll(method.contract());
+      lines.addAll(method.plainContract());
     }
     return lines;
   }

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,10 @@ import org.objectweb.asm.Opcodes;
  * @param name the name of the method, such as {@code onRequestVote}
  */
 public record ExerciseMethod(StudentPart part, String name) {
+  /** Matches an inline tag of Javadoc: its name, the blank or the line break, and its content. */
+  private static final Pattern INLINE_TAG =
+      Pattern.compile("\\{@(\\w+)(\n +\\* +| )((?:[^{}]|\\{[^{}]*\\})*)\\}");
+
   /**
    * Parses a name such as {@code election.ReferenceElection#onRequestVote}. The class may belong to
    * a later lesson, which is not on the class path.
@@ -84,6 +89,29 @@ public record ExerciseMethod(StudentPart part, String name) {
             .lines()
             .toList());
     return lines;
+  }
+
+  /** Returns the {@link #contract} for a reader of plain text, without Javadoc's inline tags. */
+  List<String> plainContract() throws IOException {
+    return withoutInlineTags(String.join("\n", contract())).lines().toList();
+  }
+
+  /** Replaces each inline tag with its content. The formatter may have wrapped a tag. */
+  static String withoutInlineTags(String comment) {
+    Matcher tag = INLINE_TAG.matcher(comment);
+    StringBuilder plain = new StringBuilder();
+    int end = 0;
+    while (tag.find()) {
+      String before = comment.substring(end, tag.start());
+      String content = tag.group(3);
+      plain.append(tag.group(2).equals(" ") ? before : before.stripTrailing() + tag.group(2));
+      plain.append(
+          tag.group(1).startsWith("link")
+              ? content.replaceFirst("^#", "").replace('#', '.')
+              : content);
+      end = tag.end();
+    }
+    return plain + comment.substring(end);
   }
 
   /** Returns the reference's method. */

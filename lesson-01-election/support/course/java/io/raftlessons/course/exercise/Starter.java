@@ -168,7 +168,7 @@ public final class Starter {
   }
 
   private static List<String> body(ExerciseMethod method) throws IOException {
-    List<String> lines = new ArrayList<>(method.contract());
+    List<String> lines = new ArrayList<>(method.plainContract());
     String declaration = String.join(" ", lines).replaceFirst(".*@Override", "");
     String call = "super." + method.name() + "(" + arguments(declaration) + ");";
     lines.set(lines.size() - 1, lines.get(lines.size() - 1) + " {");

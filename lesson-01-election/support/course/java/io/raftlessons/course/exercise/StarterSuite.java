@@ -117,6 +117,9 @@ public abstract class StarterSuite {
             assertThat(Starter.add(exercises))
                 .hasSameSizeAs(exercises.stream().flatMap(e -> e.methods().stream()).toList());
             assertThat(Starter.add(exercises)).isEmpty();
+            for (StudentPart part : StudentPart.of(lesson)) {
+              assertThat(directory.resolve(part.file())).content().doesNotContain("{@");
+            }
             assertThat(StudentCode.compile(lesson).open())
                 .containsExactlyInAnyOrderElementsOf(
                     exercises.stream().map(Assignment::id).toList());
