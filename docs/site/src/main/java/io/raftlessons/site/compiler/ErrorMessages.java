@@ -1,5 +1,7 @@
 package io.raftlessons.site.compiler;
 
+import io.raftlessons.course.exercise.PatternCase;
+import io.raftlessons.emptypage.lab.SolutionRules;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns the problems that ecj finds in a file into errors for a student. */
 final class ErrorMessages {
   static final String USE_LAB = "download your file and run it with ./lab.";
+  private static final String EMPTY_PAGE = "io/raftlessons/emptypage/";
 
   private final KnownClasses known;
   private final String file;
@@ -22,14 +25,21 @@ final class ErrorMessages {
 
   /**
    * Returns at most one error for each line, because further ones mostly follow from the first.
-   * Prefers an error about code that the browser cannot run, and then a syntax error.
+   * Prefers an error about code that the browser cannot run, and then a syntax error. A pattern in
+   * a switch is the only error of its file, because ecj cannot parse the code after the pattern.
    */
   List<CompileError> of(IProblem[] problems) {
+    PatternCase pattern = PatternCase.firstIn(text).orElse(null);
+    if (pattern != null) {
+      return List.of(
+          new CompileError(file, pattern.line(), pattern.from(), pattern.to(), pattern.message()));
+    }
     Map<Integer, CompileError> byLine = new TreeMap<>();
     for (IProblem problem : problems) {
       String missing = onlyForLab(problem);
       if (missing != null) {
-        byLine.putIfAbsent(problem.getSourceLineNumber(), error(problem, cannotRun(missing)));
+        byLine.putIfAbsent(
+            problem.getSourceLineNumber(), error(problem, cannotRun(problem, missing)));
       }
     }
     for (boolean syntax : new boolean[] {true, false}) {
@@ -51,8 +61,33 @@ final class ErrorMessages {
         : new CompileError(file, line, -1, -1, message);
   }
 
-  private static String cannotRun(String what) {
-    return "This page cannot run " + what + ". Write the code without it, or " + USE_LAB;
+  private String cannotRun(IProblem problem, String what) {
+    String advice = adviceForRaft(fullName(problem));
+    return advice.isEmpty()
+        ? "This page cannot run " + what + ". Write the code without it, or " + USE_LAB
+        : "Your Raft cannot use " + what + "." + advice;
+  }
+
+  /** Returns a blank and what the student's own Raft uses instead of a class or member, or "". */
+  private String adviceForRaft(String used) {
+    return file.startsWith(EMPTY_PAGE)
+        ? SolutionRules.insteadOf(used).map(advice -> " " + advice).orElse("")
+        : "";
+  }
+
+  /** Returns a text that begins with the full name of the class or member of a problem. */
+  private String fullName(IProblem problem) {
+    if (problem.getID() == IProblem.ImportNotFound || isUnknownName(problem)) {
+      return text.substring(problem.getSourceStart());
+    }
+    String[] arguments = problem.getArguments();
+    return switch (problem.getID()) {
+      case IProblem.UsingDeprecatedMethod ->
+          arguments[0] + "." + arguments[1] + parameters(arguments[2]);
+      case IProblem.UsingDeprecatedConstructor ->
+          arguments[0] + ".<init>" + parameters(arguments[1]);
+      default -> arguments[0];
+    };
   }
 
   /**
@@ -124,6 +159,12 @@ final class ErrorMessages {
   }
 
   private String importAdvice(String name) {
+    for (String inPackage : List.of("java.time.", "java.util.concurrent.", "java.security.")) {
+      String advice = adviceForRaft(inPackage + name);
+      if (!advice.isEmpty()) {
+        return advice;
+      }
+    }
     List<String> imports = known.importsFor(name);
     // Each message has a Builder, and a list of all of them would not help.
     return imports.isEmpty() || imports.size() > 3

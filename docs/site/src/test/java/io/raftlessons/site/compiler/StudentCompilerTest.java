@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StudentCompilerTest {
   private static final String FILE = "io/raftlessons/election/Sample.java";
   private static final StudentCompiler LESSON_1 = compilerOf(1);
+  private static final StudentCompiler EMPTY_PAGE =
+      new StudentCompiler(StudentApi.ofEmptyPage().signatures());
 
   /** The line of the statements in {@link #file}. */
   private static final int LINE = 6;
@@ -79,9 +81,7 @@ class StudentCompilerTest {
 
   @Test
   void designsForTheEmptyPageCompile() throws IOException {
-    assertAllCompile(
-        new StudentCompiler(StudentApi.ofEmptyPage().signatures()),
-        new Submissions(true).ofEmptyPage());
+    assertAllCompile(EMPTY_PAGE, new Submissions(true).ofEmptyPage());
   }
 
   @ParameterizedTest
@@ -109,6 +109,67 @@ class StudentCompilerTest {
     assertThat(onlyError(statements).message())
         .startsWith("This page cannot run " + what + ". ")
         .endsWith("download your file and run it with ./lab.");
+  }
+
+  private static List<CompileError> errorsInMyRaft(String statements) {
+    String source =
+        """
+        package io.raftlessons.emptypage;
+        import java.util.*;
+        abstract class MyRaft implements RaftServer {
+          void run(Message message) throws Exception {
+            %s
+          }
+        }
+        """
+            .formatted(statements);
+    return EMPTY_PAGE.compile(Map.of("io/raftlessons/emptypage/MyRaft.java", source)).errors();
+  }
+
+  @Test
+  void switchWithPatternsGetsOneErrorThatNamesInstanceof() {
+    assertThat(
+            errorsInMyRaft(
+                """
+                switch (message) {
+                  case RequestVote request -> request.term();
+                  case AppendEntries request -> request.term();
+                  default -> {}
+                }
+                """))
+        .singleElement()
+        .returns(6, CompileError::line)
+        .extracting(CompileError::message)
+        .asString()
+        .startsWith("Java 17 has no patterns in switch; use instanceof");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          new Random();                                     | outside.random
+          Math.random();                                    | outside.random
+          java.util.concurrent.ThreadLocalRandom.current(); | outside.random
+          ThreadLocalRandom.current();                      | outside.random
+          new java.security.SecureRandom();                 | outside.random
+          Collections.shuffle(new ArrayList<String>());     | outside.random
+          System.currentTimeMillis();                       | calls of tick
+          java.time.Instant.now();                          | calls of tick
+          Thread.sleep(1);                                  | calls of tick
+          new Thread(() -> {}).start();                     | calls of tick
+          new Timer();                                      | calls of tick
+          wait();                                           | calls of tick
+          java.util.concurrent.Executors.newCachedThreadPool(); | calls of tick
+          """)
+  void randomNumbersClocksAndThreadsInMyRaftNameTheirReplacement(String code, String instead) {
+    assertThat(errorsInMyRaft(code))
+        .singleElement()
+        .extracting(CompileError::message)
+        .asString()
+        .contains(instead)
+        .doesNotContain("./lab");
   }
 
   /** If the signatures left out the missing overload, ecj would call {@code append(Object)}. */
