@@ -63,7 +63,11 @@ final class LabCommands {
     String name = words.get(words.size() - 1);
     return switch (words.get(0)) {
       case "bug" -> bugs.contains(name) ? "" : "no bug " + name;
-      case "hint", "start", "solution" -> exercise(words.subList(1, words.size()));
+      case "hint" ->
+          String.join(" ", words).matches("hint raft [123]")
+              ? ""
+              : exercise(words.subList(1, words.size()));
+      case "start", "solution" -> exercise(words.subList(1, words.size()));
       case "trace" -> scenarios.contains(name) || name.matches("\\d+") ? "" : "no scenario " + name;
       case "play" -> name.equals("raft") ? "" : play(words.subList(1, words.size()));
       case "raft" -> RAFT.matcher(String.join(" ", words)).matches() ? "" : "wrong arguments";

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 record ZooJob(long nonce, Map<String, byte[]> mutant, List<String> tests) {
   private static final int MAX_WHY = 500;
-  private static final int MAX_LINE = 2_000;
+  private static final int MAX_LINE = 20_000;
 
   void write(DataOutputStream out) throws IOException {
     out.writeLong(nonce);

@@ -1,5 +1,6 @@
 package io.raftlessons.course.bugs;
 
+import io.raftlessons.course.submissions.SeparateScore;
 import io.raftlessons.course.submissions.SubmittedParts;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.SimulatedRuns;
@@ -80,6 +81,9 @@ final class ZooWorker {
   private static Outcome outcome(String test, ClassLoader loader) {
     if (test.equals(SubmittedParts.CHECK)) {
       return SubmittedParts.check();
+    }
+    if (test.equals(SeparateScore.JOB)) {
+      return SeparateScore.gradeHere();
     }
     return SimulatedRuns.isNamed(test) ? SimulatedRuns.of(test, loader) : TestRun.of(test, loader);
   }

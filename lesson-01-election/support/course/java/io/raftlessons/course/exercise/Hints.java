@@ -1,6 +1,7 @@
 package io.raftlessons.course.exercise;
 
 import io.raftlessons.course.Fields;
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,12 @@ public final class Hints {
    * @throws IllegalArgumentException if the file does not have the expected format
    */
   public static List<String> of(Assignment assignment) throws IOException {
-    Path file = assignment.lesson().directory().resolve("src/hints/" + assignment.id() + ".txt");
+    return of(assignment.lesson(), assignment.id());
+  }
+
+  /** Returns the three hints in the file {@code src/hints/NAME.txt} of a lesson. */
+  public static List<String> of(Lesson lesson, String name) throws IOException {
+    Path file = lesson.directory().resolve("src/hints/" + name + ".txt");
     Fields fields =
         new Fields(
             TextFile.readLines(file),
@@ -49,18 +55,23 @@ public final class Hints {
 
   /** Returns the next hint as text for the console, or the last hint again if there is no other. */
   public String next(Assignment assignment) throws IOException {
-    List<String> hints = of(assignment);
+    String heading =
+        "Exercise %s: %s. %s".formatted(assignment.id(), assignment.title(), assignment.summary());
+    return next(assignment.lesson(), assignment.id(), heading);
+  }
+
+  /** Returns the next hint of the file {@code src/hints/NAME.txt}, below a heading. */
+  public String next(Lesson lesson, String name, String heading) throws IOException {
+    List<String> hints = of(lesson, name);
     int all = hints.size();
-    Path file = directory.resolve(assignment.id());
+    Path file = directory.resolve(name);
     int number = Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;
     number = Math.min(number + 1, all);
     Files.createDirectories(directory);
     Files.writeString(file, number + "\n");
     return String.format(
-        "Exercise %s: %s. %s%nHint %d of %d:%n%s%n%s%n",
-        assignment.id(),
-        assignment.title(),
-        assignment.summary(),
+        "%s%nHint %d of %d:%n%s%n%s%n",
+        heading,
         number,
         all,
         hints.get(number - 1).indent(2).stripTrailing(),

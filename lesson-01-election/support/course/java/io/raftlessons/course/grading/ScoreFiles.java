@@ -26,12 +26,23 @@ public final class ScoreFiles {
    * @param text the score as the console shows it
    */
   public static void write(Path directory, Score score, List<String> text) throws IOException {
+    write(directory, score, text, Map.of());
+  }
+
+  /** Writes all files, with further fields in both JSON files. */
+  public static void write(Path directory, Score score, List<String> text, Map<String, Object> more)
+      throws IOException {
     Files.createDirectories(directory);
     writeText(directory, text);
-    Files.writeString(directory.resolve("score.json"), Json.readable(internal(score)) + "\n");
-    Files.writeString(
-        directory.resolve("results.json"), Json.readable(gradescope(score, text)) + "\n");
+    writeJson(directory.resolve("score.json"), internal(score), more);
+    writeJson(directory.resolve("results.json"), gradescope(score, text), more);
     Files.writeString(directory.resolve("score.html"), new ScorePage(score).html());
+  }
+
+  private static void writeJson(Path file, Map<String, Object> json, Map<String, Object> more)
+      throws IOException {
+    json.putAll(more);
+    Files.writeString(file, Json.readable(json) + "\n");
   }
 
   /**

@@ -73,8 +73,7 @@ public final class Lab {
       case "solution":
         return solution(args.get(1), args.contains("--now"));
       case "hint":
-        Path seen = Lesson.current().directory().resolve("target/hints");
-        System.out.print(Hints.in(seen).next(exercise(args.get(1))));
+        System.out.print(hint(args.get(1), args.subList(2, args.size())));
         return true;
       case "bug":
         System.setProperty("bug", args.get(1));
@@ -129,6 +128,13 @@ public final class Lab {
       }
     }
     return written;
+  }
+
+  /** Returns the next hint of an exercise or of a {@link LessonCommand}. */
+  private static String hint(String name, List<String> args) throws IOException {
+    Hints hints = Hints.in(Lesson.current().directory().resolve("target/hints"));
+    Optional<LessonCommand> command = LessonCommand.named(name);
+    return command.isPresent() ? command.get().hint(args, hints) : hints.next(exercise(name));
   }
 
   private static Assignment exercise(String id) throws IOException {

@@ -1,5 +1,7 @@
 package io.raftlessons.course.lab;
 
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.play.PlayServer;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,6 +28,15 @@ public interface LessonCommand {
    * Starts the page for {@code ./lab play NAME}; empty if the name does not belong to this command.
    */
   Optional<PlayServer> play(String name, int port) throws IOException;
+
+  /**
+   * Returns the text that {@code ./lab hint NAME} prints.
+   *
+   * @param args the words after the name
+   */
+  default String hint(List<String> args, Hints hints) throws IOException {
+    throw new UsageException(name() + " has no hints");
+  }
 
   /** Returns the commands of this lesson and of the lessons before it. */
   static List<LessonCommand> all() {

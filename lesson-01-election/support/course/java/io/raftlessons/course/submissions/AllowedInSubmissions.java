@@ -74,6 +74,9 @@ public final class AllowedInSubmissions {
           "org.jspecify.annotations",
           "org.slf4j");
 
+  /** The interface of the student's own Raft. The rest of its package is our solution. */
+  private static final String RAFT_SERVER = "io.raftlessons.emptypage.RaftServer";
+
   /** Further classes that a submission may use. */
   private static final Set<String> SINGLE =
       Set.of(
@@ -171,7 +174,10 @@ public final class AllowedInSubmissions {
     String inPackage = dot < 0 ? "" : type.substring(0, dot);
     String name = type.substring(dot + 1);
     String outer = name.replaceAll("\\$.*", "");
-    if (SINGLE.contains(type) || MEMBERS.containsKey(type) || SIGNATURES.contains(type)) {
+    if ((inPackage + "." + outer).equals(RAFT_SERVER)
+        || SINGLE.contains(type)
+        || MEMBERS.containsKey(type)
+        || SIGNATURES.contains(type)) {
       return true;
     }
     return switch (inPackage) {

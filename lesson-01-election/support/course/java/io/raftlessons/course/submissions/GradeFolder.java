@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,10 +33,15 @@ public final class GradeFolder {
   /**
    * A row of {@code grades.csv}.
    *
-   * @param cells all cells except the last one, which names equal submissions and may change with
-   *     every further submission
+   * @param cells the cells before the one that names equal submissions, which may change with every
+   *     further submission
+   * @param separate the score of the lesson's separate exercise, if the student has handed it in
    */
-  private record Row(SubmissionFolder.Entry submission, List<Object> cells, int points) {}
+  private record Row(
+      SubmissionFolder.Entry submission,
+      List<Object> cells,
+      int points,
+      Optional<SeparateScore> separate) {}
 
   private final Lesson lesson;
   private final Path grades;
@@ -92,33 +98,41 @@ public final class GradeFolder {
       Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
       Score score = grader.grade(name, submission.files(), work);
       Optional<Hunt.Result> hunt = grader.hunt(work);
+      Optional<SeparateScore> separate = grader.gradeSeparately(work);
       equalCode.add(name, keepFiles(work, Files.createDirectories(grades.resolve(name))));
       List<String> text = new ArrayList<>(new ScoreText(score, true).lines());
       hunt.ifPresent(result -> text.addAll(result.lines()));
-      ScoreFiles.write(grades.resolve(name), score, text);
+      separate.ifPresent(result -> text.addAll(result.lines()));
+      ScoreFiles.write(
+          grades.resolve(name), score, text, separate.map(SeparateScore::json).orElse(Map.of()));
       List<String> report = new ArrayList<>(List.of(sandbox.inWords()));
       report.addAll(text);
       Files.write(grades.resolve(name).resolve("report.txt"), report);
       out.println(text.get(0));
-      return row(submission, score, hunt.map(Hunt.Result::points).orElse(0));
+      separate
+          .map(SeparateScore::report)
+          .ifPresent(lines -> out.println("  " + lines.get(lines.size() - 1)));
+      return row(submission, score, hunt.map(Hunt.Result::points).orElse(0), separate);
     } catch (IOException | RuntimeException e) {
       // A problem with one submission must not prevent the grading of the others.
       out.println(name + ": " + e.getMessage());
-      return new Row(submission, List.of(name, 0, 0, 0, 0, 0, 0, "not graded: " + e), 0);
+      return new Row(
+          submission, List.of(name, 0, 0, 0, 0, 0, 0, "not graded: " + e), 0, Optional.empty());
     } finally {
       deleteAllIn(work);
       Files.delete(work);
     }
   }
 
-  private static Row row(SubmissionFolder.Entry submission, Score score, int bonus) {
+  private static Row row(
+      SubmissionFolder.Entry submission, Score score, int bonus, Optional<SeparateScore> separate) {
     List<Object> cells = new ArrayList<>(List.of(submission.name(), score.points()));
     for (Section section : Section.values()) {
       cells.add(score.points(section));
     }
     cells.add(bonus);
     cells.add(note(score));
-    return new Row(submission, cells, score.points() + bonus);
+    return new Row(submission, cells, score.points() + bonus, separate);
   }
 
   /** Returns why the score is limited, why tests were not run, and what is wrong with the files. */
@@ -149,10 +163,16 @@ public final class GradeFolder {
   }
 
   private void writeTables() throws IOException {
-    List<String> csv = new ArrayList<>(List.of(HEAD));
+    Optional<String> key = SeparateExercise.of(lesson).map(SeparateExercise::key);
+    List<String> csv = new ArrayList<>();
+    csv.add(HEAD + key.map(name -> "," + name + "," + name + "_note").orElse(""));
     for (Row row : rows) {
       List<Object> cells = new ArrayList<>(row.cells());
       cells.add(equalCode.of(row.submission().name()));
+      if (key.isPresent()) {
+        cells.add(row.separate().<Object>map(SeparateScore::points).orElse(""));
+        cells.add(row.separate().map(SeparateScore::note).orElse(""));
+      }
       csv.add(Csv.line(cells));
     }
     Files.write(grades.resolve("grades.csv"), csv);

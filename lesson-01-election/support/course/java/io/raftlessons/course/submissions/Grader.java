@@ -13,12 +13,14 @@ import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Grades submissions of the current lesson, each in a JVM of its own. Nothing that a submission
@@ -86,6 +88,32 @@ public final class Grader {
     }
     try (ZooJvm jvm = jvm(sandbox, limits, List.of())) {
       return Optional.of(new Hunt(lesson, jvm).run(work, tests, limits.total()));
+    }
+  }
+
+  /**
+   * Grades the lesson's {@link SeparateExercise}, which has the time limit of a whole submission to
+   * itself. Returns an empty value if the submission does not contain such an exercise.
+   *
+   * @param work the directory into which {@link #grade} has copied the submission
+   */
+  public Optional<SeparateScore> gradeSeparately(Path work)
+      throws IOException, InterruptedException {
+    Optional<SeparateExercise> exercise = SeparateExercise.of(lesson);
+    try (Stream<Path> files = Files.walk(work)) {
+      if (exercise.isEmpty() || files.noneMatch(file -> file.endsWith(exercise.get().file()))) {
+        return Optional.empty();
+      }
+    }
+    long deadline = System.nanoTime() + limits.total().toNanos();
+    try (ZooJvm jvm = jvm(sandbox, limits, List.of("-Draft.exercises=" + work.toAbsolutePath()))) {
+      Outcome outcome =
+          jvm.run(Map.of(), List.of(SeparateScore.JOB), limits.total(), deadline).stream()
+              .findFirst()
+              .orElse(
+                  new Outcome(
+                      SeparateScore.JOB, Colour.RED, 0, "the submission exceeded its time limit"));
+      return Optional.of(SeparateScore.of(exercise.get(), outcome));
     }
   }
 

@@ -28,19 +28,27 @@ public final class SubmittedParts {
       if (!code.copied().isEmpty()) {
         return red("your files use " + code.copied() + " other than as the parent of your class");
       }
-      Map<String, byte[]> classes = code.classes();
-      for (Map.Entry<String, byte[]> type : classes.entrySet()) {
-        Optional<String> refused =
-            AllowedInSubmissions.PARTS.refused(type.getValue(), classes.keySet());
-        if (refused.isPresent()) {
-          String name = type.getKey().substring(type.getKey().lastIndexOf('.') + 1);
-          return red(name + " uses " + refused.get() + ", which is not allowed");
-        }
+      Optional<String> refusal = refusal(code.classes());
+      if (refusal.isPresent()) {
+        return red(refusal.get());
       }
       return new Outcome(CHECK, Colour.GREEN, 0, String.join("\n", code.warnings()));
     } catch (RuntimeException | StackOverflowError e) {
       return red(String.valueOf(e.getMessage()).replaceAll("\\s+", " "));
     }
+  }
+
+  /** Returns why the grader must not run these classes; empty if the grader may run them. */
+  public static Optional<String> refusal(Map<String, byte[]> classes) {
+    for (Map.Entry<String, byte[]> type : classes.entrySet()) {
+      Optional<String> refused =
+          AllowedInSubmissions.PARTS.refused(type.getValue(), classes.keySet());
+      if (refused.isPresent()) {
+        String name = type.getKey().substring(type.getKey().lastIndexOf('.') + 1);
+        return Optional.of(name + " uses " + refused.get() + ", which is not allowed");
+      }
+    }
+    return Optional.empty();
   }
 
   private static Outcome red(String why) {

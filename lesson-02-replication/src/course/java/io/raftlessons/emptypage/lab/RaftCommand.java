@@ -9,6 +9,7 @@ import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;
@@ -28,13 +29,14 @@ import java.util.stream.Stream;
 
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
-  private static final String PACKAGE = "io/raftlessons/emptypage";
+  static final String PACKAGE = "io/raftlessons/emptypage";
   private static final String USAGE =
       """
       Usage: ./lab raft [1|2|3|run]
 
         ./lab raft         grades MyRaft in three stages, up to the first one that fails
         ./lab raft 1       grades one stage: 1 elections, 2 replication, 3 crashes
+        ./lab hint raft 1  prints the next of three hints for a stage
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft run     runs MyRaft in three processes. ./lab raft run --help says more
         ./lab watch raft   grades again whenever you save a file
@@ -73,6 +75,7 @@ public final class RaftCommand implements LessonCommand {
     if (classes.values().stream().anyMatch(RaftCommand::usesOurSolution)) {
       throw new UsageException("your class uses PlainRaft, which is our solution. Write your own");
     }
+    UnrepeatableCalls.in(classes.values()).forEach(out::println);
     LoadedSolution solution = new LoadedSolution(new RaftClass(MY_RAFT, classes));
     lastStory.delete();
     Grading grading = new Grading(Goal.named(first), out::println);
@@ -82,7 +85,27 @@ public final class RaftCommand implements LessonCommand {
     if (story.isPresent()) {
       lastStory.write(told.orElseThrow().goal(), story.get());
     }
+    if (!grading.passed()) {
+      out.println(
+          "For a hint: ./lab hint raft "
+              + grading.verdicts().get(grading.verdicts().size() - 1).goal().number());
+    }
     return grading.passed();
+  }
+
+  @Override
+  public String hint(List<String> args, Hints hints) throws IOException {
+    String stage = String.join(" ", args);
+    if (!stage.matches("[123]")) {
+      throw new UsageException("name a stage from 1 to 3, as in ./lab hint raft 1");
+    }
+    Goal goal = Goal.named(stage).get(0);
+    return hints.next(Lesson.current(), hintsName(goal), "Stage " + stage + ": " + goal.title());
+  }
+
+  /** Returns the name of the file in {@code src/hints} for a stage, without its extension. */
+  public static String hintsName(Goal goal) {
+    return "raft-" + goal.number();
   }
 
   private static boolean usesOurSolution(byte[] classFile) {
@@ -104,7 +127,7 @@ public final class RaftCommand implements LessonCommand {
   }
 
   /** Compiles MyRaft and the student's other classes beside it. */
-  private static Map<String, byte[]> compile() throws IOException {
+  static Map<String, byte[]> compile() throws IOException {
     Path directory = StudentImplementation.root(Lesson.current()).resolve(PACKAGE);
     if (!Files.isRegularFile(directory.resolve("MyRaft.java"))) {
       throw new UsageException("there is no MyRaft.java in " + directory);

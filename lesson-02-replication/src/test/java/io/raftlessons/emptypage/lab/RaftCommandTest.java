@@ -8,6 +8,7 @@ import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayServer;
 import java.io.ByteArrayOutputStream;
@@ -22,8 +23,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code ./lab raft} on copies of PlainRaft with one mistake each. */
@@ -141,6 +145,52 @@ class RaftCommandTest {
   void randomNumbersFromElsewhereAreReported() throws IOException {
     write("outside.random(ELECTION_TICKS)", "new java.util.Random().nextInt(ELECTION_TICKS)");
     assertThat(lab("1")).contains("Take random numbers only from outside.random");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          new java.util.Random();                  | new Random       | outside.random
+          Runnable clock = System::nanoTime;       | System.nanoTime  | calls of tick
+          java.time.Instant.now();                 | Instant.now      | calls of tick
+          new Thread(() -> {});                    | new Thread       | calls of tick
+          """)
+  void randomNumbersClocksAndThreadsAreNamedWithTheirReplacement(
+      String code, String call, String instead) throws IOException {
+    write("votes.clear();", "if (me < 0) { " + code + " }");
+    assertThat(lab("1").lines().findFirst().orElseThrow())
+        .startsWith(lineOf(code).replaceAll("[()]", "") + " uses " + call + ". ")
+        .contains(instead);
+  }
+
+  @Test
+  @EnabledForJreRange(max = JRE.JAVA_20)
+  void switchWithPatternsGetsOneErrorThatNamesInstanceof() throws IOException {
+    write(TICK, TICK + "switch ((Message) null) { case RequestVote r -> {} default -> {} }");
+    assertThatThrownBy(this::lab)
+        .isInstanceOf(CompilerErrors.class)
+        .message()
+        .hasLineCount(1)
+        .contains("MyRaft.java:", "Java 17 has no patterns in switch; use instanceof");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2", "3"})
+  void eachStageHasThreeHints(String stage) throws IOException {
+    for (int number = 1; number <= 3; number++) {
+      assertThat(new RaftCommand().hint(List.of(stage), Hints.in(root)))
+          .startsWith("Stage " + stage)
+          .contains("Hint " + number + " of 3");
+    }
+  }
+
+  @Test
+  void hintWithoutAStageIsRefused() {
+    assertThatThrownBy(() -> new RaftCommand().hint(List.of(), Hints.in(root)))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining("./lab hint raft 1");
   }
 
   @Test

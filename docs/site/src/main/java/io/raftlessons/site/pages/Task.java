@@ -5,6 +5,7 @@ import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.RaftCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  * @param text the path of the Markdown file that describes the task
  * @param heading the beginning of the task's heading in that file, if the file has such a heading
  * @param given the paths of the source files that the student needs to read
- * @param details the methods, hints and other data that only an exercise has
+ * @param details the hints, and the methods and other data that only an exercise has
  */
 record Task(
     String id,
@@ -84,7 +85,7 @@ record Task(
         .toList();
   }
 
-  static Task of(Goal goal) {
+  static Task of(Lesson lesson, Goal goal) throws IOException {
     String name = "Stage " + goal.number();
     return new Task(
         String.valueOf(goal.number()),
@@ -93,7 +94,7 @@ record Task(
         Addresses.EMPTY_PAGE,
         name + ":",
         List.of(RAFT_SERVER),
-        Map.of("methods", List.of(), "hints", List.of()));
+        Map.of("methods", List.of(), "hints", Hints.of(lesson, RaftCommand.hintsName(goal))));
   }
 
   /** Returns the anchor that leads to the task's text and selects the task. */

@@ -81,12 +81,16 @@ record Workbench(
   }
 
   /** Returns the workbench of the empty page, which is a chapter of the given lesson. */
-  static Workbench ofEmptyPage(Lesson lesson) {
+  static Workbench ofEmptyPage(Lesson lesson) throws IOException {
+    List<Task> stages = new ArrayList<>();
+    for (Goal goal : Goal.values()) {
+      stages.add(Task.of(lesson, goal));
+    }
     return new Workbench(
         EMPTY_PAGE,
         lesson,
         Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt")),
-        Stream.of(Goal.values()).map(Task::of).toList(),
+        stages,
         new StoryPlay(PlainRaft::new, Goal.REPLICATION));
   }
 

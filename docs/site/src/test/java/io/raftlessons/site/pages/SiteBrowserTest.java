@@ -177,6 +177,22 @@ class SiteBrowserTest {
   }
 
   @Test
+  void emptyPageHasHintsAndSaysWhatToWriteForPatternsAndRandomNumbers() {
+    String starter = Html.resource("starters/MyRaft.txt");
+    open(page, EMPTY_PAGE);
+    click("MyRaft");
+    click("Hints");
+    click("Show the first hint");
+    assertThat(page.locator("#panel-hints")).containsText("Which replies may a candidate count?");
+
+    String pattern = "message) { switch (message) { case RequestVote request -> {} } }";
+    write(replaced(starter, "message) {}", pattern));
+    assertThat(page.locator("#errors")).containsText("Java 17 has no patterns in switch");
+    write(replaced(starter, "tick() {}", "tick() { new java.util.Random(); }"));
+    assertThat(page.locator("#errors")).containsText("from outside.random(bound)");
+  }
+
+  @Test
   void emptyPageTellsAStoryAndPassesAStage() throws IOException {
     String right = plainRaft();
     open(page, EMPTY_PAGE);

@@ -158,6 +158,10 @@ class SiteTest {
     String path = "lesson-02-replication/" + Workbench.SOURCES + Workbench.MY_RAFT;
     Files.createDirectories(clone.resolve(path).getParent());
     Files.writeString(clone.resolve(path), "class MyRaft { int solved; }");
+    Path hints = Files.createDirectories(clone.resolve("lesson-02-replication/src/hints"));
+    for (int stage = 1; stage <= 3; stage++) {
+      Files.writeString(hints.resolve("raft-" + stage + ".txt"), "hint-1: a\nhint-2: b\nhint-3: c");
+    }
     Workbench workbench = Workbench.ofEmptyPage(new Lesson(clone.resolve("lesson-02-replication")));
     SiteFolder folder = new SiteFolder();
     Addresses addresses = new Addresses(clone);

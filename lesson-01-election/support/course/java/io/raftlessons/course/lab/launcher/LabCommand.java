@@ -75,6 +75,9 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
       case "hint", "start", "solution":
         require(
             words.size() >= 2, "name an exercise: ./lab %s %s.3".formatted(name(), number(lesson)));
+        if (name().equals("hint") && word(1).equals(RAFT)) {
+          return withFile(EMPTY_PAGE);
+        }
         return word(1).equals("--all") ? lesson : ofExercise(word(1));
       case "bug":
         require(words.size() == 2, "name a bug: ./lab bug E10. docs/bug-zoo.md lists them");

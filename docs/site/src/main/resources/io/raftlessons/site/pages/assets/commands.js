@@ -35,6 +35,7 @@ function offerFor(command, bench) {
   if (!bench) return undefined;
   if (first === 'play') return offerToPlay(words.slice(1), bench);
   if (bench.program === 'raft') {
+    if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
     if (first !== 'raft' || second === 'run') return undefined;
     return {label: second ? `Run stage ${second}` : 'Run all stages', action: () => bench.run(second)};
   }

@@ -35,7 +35,7 @@ class TaskPanels {
     const state = [task.id, missing, solved, this.#hintsSeen(task)].join();
     if (state === this.#shown) return;
     this.#shown = state;
-    $('tab-hints').hidden = $('tab-solution').hidden = task.methods.length === 0;
+    $('tab-solution').hidden = task.methods.length === 0;
     fill($('panel-task'), task.methods.length ? this.#exercise(task, missing) : this.#stage(task));
     fill($('panel-hints'), this.#hints(task));
     fill($('panel-solution'), solved ? task.methods.map(method => javaBlock(method.solution)) : this.#locked(task));

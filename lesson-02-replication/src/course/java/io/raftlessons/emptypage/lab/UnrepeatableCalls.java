@@ -1,0 +1,92 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+
+/**
+ * Finds the calls with which a solution uses the JDK's random numbers, clocks or threads. A story
+ * cannot show such a call: a server that waits for a clock only seems to do nothing.
+ */
+final class UnrepeatableCalls extends ClassVisitor {
+  /** The first call for each advice, such as "MyRaft.java:7 uses new Random". */
+  private final Map<String, String> calls = new LinkedHashMap<>();
+
+  private String file = "";
+
+  private UnrepeatableCalls() {
+    super(Opcodes.ASM9);
+  }
+
+  /** Returns a line for each kind of call, with the place and with what to use instead. */
+  static List<String> in(Collection<byte[]> classFiles) {
+    UnrepeatableCalls found = new UnrepeatableCalls();
+    classFiles.forEach(bytes -> new ClassReader(bytes).accept(found, 0));
+    return found.calls.entrySet().stream()
+        .map(call -> call.getValue() + ". " + call.getKey())
+        .toList();
+  }
+
+  @Override
+  public void visitSource(String source, @Nullable String debug) {
+    file = source;
+  }
+
+  @Override
+  public MethodVisitor visitMethod(
+      int access, String name, String descriptor, @Nullable String signature, String[] thrown) {
+    return new Calls();
+  }
+
+  private final class Calls extends MethodVisitor {
+    private int line;
+
+    Calls() {
+      super(Opcodes.ASM9);
+    }
+
+    @Override
+    public void visitLineNumber(int number, Label start) {
+      line = number;
+    }
+
+    @Override
+    public void visitMethodInsn(
+        int opcode, String owner, String name, String descriptor, boolean ofInterface) {
+      check(owner, name, descriptor);
+    }
+
+    @Override
+    public void visitInvokeDynamicInsn(
+        String name, String descriptor, Handle bootstrap, Object... arguments) {
+      for (Object argument : arguments) {
+        if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
+          check(target.getOwner(), target.getName(), target.getDesc());
+        }
+      }
+    }
+
+    private void check(String owner, String name, String descriptor) {
+      String parameters =
+          Stream.of(Type.getArgumentTypes(descriptor))
+              .map(Type::getClassName)
+              .collect(joining(",", "(", ")"));
+      String type = owner.substring(owner.lastIndexOf('/') + 1);
+      String call = name.equals("<init>") ? "new " + type : type + "." + name;
+      SolutionRules.insteadOf(owner.replace('/', '.') + "." + name + parameters)
+          .ifPresent(advice -> calls.putIfAbsent(advice, file + ":" + line + " uses " + call));
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.GradeSubmission;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.submissions.EqualCode;
+import io.raftlessons.course.submissions.GradeFolder;
+import io.raftlessons.course.submissions.Roster;
+import io.raftlessons.course.submissions.SeparateExercise;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the instructor's grader on submissions that contain only MyRaft. */
+class SubmittedRaftTest {
+  private static final String CLEAR = "votes.clear();";
+
+  private final Path root;
+
+  SubmittedRaftTest(@TempDir Path root) {
+    this.root = root;
+  }
+
+  /** Hands in PlainRaft as MyRaft, with one replacement. */
+  private Path submit(String student, String text, String replacement) throws IOException {
+    String source = TextFile.readString(Variant.PLAIN_RAFT).replace("PlainRaft", "MyRaft");
+    assertThat(source).contains(text);
+    Path directory = Files.createDirectories(root.resolve("in").resolve(student));
+    Files.writeString(directory.resolve("MyRaft.java"), source.replace(text, replacement));
+    return directory;
+  }
+
+  @Test
+  void onlyLesson2HasASeparateExercise() throws IOException {
+    assertThat(Lesson.all())
+        .filteredOn(lesson -> SeparateExercise.of(lesson).isPresent())
+        .extracting(Lesson::number)
+        .containsExactly("2");
+  }
+
+  @Test
+  @Tag("slow")
+  void tableHasTheScoreOfMyRaftOrTheReasonBesideThePointsOfTheLesson() throws Exception {
+    submit("a-right", CLEAR, CLEAR);
+    submit("b-forgets", "votedFor = saved.votedFor();", "votedFor = NOBODY;");
+    submit("c-clock", CLEAR, "System.nanoTime();");
+    submit("d-ours", CLEAR, "new PlainRaft(me, servers, null, outside);");
+    submit("e-broken", CLEAR, "undefined++;");
+    submit("f-package", "package io.raftlessons.emptypage;", "");
+    Files.createDirectories(root.resolve("in/g-nothing"));
+    Lesson lesson = Lesson.current();
+    PrintStream out = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
+    new GradeFolder(lesson, root.resolve("out"), Roster.none(), new EqualCode(lesson), out)
+        .grade(root.resolve("in"));
+
+    List<String> rows = Files.readAllLines(root.resolve("out/grades.csv"));
+    assertThat(rows.get(0)).endsWith(",note,equal_code,own_raft,own_raft_note");
+    assertThat(rows.get(1)).startsWith("\"a-right\",0,0,0,0,0,0,").endsWith(",100,\"\"");
+    assertThat(rows.get(2)).endsWith(",70,\"\"");
+    assertThat(rows.get(3)).contains(",0,\"MyRaft uses java.lang.System.nanoTime", "calls of tick");
+    assertThat(rows.get(4)).contains(",0,\"MyRaft uses io.raftlessons.emptypage.PlainRaft");
+    assertThat(rows.get(5)).contains("cannot find symbol");
+    assertThat(rows.get(6)).contains(",0,\"MyRaft.java must begin with 'package");
+    assertThat(rows.get(7)).endsWith(",\"\",\"\",\"\"");
+    assertThat(root.resolve("out/b-forgets/report.txt"))
+        .content()
+        .containsSubsequence("Stage 3", "Rule: ", "Your own Raft: 70 of 100 points");
+    assertThat(root.resolve("out/a-right/score.json"))
+        .content()
+        .containsIgnoringWhitespaces("\"own_raft\": 100");
+  }
+
+  @Test
+  @Tag("slow")
+  void gradescopeShowsTheScoreOfMyRaftAndKeepsThatOfTheLesson() throws Exception {
+    Path results = root.resolve("results.json");
+    GradeSubmission.main(new String[] {submit("a", CLEAR, CLEAR).toString(), results.toString()});
+    assertThat(Files.readString(results).replaceAll("\\s", ""))
+        .startsWith("{\"score\":0,")
+        .contains("YourownRaft:100of100points", "\"extra_data\":{\"own_raft\":100}");
+  }
+}
