@@ -39,6 +39,9 @@ final class Chapter {
       Pattern.compile(
           "\\b(simply|just|obviously|trivially|of course)\\b", Pattern.CASE_INSENSITIVE);
 
+  /** The first line of a list that a student looks rules up in, in the place of the paper. */
+  private static final String FIGURE_2 = "<details><summary>The rules of Figure 2</summary>";
+
   private static final String READING_HEADING = "## Read the code";
   private static final int READING_LINKS = 3;
 
@@ -119,9 +122,18 @@ final class Chapter {
         && items.stream().allMatch(READING_ITEM.asMatchPredicate());
   }
 
-  /** Returns the number of words. Those of tables and code count, those of directives do not. */
+  /**
+   * Returns the number of words. Those of tables and code count, those of directives and of the
+   * folded rules of Figure 2 do not.
+   */
   int words() {
-    return page.lines().stream()
+    List<String> lines = new ArrayList<>(page.lines());
+    int first = lines.indexOf(FIGURE_2);
+    if (first >= 0) {
+      List<String> rest = lines.subList(first, lines.size());
+      rest.subList(0, rest.indexOf("</details>") + 1).clear();
+    }
+    return lines.stream()
         .filter(line -> !Directive.is(line))
         .mapToInt(line -> new StringTokenizer(line).countTokens())
         .sum();

@@ -323,6 +323,20 @@ class CheckersTest {
         .isEqualTo(8);
   }
 
+  @Test
+  void ofAllFoldedTextsOnlyTheRulesOfFigure2DoNotCount() {
+    List<String> lines =
+        List.of(
+            "<details><summary>The rules of Figure 2</summary>",
+            "not counted",
+            "</details>",
+            "<details><summary>Why?</summary>",
+            "counted",
+            "</details>");
+    assertThat(new Chapter(new Page(Path.of("README.md"), lines), Chapter.Kind.CHAPTER).words())
+        .isEqualTo(3);
+  }
+
   private List<String> generate(String... lines) throws IOException {
     return generated(List.of(lines));
   }
