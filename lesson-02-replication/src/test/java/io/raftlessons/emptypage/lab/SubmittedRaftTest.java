@@ -73,7 +73,7 @@ class SubmittedRaftTest {
     assertThat(rows.get(7)).endsWith(",\"\",\"\",\"\"");
     assertThat(root.resolve("out/b-forgets/report.txt"))
         .content()
-        .containsSubsequence("Stage 3", "Rule: ", "Your own Raft: 70 of 100 points");
+        .containsSubsequence("Stage 3", "one candidate", "Your own Raft: 70 of 100 points");
     assertThat(root.resolve("out/a-right/score.json"))
         .content()
         .containsIgnoringWhitespaces("\"own_raft\": 100");
