@@ -63,7 +63,7 @@ class ElectionTest {
      * Figure 2, persistent state. A candidate that forgets its own vote could vote twice in its
      * term.
      */
-    @Points(2)
+    @Points(1)
     @Exercise({"1.2", "1.1"})
     @Rule("PS-1")
     @Bugs("E02")

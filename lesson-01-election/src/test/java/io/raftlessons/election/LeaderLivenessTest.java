@@ -35,7 +35,7 @@ class LeaderLivenessTest {
   @Nested
   class CheckQuorum {
     /** If the leader stayed, its heartbeats would keep the others from electing a new one. */
-    @Points(2)
+    @Points(1)
     @Exercise({"1.8", "1.4"})
     @Rule("UN-3")
     @Bugs("B23")
@@ -99,7 +99,7 @@ class LeaderLivenessTest {
     }
 
     /** Only members of the group count for the quorum. */
-    @Points(2)
+    @Points(1)
     @Exercise({"1.8", "1.4"})
     @Rule("UN-3")
     @Bugs("B23")

@@ -76,7 +76,7 @@ class PreVoteTest {
           .startsWith("role=FOLLOWER currentTerm=4 votedFor=s2 leader=-");
     }
 
-    @Points(2)
+    @Points(1)
     @Exercise({"1.7", "1.6"})
     @Rule("UN-2")
     @Bugs({"E15", "E28"})
@@ -120,7 +120,7 @@ class PreVoteTest {
       assertThat(server.core.role()).isEqualTo(Role.FOLLOWER);
     }
 
-    @Points(2)
+    @Points(1)
     @Exercise({"1.7", "1.6"})
     @Rule("UN-2")
     @Bugs("E18")

@@ -293,7 +293,7 @@ class VotingTest {
     }
 
     @Points(1)
-    @Exercise("1.1")
+    @Exercise({"1.3", "1.1"})
     @Rule("FOL-2")
     @Bugs("E06")
     @Test
@@ -356,7 +356,7 @@ class VotingTest {
    */
   @Nested
   class Section541UpToDate {
-    @Points(4)
+    @Points(1)
     @Exercise({"1.5", "1.3"})
     @Rule("RV-2")
     @Bugs({"R07", "R07-both"})

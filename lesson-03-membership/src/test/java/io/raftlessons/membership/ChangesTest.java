@@ -73,7 +73,7 @@ class ChangesTest {
    * Thesis 4.1: with two changes at once, a majority before them and one after them might have no
    * server in common.
    */
-  @Points(2)
+  @Points(1)
   @Exercise("3.1")
   @Rule("MC-1")
   @Bugs("M02")
@@ -132,7 +132,7 @@ class ChangesTest {
    * does not know. If the change of the earlier leader could still be committed, there would be two
    * changes at once.
    */
-  @Points(2)
+  @Points(1)
   @Exercise("3.1")
   @Rule("MC-2")
   @Bugs("M01")
@@ -222,7 +222,7 @@ class ChangesTest {
    * §6: a server uses the newest configuration in its log, whether or not it is committed. This
    * test covers a follower.
    */
-  @Points(2)
+  @Points(1)
   @Exercise("3.2")
   @Rule("MC-3")
   @Bugs("M03")
@@ -270,7 +270,7 @@ class ChangesTest {
   }
 
   /** §6: if a configuration is truncated, the server returns to the previous one. */
-  @Points(2)
+  @Points(1)
   @Exercise("3.2")
   @Rule("MC-3")
   @Bugs("B7")

@@ -266,7 +266,7 @@ class FollowerReadsTest {
    * Each follower numbers its own requests, and so does the leader with its reads. So the ids of
    * two requests may be equal.
    */
-  @Points(2)
+  @Points(1)
   @Exercise("3.8")
   @Rule("UN-5")
   @Bugs("R20-at-once")

@@ -335,7 +335,7 @@ class StagingTest {
     assertThat(f.answer(s4)).isEqualTo("6: s1 s2 s3 s4 s5");
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise({"3.4", "3.1", "3.2"})
   @Rule("MC-5")
   @Bugs("M05-rounds")
@@ -433,7 +433,7 @@ class StagingTest {
    * The first round of s4 never ends, so s4 is neither ready nor too slow. The group continues
    * without s4.
    */
-  @Points(2)
+  @Points(1)
   @Exercise({"3.4", "3.1", "3.2"})
   @Rule("MC-5")
   @Bugs("M05-deadline")

@@ -106,7 +106,7 @@ class ReceivingTest {
   }
 
   /** Figure 13, step 7: the log lacks the last entry of the snapshot. */
-  @Points(2)
+  @Points(1)
   @Exercise({"4.5", "4.3", "4.4"})
   @Rule("SN-7")
   @Bugs("S04-term")
@@ -203,7 +203,7 @@ class ReceivingTest {
   }
 
   /** Figure 13, step 7: the follower deletes its whole log. */
-  @Points(2)
+  @Points(1)
   @Exercise({"4.5", "4.3", "4.4"})
   @Rule("SN-7")
   @Bugs("S04-term")
@@ -216,7 +216,7 @@ class ReceivingTest {
   }
 
   /** Figure 13, step 5: the follower ignores a snapshot that ends before its commitIndex. */
-  @Points(4)
+  @Points(2)
   @Exercise("4.3")
   @Rule("SN-5")
   @Bugs("S01")
@@ -329,7 +329,7 @@ class ReceivingTest {
   }
 
   /** Figure 13, step 5: the log has all entries of the snapshot before the last chunk is stored. */
-  @Points(3)
+  @Points(2)
   @Exercise({"4.4", "4.3"})
   @Rule("SN-5")
   @Bugs("S01-overtaken")

@@ -126,7 +126,7 @@ class SendingTest {
   }
 
   /** The request, a chunk or an answer may get lost. The follower would then wait for ever. */
-  @Points(2)
+  @Points(1)
   @Exercise({"4.2", "4.1"})
   @Rule("UN-31")
   @Bugs("B31")
@@ -305,7 +305,7 @@ class SendingTest {
    * If the store keeps only one snapshot, and new ones are taken quickly, the newer one could be
    * removed during a pause. Then the follower would never get a snapshot.
    */
-  @Points(2)
+  @Points(1)
   @Exercise({"4.2", "4.1"})
   @Rule("UN-31")
   @Bugs("B31-chase")

@@ -8,6 +8,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
 import io.raftlessons.course.testrun.NamedTest;
@@ -90,6 +91,38 @@ public abstract class BugSuite extends CourseCommands {
             .contains(test.id());
       }
     }
+  }
+
+  /** Otherwise {@code ./lab} would call a solution with this bug right. */
+  @Test
+  void everyBugInAnExerciseNamesAGradedTestOfThisExercise() throws IOException {
+    List<GradedTest> tests = GradedTests.of(lesson);
+    List<String> missed = new ArrayList<>();
+    for (Assignment exercise : Assignment.of(lesson)) {
+      List<String> own =
+          tests.stream()
+              .filter(test -> test.exercises().contains(exercise.id()))
+              .map(GradedTest::id)
+              .toList();
+      for (Bug bug : lesson.publicBugs()) {
+        if (isIn(exercise, bug) && bug.expect().stream().noneMatch(own::contains)) {
+          missed.add(bug.id() + " in exercise " + exercise.id());
+        }
+      }
+    }
+    assertThat(missed).as("bugs that name no graded test of their exercise").isEmpty();
+  }
+
+  /** Returns whether the first edit of a bug changes a method that the student writes. */
+  private static boolean isIn(Assignment exercise, Bug bug) throws IOException {
+    for (ExerciseMethod method : exercise.methods()) {
+      if (("io.raftlessons." + bug.file().replace('/', '.'))
+              .equals(method.part().solution() + ".java")
+          && String.join("\n", method.solution()).contains(bug.edits().get(0).find().strip())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

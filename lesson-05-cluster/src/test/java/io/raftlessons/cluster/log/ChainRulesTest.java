@@ -81,7 +81,7 @@ class ChainRulesTest {
     assertThat(rules.extended(Chain.EMPTY, FIRST)).isEqualTo(chain(1, FIRST));
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise("5.1")
   @Rule("SO-5")
   @Bugs("P16")

@@ -111,7 +111,7 @@ class LogServerTest {
     assertThat(storedBy(store("a", 1, 1, "x")).getState()).isEqualTo(Stored.State.OPEN);
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise("5.2")
   @Rule("LS-3")
   @Bugs("P13")
@@ -137,7 +137,7 @@ class LogServerTest {
         0);
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise("5.2")
   @Rule("LS-4")
   @Bugs("P18")
@@ -155,7 +155,7 @@ class LogServerTest {
             .formatted(answer.getGap(), answer.getTail()));
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise("5.2")
   @Rule("LS-5")
   @Bugs("P19")
@@ -341,7 +341,7 @@ class LogServerTest {
   }
 
   /** A node may have read these records from other nodes, so its snapshots can be ahead. */
-  @Points(2)
+  @Points(1)
   @Exercise({"5.5", "5.2"})
   @Rule("SW-7")
   @Bugs("P25")

@@ -126,7 +126,7 @@ class SegmentOpenerTest {
         List.of());
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise({"5.3", "5.1"})
   @Rule("SO-3")
   @Bugs("P05")
@@ -280,7 +280,7 @@ class SegmentOpenerTest {
     return step.replacements.remove(0).next().segments().stream().map(Segment::base).toList();
   }
 
-  @Points(2)
+  @Points(1)
   @Exercise({"5.5", "5.1", "5.3"})
   @Rule("SO-8")
   @Bugs("P24")
