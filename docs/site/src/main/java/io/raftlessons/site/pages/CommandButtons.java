@@ -24,6 +24,7 @@ final class CommandButtons {
       labels.put("./lab play raft", "Play the last story");
       for (Task stage : workbench.tasks()) {
         labels.put("./lab raft " + stage.id(), "Run stage " + stage.id());
+        labels.put("./lab hint raft " + stage.id(), "Show a hint");
       }
     } else {
       labels.put("./lab", "Run the lesson");
