@@ -165,12 +165,15 @@ class SnapshotContractsTest {
     requireWrite(f);
     StoreChunk chunk = f.only(StoreChunk.class);
     f.step(step -> f.snapshots.storeFailed(step, chunk));
-    f.step(step -> f.snapshots.chunkStored(step, chunk));
-    expect(
-        "A transfer to s1 has ended. Then the disk reported a chunk of this transfer as stored.",
-        "The number of answers that s1 sent",
-        f.answers().size(),
-        0);
+    String situation =
+        "A transfer to s1 has ended. Then the disk reported a chunk of this transfer as stored.";
+    try {
+      f.step(step -> f.snapshots.chunkStored(step, chunk));
+    } catch (NullPointerException e) {
+      throw new AssertionError(
+          situation + "\ns1 threw a NullPointerException, but should ignore the chunk.", e);
+    }
+    expect(situation, "The number of answers that s1 sent", f.answers().size(), 0);
   }
 
   @Points(1)

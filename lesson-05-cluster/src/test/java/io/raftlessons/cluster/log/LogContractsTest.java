@@ -66,8 +66,16 @@ class LogContractsTest {
   }
 
   private void deliver(SegmentOpener opener, String from, SegmentMessage.Builder message) {
-    opener.onMessage(step, from, diskOf(from), message.build());
-    opener.send(step);
+    try {
+      opener.onMessage(step, from, diskOf(from), message.build());
+      opener.send(step);
+    } catch (IndexOutOfBoundsException e) {
+      throw new AssertionError(
+          "The node received an answer of "
+              + from
+              + ".\nIt threw an IndexOutOfBoundsException, but should continue to open its segment.",
+          e);
+    }
   }
 
   @Points(1)
