@@ -25,19 +25,31 @@ public final class LoopLimit {
   /** Turns of all loops since the current call to a server began. */
   private static int turns;
 
+  /** The error that {@link #turn} has thrown in the current call; null below the limit. */
+  private static @Nullable EndlessLoop endlessLoop;
+
   private LoopLimit() {}
 
   /** Counts a turn of a loop. The code that {@link #addTo} returns calls this method. */
   public static void turn() {
     BlockingLimit.endIfAbandoned();
     if (++turns > MAX_TURNS_PER_CALL) {
-      throw new EndlessLoop();
+      endlessLoop = endlessLoop == null ? new EndlessLoop() : endlessLoop;
+      throw endlessLoop;
     }
   }
 
   private static void beginCall() {
     BlockingLimit.endIfAbandoned();
     turns = 0;
+    endlessLoop = null;
+  }
+
+  /** Throws the error of an endless loop again if the student's code has caught that error. */
+  private static void endCall() {
+    if (endlessLoop != null) {
+      throw endlessLoop;
+    }
   }
 
   /** Returns a class file that calls {@link #turn} before each backward jump. */
@@ -64,7 +76,9 @@ public final class LoopLimit {
   public static Factory perCall(Factory factory) {
     return (me, servers, saved, outside) -> {
       beginCall();
-      return new CountedServer(factory.start(me, servers, saved, outside));
+      RaftServer server = factory.start(me, servers, saved, outside);
+      endCall();
+      return new CountedServer(server);
     };
   }
 
@@ -96,23 +110,28 @@ public final class LoopLimit {
     public void tick() {
       beginCall();
       server.tick();
+      endCall();
     }
 
     @Override
     public void receive(int from, Message message) {
       beginCall();
       server.receive(from, message);
+      endCall();
     }
 
     @Override
     public boolean isLeader() {
-      return server.isLeader();
+      boolean leader = server.isLeader();
+      endCall();
+      return leader;
     }
 
     @Override
     public void propose(String command) {
       beginCall();
       server.propose(command);
+      endCall();
     }
   }
 }

@@ -117,6 +117,12 @@ class RaftCommandTest {
     assertThat(lab("1")).contains("endless loop in campaign " + lineOf("while (me"));
   }
 
+  @Test
+  void endlessLoopIsReportedAlthoughTheStudentCatchesEverything() throws IOException {
+    write(TICK, TICK + "\ntry { while (me >= 0) { votes.size(); } } catch (Throwable ignored) { }");
+    assertThat(lab("1")).contains("endless loop in tick " + lineOf("while (me"));
+  }
+
   /** The short sleep ends each time, but thousands of runs would take hours. */
   @ParameterizedTest
   @ValueSource(
