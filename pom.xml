@@ -519,7 +519,7 @@
     <profile>
       <!-- The profile "page" of lesson 5 describes the command. -->
       <id>page</id>
-      <properties><test.classes>none</test.classes></properties>
+      <properties><test.quiet>false</test.quiet><test.classes>none</test.classes></properties>
     </profile>
     <profile>
       <!-- mvn -q -Psite test
