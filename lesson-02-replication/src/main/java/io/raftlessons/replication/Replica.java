@@ -191,9 +191,8 @@ public final class Replica extends AbstractReplicationNode {
     standing.changed(change);
     if (change.role() != Role.LEADER) {
       proposals.leadershipLost(replication.commitIndex());
-      calls
-          .retryWaitingProposals(); // a follower accepts no proposals, so this fails the waiting
-                                    // ones
+      // A follower accepts no proposals, so the retry fails those that wait.
+      calls.retryWaitingProposals();
     }
   }
 
