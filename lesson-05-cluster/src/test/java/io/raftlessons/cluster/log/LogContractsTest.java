@@ -66,16 +66,8 @@ class LogContractsTest {
   }
 
   private void deliver(SegmentOpener opener, String from, SegmentMessage.Builder message) {
-    try {
-      opener.onMessage(step, from, diskOf(from), message.build());
-      opener.send(step);
-    } catch (IndexOutOfBoundsException e) {
-      throw new AssertionError(
-          "The node received an answer of "
-              + from
-              + ".\nIt threw an IndexOutOfBoundsException, but should continue to open its segment.",
-          e);
-    }
+    opener.onMessage(step, from, diskOf(from), message.build());
+    opener.send(step);
   }
 
   @Points(1)
@@ -236,7 +228,7 @@ class LogContractsTest {
     expect(
         "Only one of three nodes has reported a snapshot, and a commit needs two copies.",
         "The first record of the new chain",
-        step.replacements.get(0).next().segments().get(0).base(),
-        1);
+        step.replacements.get(0).next().segments().stream().limit(1).map(Segment::base).toList(),
+        List.of(1L));
   }
 }
