@@ -145,7 +145,7 @@ final class PeerLink {
     return address;
   }
 
-  /** Returns whether the link connects to such an address, now or after a failure. */
+  /** Returns whether the given or the currently dialed address of this link matches a test. */
   boolean uses(Predicate<Address> which) {
     return which.test(address) || which.test(target);
   }

@@ -15,7 +15,7 @@ final class TimerRules {
   /** Ticks by which a design with queues may handle a message late, or send its answer late. */
   private static final int LAG = 4;
 
-  /** The number of equal timeouts in a row that chance does not explain. */
+  /** After this many equal timeouts in a row, the checker concludes that they are not random. */
   static final int EQUAL_TIMEOUTS = 8;
 
   private final WatchedServer server;
