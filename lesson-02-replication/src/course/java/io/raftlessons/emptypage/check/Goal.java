@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 public enum Goal {
   ELECTION("a leader is elected", 30, 500),
   REPLICATION("commands are replicated", 40, 2_400),
-  CRASHES("crashes lose nothing", 30, 1_200);
+  CRASHES("crashes lose nothing", 30, 1_200),
+  MEMBERS("the voters change", 70, 4_000),
+  SNAPSHOTS("the log stays short", 60, 4_000),
+  STORE("clients see one store", 50, 2_800);
 
   private final String title;
   private final int points;
@@ -19,10 +22,10 @@ public enum Goal {
     this.walks = walks;
   }
 
-  /** Returns the stage with a number, such as "2", or all stages for "". */
+  /** Returns the stage with a number, such as "2", or the three stages of lesson 2 for "". */
   public static List<Goal> named(String number) {
     return Stream.of(values())
-        .filter(goal -> number.isEmpty() || number.equals(Integer.toString(goal.number())))
+        .filter(goal -> number.isEmpty() ? goal.lesson() == 2 : number.equals("" + goal.number()))
         .toList();
   }
 
@@ -31,10 +34,16 @@ public enum Goal {
     return List.of(values()).indexOf(this) + 1;
   }
 
+  /** Returns the number of the lesson that introduces this stage. */
+  public int lesson() {
+    return Math.max(2, number() - 1);
+  }
+
   public String title() {
     return title;
   }
 
+  /** Returns the points of this stage in its own lesson. */
   public int points() {
     return points;
   }
@@ -49,6 +58,6 @@ public enum Goal {
   }
 
   boolean hasCrashes() {
-    return this == CRASHES;
+    return compareTo(CRASHES) >= 0;
   }
 }

@@ -1,7 +1,6 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import java.util.ArrayList;
@@ -50,9 +49,9 @@ final class Group implements Calm.Driver {
 
   private @Nullable BrokenRule broken;
 
-  Group(Factory factory, Goal goal, int size, @Nullable Narrator narrator) {
+  Group(Implementation implementation, Goal goal, int size, @Nullable Narrator narrator) {
     this.narrator = narrator;
-    referee = new Referee(factory, goal, size);
+    referee = new Referee(implementation, goal, size);
     sentInMove = new int[size];
   }
 

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.check;
 
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.check.Move.Kind;
 import java.util.List;
@@ -28,9 +27,9 @@ final class RandomWalk {
     size = group.referee.size();
   }
 
-  static Group play(Factory factory, Goal goal, long seed) {
+  static Group play(Implementation implementation, Goal goal, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    return new Group(factory, goal, SIZES[random.nextInt(SIZES.length)], null)
+    return new Group(implementation, goal, SIZES[random.nextInt(SIZES.length)], null)
         .run(group -> new RandomWalk(group, random).walk(seed));
   }
 

@@ -2,7 +2,6 @@ package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ public final class Referee {
   int commands;
   int calls;
 
-  private final Factory factory;
+  final Implementation implementation;
   private final WatchedServer[] servers;
   private final Saved[] disks;
   private final SplittableRandom[] randoms;
@@ -48,8 +47,8 @@ public final class Referee {
   /** The result of the last {@link #term} call, which most calls ask for again. */
   private Term recent;
 
-  public Referee(Factory factory, Goal goal, int size) {
-    this.factory = factory;
+  public Referee(Implementation implementation, Goal goal, int size) {
+    this.implementation = implementation;
     this.goal = goal;
     servers = new WatchedServer[size];
     disks = new Saved[size];
@@ -72,7 +71,7 @@ public final class Referee {
   /** Starts a server from its disk, in place of the one that ran before. */
   public void start(int id, Listener listener) {
     servers[id] = new WatchedServer(this, id, randoms[id], listener);
-    servers[id].start(factory);
+    servers[id].start(implementation);
   }
 
   public int size() {

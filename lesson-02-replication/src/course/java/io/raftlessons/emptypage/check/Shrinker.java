@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.check;
 
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Move.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +9,11 @@ final class Shrinker {
   /** Calls to servers after which a shrinker stops. A count keeps the result repeatable. */
   private static final int MAX_CALLS = 1_500_000;
 
-  private final Factory factory;
+  private final Implementation implementation;
   private int calls;
 
-  Shrinker(Factory factory) {
-    this.factory = factory;
+  Shrinker(Implementation implementation) {
+    this.implementation = implementation;
   }
 
   boolean isExhausted() {
@@ -78,7 +77,7 @@ final class Shrinker {
   /** Plays moves in a new group with the stage and the size of another one. */
   private Group replay(Group like, List<Move> moves) {
     Group tried =
-        new Group(factory, like.referee.goal, like.referee.size(), null)
+        new Group(implementation, like.referee.goal, like.referee.size(), null)
             .run(group -> moves.forEach(group::play));
     calls += tried.referee.calls;
     return tried;

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.check;
 
-import io.raftlessons.emptypage.RaftServer.Factory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,11 +23,11 @@ public record Story(
   public static final int MAX_MOVES = 25;
 
   /** Plays the moves of a failed group again, and describes them. */
-  static Story of(Factory factory, Group failed) {
+  static Story of(Implementation implementation, Group failed) {
     Narrator narrator = new Narrator();
     int size = failed.referee.size();
     Group group =
-        new Group(factory, failed.referee.goal, size, narrator)
+        new Group(implementation, failed.referee.goal, size, narrator)
             .run(again -> failed.moves.forEach(again::play));
     List<String> lastMessages = narrator.ends(group);
     return group

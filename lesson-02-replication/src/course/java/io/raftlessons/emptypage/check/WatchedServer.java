@@ -4,16 +4,21 @@ import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.RaftServer.Message;
-import io.raftlessons.emptypage.RaftServer.Outside;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,9 +90,13 @@ public final class WatchedServer {
     timerRules = new TimerRules(this);
   }
 
-  void start(Factory factory) {
+  void start(Implementation implementation) {
     Saved saved = Copies.of(referee.saved(id));
-    call(() -> server = factory.start(id, referee.size(), saved, new WatchedOutside()));
+    Set<Integer> voters = new TreeSet<>();
+    IntStream.range(0, referee.size()).forEach(voters::add);
+    Snapshot snapshot = new Snapshot(0, 0, voters, "");
+    ReadOutside watched = new WatchedOutside();
+    call(() -> server = implementation.raft().start(id, referee.size(), saved, snapshot, watched));
   }
 
   public boolean isLeader() {
@@ -182,8 +191,14 @@ public final class WatchedServer {
     effects = 0;
     failure = null;
     try {
-      call.run();
-      leader = running().isLeader();
+      referee
+          .implementation
+          .guard()
+          .accept(
+              () -> {
+                call.run();
+                leader = running().isLeader();
+              });
     } catch (BrokenRule
         | EndlessLoop
         | StackOverflowError
@@ -219,7 +234,8 @@ public final class WatchedServer {
     List<String> lines = new ArrayList<>();
     for (StackTraceElement frame : stack) {
       String type = frame.getClassName();
-      if (type.matches("io\\.raftlessons\\.emptypage\\.(?!RaftServer\\b)\\w+(\\$.*)?")
+      if (type.matches(
+              "io\\.raftlessons\\.emptypage\\.(lesson\\d\\.)?(?!RaftServer\\b)\\w+(\\$.*)?")
           && lines.size() < 2) {
         lines.add(
             frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")");
@@ -233,7 +249,32 @@ public final class WatchedServer {
     return Words.server(id);
   }
 
-  private final class WatchedOutside implements Outside {
+  private final class WatchedOutside implements ReadOutside {
+    @Override
+    public void send(int to, InstallSnapshot message) {
+      throw new IllegalStateException("this stage has no snapshots");
+    }
+
+    @Override
+    public void save(Saved state, Snapshot snapshot) {
+      save(state);
+    }
+
+    @Override
+    public void restore(Snapshot snapshot) {
+      throw new IllegalStateException("this stage has no snapshots");
+    }
+
+    @Override
+    public void send(int to, Probe message) {
+      throw new IllegalStateException("this stage has no reads");
+    }
+
+    @Override
+    public void readable(int id) {
+      throw new IllegalStateException("this stage has no reads");
+    }
+
     @Override
     public void send(int to, Message message) {
       watch(() -> sent(to, message));

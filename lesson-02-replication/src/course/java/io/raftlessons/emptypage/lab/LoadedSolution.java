@@ -1,9 +1,9 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import java.io.OutputStream;
@@ -14,7 +14,7 @@ import java.util.Optional;
 /** A solution that runs in this JVM, with a {@link BlockingLimit}. */
 final class LoadedSolution implements Grading.Solution {
   private final RaftClass type;
-  private final Factory factory;
+  private final Implementation implementation;
   private volatile boolean printed;
 
   /**
@@ -24,7 +24,7 @@ final class LoadedSolution implements Grading.Solution {
    */
   LoadedSolution(RaftClass type) {
     this.type = type;
-    factory = type.factory();
+    implementation = type.implementation();
   }
 
   @Override
@@ -60,7 +60,7 @@ final class LoadedSolution implements Grading.Solution {
     System.setErr(hidden);
     try {
       return BlockingLimit.run(
-          () -> Checker.check(factory, goal),
+          () -> Checker.check(implementation, goal),
           place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
     } finally {
       System.setOut(systemOut);

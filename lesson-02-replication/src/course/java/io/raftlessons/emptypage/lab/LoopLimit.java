@@ -1,7 +1,5 @@
 package io.raftlessons.emptypage.lab;
 
-import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.EndlessLoop;
 import java.util.HashSet;
 import java.util.Set;
@@ -39,16 +37,14 @@ public final class LoopLimit {
     }
   }
 
-  private static void beginCall() {
+  /** Runs one call to the student's code, with a new count. */
+  public static void run(Runnable call) {
     BlockingLimit.endIfAbandoned();
     turns = 0;
     endlessLoop = null;
-  }
-
-  /** Throws the error of an endless loop again if the student's code has caught that error. */
-  private static void endCall() {
+    call.run();
     if (endlessLoop != null) {
-      throw endlessLoop;
+      throw endlessLoop; // the student's code has caught the error
     }
   }
 
@@ -72,16 +68,6 @@ public final class LoopLimit {
     return writer.toByteArray();
   }
 
-  /** Returns a factory of the same servers, in which each call begins a new count. */
-  public static Factory perCall(Factory factory) {
-    return (me, servers, saved, outside) -> {
-      beginCall();
-      RaftServer server = factory.start(me, servers, saved, outside);
-      endCall();
-      return new CountedServer(server);
-    };
-  }
-
   private static final class CountingMethod extends MethodVisitor {
     private final Set<Label> passed = new HashSet<>();
 
@@ -102,36 +88,6 @@ public final class LoopLimit {
             Opcodes.INVOKESTATIC, Type.getInternalName(LoopLimit.class), "turn", "()V", false);
       }
       super.visitJumpInsn(opcode, target);
-    }
-  }
-
-  private record CountedServer(RaftServer server) implements RaftServer {
-    @Override
-    public void tick() {
-      beginCall();
-      server.tick();
-      endCall();
-    }
-
-    @Override
-    public void receive(int from, Message message) {
-      beginCall();
-      server.receive(from, message);
-      endCall();
-    }
-
-    @Override
-    public boolean isLeader() {
-      boolean leader = server.isLeader();
-      endCall();
-      return leader;
-    }
-
-    @Override
-    public void propose(String command) {
-      beginCall();
-      server.propose(command);
-      endCall();
     }
   }
 }

@@ -2,9 +2,9 @@ package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.RaftServer.Outside;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.check.Implementation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -48,15 +48,16 @@ final class RaftClass extends ClassLoader {
    *
    * @throws UsageException if the class or its constructor is missing
    */
-  Factory factory() {
+  Implementation implementation() {
     try {
       Constructor<? extends RaftServer> constructor =
           loadClass(name)
               .asSubclass(RaftServer.class)
               .getDeclaredConstructor(int.class, int.class, Saved.class, Outside.class);
       constructor.setAccessible(true);
-      return LoopLimit.perCall(
-          (me, servers, saved, outside) -> create(constructor, me, servers, saved, outside));
+      return Implementation.of(
+              (me, servers, saved, outside) -> create(constructor, me, servers, saved, outside))
+          .guardedBy(LoopLimit::run);
     } catch (ClassNotFoundException | NoSuchMethodException | ClassCastException e) {
       throw SolutionRules.missingConstructor(name);
     }

@@ -122,7 +122,8 @@ public final class RaftCommand implements LessonCommand {
     }
     System.setProperty("raft.impl", "mine"); // the page says whose servers it shows
     StoryPlay play =
-        new StoryPlay(new RaftClass(MY_RAFT, compile()).factory(), goal.orElse(Goal.REPLICATION));
+        new StoryPlay(
+            new RaftClass(MY_RAFT, compile()).implementation(), goal.orElse(Goal.REPLICATION));
     return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
   }
 

@@ -3,10 +3,10 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.Request;
 import io.raftlessons.course.play.Scene;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.Calm;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.replication.script.ReplicationWording;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The student's own Raft in {@code ./lab play}, with the rules of one stage. */
-public record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
+public record StoryPlay(Implementation implementation, Goal goal) implements LessonPlay {
   private static final int MAX_SERVERS = 9;
   private static final int MAX_TICKS = 1_000;
 
@@ -44,7 +44,8 @@ public record StoryPlay(Factory factory, Goal goal) implements LessonPlay {
     Map<Integer, Referee> bySize = new TreeMap<>();
     return told ->
         new PlayedServer(
-            size -> bySize.computeIfAbsent(size, absent -> new Referee(factory, goal, size)));
+            size ->
+                bySize.computeIfAbsent(size, absent -> new Referee(implementation, goal, size)));
   }
 
   @Override

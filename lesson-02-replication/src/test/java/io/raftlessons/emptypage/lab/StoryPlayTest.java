@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.script.CommandRun;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class StoryPlayTest {
   /** The page would describe a first step without this label as a timeout. */
   @Test
   void firstStepOfAServerIsLabelledAsItsStart() {
-    StoryPlay play = new StoryPlay(PlainRaft::new, Goal.REPLICATION);
+    StoryPlay play = new StoryPlay(Implementation.of(PlainRaft::new), Goal.REPLICATION);
     PlayAnswers answers = new PlayAnswers((lesson, bug) -> Optional.of(play));
 
     assertThat(answers.answer(play.lesson() + " free\ncluster s0 s1 s2"))
@@ -22,7 +23,7 @@ class StoryPlayTest {
 
   @Test
   void runningTimeTicksTheServersUntilACrashedLeaderIsReplaced() {
-    StoryPlay play = new StoryPlay(PlainRaft::new, Goal.REPLICATION);
+    StoryPlay play = new StoryPlay(Implementation.of(PlainRaft::new), Goal.REPLICATION);
     CommandRun run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());
     play.opening().forEach(run::run);
     run.run("run 2000");

@@ -6,9 +6,9 @@ import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class StoryTest {
   @Test
   void leaderThatNeverBacksUpEndsWithTheRefusedExchange() {
-    Story story = story(NeverBacksUp::new, Goal.REPLICATION);
+    Story story = story(Implementation.of(NeverBacksUp::new), Goal.REPLICATION);
 
     assertThat(story.rule()).isEqualTo(Rule.COMMANDS_ARE_APPLIED);
     assertThat(story.moves()).hasSizeLessThan(10).noneMatch(move -> move.contains(": 1 tick"));
@@ -34,8 +34,8 @@ class StoryTest {
 
   @Test
   void diagramOfAStallKeepsEveryMoveNumberAndHidesTheRepetitions() {
-    Story story = story(NeverBacksUp::new, Goal.REPLICATION);
-    StoryPlay play = new StoryPlay(NeverBacksUp::new, Goal.REPLICATION);
+    Story story = story(Implementation.of(NeverBacksUp::new), Goal.REPLICATION);
+    StoryPlay play = new StoryPlay(Implementation.of(NeverBacksUp::new), Goal.REPLICATION);
 
     String answer =
         new PlayAnswers((lesson, bug) -> Optional.of(play))
@@ -59,23 +59,24 @@ class StoryTest {
 
   @Test
   void heartbeatOfADeposedLeaderIsShown() {
-    List<String> moves = story(KeepsSendingHeartbeats::new, Goal.ELECTION).moves();
+    List<String> moves =
+        story(Implementation.of(KeepsSendingHeartbeats::new), Goal.ELECTION).moves();
 
     assertThat(moves).anyMatch(move -> move.endsWith("; steps down"));
     assertThat(moves).last().asString().containsPattern(": heartbeat\nsends s\\d  AppendEntries");
   }
 
-  private static Story story(Factory factory, Goal goal) {
-    return Checker.check(factory, goal).story().orElseThrow();
+  private static Story story(Implementation implementation, Goal goal) {
+    return Checker.check(implementation, goal).story().orElseThrow();
   }
 
-  private static Factory variant(String name) throws IOException {
+  private static Implementation variant(String name) throws IOException {
     Variant variant =
         Variant.all().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
     try (MutantCompiler compiler = new MutantCompiler()) {
       Map<String, byte[]> classes =
           compiler.compile(Map.of(name + ".java", variant.source()), IllegalStateException::new);
-      return new RaftClass("io.raftlessons.emptypage." + name, classes).factory();
+      return new RaftClass("io.raftlessons.emptypage." + name, classes).implementation();
     }
   }
 

@@ -6,10 +6,10 @@ import io.raftlessons.course.bugs.MutantCompiler;
 import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.emptypage.ElectionOnlyRaft;
 import io.raftlessons.emptypage.InboxRaft;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.WholeLogRaft;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
@@ -51,12 +51,12 @@ class VariantsTest {
     return Variant.all().stream().filter(variant -> variant.failedStage() > 0);
   }
 
-  private static Factory factory(Variant variant) {
-    return new RaftClass("io.raftlessons.emptypage." + variant.name(), classes).factory();
+  private static Implementation implementation(Variant variant) {
+    return new RaftClass("io.raftlessons.emptypage." + variant.name(), classes).implementation();
   }
 
-  private static void assertPasses(Factory factory, Goal goal) {
-    Verdict verdict = Checker.check(factory, goal);
+  private static void assertPasses(Implementation implementation, Goal goal) {
+    Verdict verdict = Checker.check(implementation, goal);
     assertThat(verdict.story().map(story -> String.join("\n", story.lines())))
         .as(goal.title())
         .isEmpty();
@@ -65,39 +65,41 @@ class VariantsTest {
   @ParameterizedTest
   @MethodSource("right")
   void rightVariantPassesAllStages(Variant variant) {
-    Factory factory = factory(variant);
-    Stream.of(Goal.values()).forEach(goal -> assertPasses(factory, goal));
+    Implementation implementation = implementation(variant);
+    Goal.named("").stream().forEach(goal -> assertPasses(implementation, goal));
   }
 
   @ParameterizedTest
-  @EnumSource(Goal.class)
+  @EnumSource(names = {"ELECTION", "REPLICATION", "CRASHES"})
   void independentDesignsPass(Goal goal) {
-    assertPasses(InboxRaft::new, goal);
-    assertPasses(WholeLogRaft::new, goal);
+    assertPasses(Implementation.of(InboxRaft::new), goal);
+    assertPasses(Implementation.of(WholeLogRaft::new), goal);
   }
 
   @Test
   void stage1NeedsNeitherLogNorSave() {
-    assertPasses(ElectionOnlyRaft::new, Goal.ELECTION);
+    assertPasses(Implementation.of(ElectionOnlyRaft::new), Goal.ELECTION);
   }
 
   @ParameterizedTest
   @MethodSource("wrong")
   void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {
-    Factory factory = factory(variant);
+    Implementation implementation = implementation(variant);
     Goal goal = Goal.values()[variant.failedStage() - 1];
-    Stream.of(Goal.values())
+    Goal.named("").stream()
         .limit(goal.number() - 1L)
-        .forEach(earlier -> assertPasses(factory, earlier));
-    Verdict verdict = Checker.check(factory, goal);
+        .forEach(earlier -> assertPasses(implementation, earlier));
+    Verdict verdict = Checker.check(implementation, goal);
     assertThat(verdict.story()).as("a story").isPresent();
     Story story = verdict.story().orElseThrow();
     assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
     assertThat(verdict.points()).isEqualTo(variant.onlyCostsTime() ? goal.points() - 5 : 0);
     if (variant.onlyCostsTime()) {
-      Stream.of(Goal.values()).skip(goal.number()).forEach(later -> assertPasses(factory, later));
+      Goal.named("").stream()
+          .skip(goal.number())
+          .forEach(later -> assertPasses(implementation, later));
     }
-    assertThat(play(factory, goal, story.script()))
+    assertThat(play(implementation, goal, story.script()))
         .contains(story.rule().sentence(), story.seen().replaceFirst(" in \\w+ \\(.*", ""));
   }
 
@@ -112,15 +114,15 @@ class VariantsTest {
       throws IOException {
     Variant variant = wrong().filter(each -> each.name().equals(name)).findAny().orElseThrow();
     Goal goal = Goal.values()[variant.failedStage() - 1];
-    Story story = Checker.check(factory(variant), goal).story().orElseThrow();
+    Story story = Checker.check(implementation(variant), goal).story().orElseThrow();
     assertThat(story.rule()).isEqualTo(rule);
     assertThat(story.moves()).last().asString().contains(lastMove);
     assertThat(story.seen()).contains(seen);
   }
 
   /** Returns a play as the page receives it. */
-  private static String play(Factory factory, Goal goal, List<String> script) {
-    StoryPlay play = new StoryPlay(factory, goal);
+  private static String play(Implementation implementation, Goal goal, List<String> script) {
+    StoryPlay play = new StoryPlay(implementation, goal);
     return new PlayAnswers((lesson, bug) -> Optional.of(play))
         .answer(play.lesson() + " free\n" + String.join("\n", script));
   }

@@ -11,6 +11,7 @@ import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lab.StoryPlay;
 import io.raftlessons.site.api.StudentApi;
 import java.io.IOException;
@@ -83,7 +84,7 @@ record Workbench(
   /** Returns the workbench of the empty page, which is a chapter of the given lesson. */
   static Workbench ofEmptyPage(Lesson lesson) throws IOException {
     List<Task> stages = new ArrayList<>();
-    for (Goal goal : Goal.values()) {
+    for (Goal goal : Goal.named("")) {
       stages.add(Task.of(lesson, goal));
     }
     return new Workbench(
@@ -91,7 +92,7 @@ record Workbench(
         lesson,
         Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt")),
         stages,
-        new StoryPlay(PlainRaft::new, Goal.REPLICATION));
+        new StoryPlay(Implementation.of(PlainRaft::new), Goal.REPLICATION));
   }
 
   /** Returns the starting text of a student's file, if this workbench has a file with this path. */

@@ -1,9 +1,8 @@
 package io.raftlessons.site.raft;
 
-import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.lab.Grading;
@@ -20,7 +19,7 @@ final class BrowserGrading implements Grading.Solution {
   private static final int CALLS_BETWEEN_CLOCK_READS = 200;
 
   private final InterpretedSolution solution;
-  private final Factory factory;
+  private final Implementation implementation;
   private final List<Goal> goals;
   private final Prints prints;
   private final List<String> report = new ArrayList<>();
@@ -36,7 +35,7 @@ final class BrowserGrading implements Grading.Solution {
     this.solution = solution;
     this.goals = goals;
     this.prints = prints;
-    factory = solution.factory();
+    implementation = solution.implementation();
     grading = new Grading(goals, report::add);
   }
 
@@ -63,9 +62,7 @@ final class BrowserGrading implements Grading.Solution {
       passed.put("first", result("Stage " + (goal.number() - 1) + " has passed."));
       Page.progress(passed);
     }
-    Factory reporting =
-        (me, servers, saved, outside) ->
-            new ReportingServer(factory.start(me, servers, saved, outside));
+    Implementation reporting = implementation.guardedBy(this::runAndReport);
     return prints.discardedDuring(
         () ->
             Checker.check(reporting, goal, 0, walks -> progress = progress(goal, before + walks)));
@@ -125,7 +122,7 @@ final class BrowserGrading implements Grading.Solution {
     if (story.moves().isEmpty()) {
       return Map.of("lines", story.lines());
     }
-    StagePlays plays = new StagePlays(factory);
+    StagePlays plays = new StagePlays(implementation);
     if (hasPrinted()) {
       prints.take();
       plays.play(verdict.goal(), story.script());
@@ -134,40 +131,11 @@ final class BrowserGrading implements Grading.Solution {
   }
 
   /**
-   * Reports progress while calls to the student's server return. A report between walks would not
-   * do, because the watchdog would stop a long walk or the shortening of a story.
+   * Reports progress while calls to the student's code return. A report between walks would not do,
+   * because the watchdog would stop a long walk or the shortening of a story.
    */
-  private final class ReportingServer implements RaftServer {
-    private final RaftServer server;
-
-    ReportingServer(RaftServer server) {
-      this.server = server;
-    }
-
-    @Override
-    public void tick() {
-      server.tick();
-      reportIfDue();
-    }
-
-    @Override
-    public void receive(int from, Message message) {
-      server.receive(from, message);
-      reportIfDue();
-    }
-
-    @Override
-    public boolean isLeader() {
-      return server.isLeader();
-    }
-
-    @Override
-    public void propose(String command) {
-      server.propose(command);
-    }
-  }
-
-  private void reportIfDue() {
+  private void runAndReport(Runnable call) {
+    call.run();
     if (++calls % CALLS_BETWEEN_CLOCK_READS == 0
         && System.nanoTime() - reportedAt > NANOS_BETWEEN_REPORTS) {
       reportedAt = System.nanoTime();

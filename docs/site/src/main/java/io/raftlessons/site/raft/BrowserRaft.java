@@ -4,6 +4,7 @@ import io.raftlessons.course.Json;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.site.interpreter.Programs;
 import io.raftlessons.site.worker.Page;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class BrowserRaft {
   /** The student's class files by their names; empty until a {@link #load} has succeeded. */
   private static Map<String, byte[]> classes = Map.of();
 
-  private static StagePlays plays = new StagePlays(PlainRaft::new);
+  private static StagePlays plays = new StagePlays(Implementation.of(PlainRaft::new));
 
   static {
     PRINTS.capture();
@@ -36,7 +37,7 @@ public final class BrowserRaft {
             .toList();
     if (errors.isEmpty()) {
       classes = compiled;
-      plays = new StagePlays(solution.factory());
+      plays = new StagePlays(solution.implementation());
     }
     return Json.text(Map.of("errors", errors, "open", List.of(), "warnings", List.of()));
   }

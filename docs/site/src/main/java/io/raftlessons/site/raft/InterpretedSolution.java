@@ -4,7 +4,7 @@ import static io.raftlessons.emptypage.lab.SolutionRules.MY_RAFT;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Factory;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lab.LoopLimit;
 import io.raftlessons.emptypage.lab.SolutionRules;
 import io.raftlessons.site.interpreter.Interpreter;
@@ -66,18 +66,19 @@ final class InterpretedSolution {
   }
 
   /** Returns the constructor of {@code MyRaft}. There must be no {@link #problems}. */
-  Factory factory() {
-    return LoopLimit.perCall(
-        (me, servers, saved, outside) -> {
-          try {
-            return (RaftServer)
-                interpreter.create(MY_RAFT, CONSTRUCTOR, me, servers, saved, outside);
-          } catch (RuntimeException | Error unchecked) {
-            throw unchecked;
-          } catch (Throwable checked) {
-            throw new IllegalStateException(checked);
-          }
-        });
+  Implementation implementation() {
+    return Implementation.of(
+            (me, servers, saved, outside) -> {
+              try {
+                return (RaftServer)
+                    interpreter.create(MY_RAFT, CONSTRUCTOR, me, servers, saved, outside);
+              } catch (RuntimeException | Error unchecked) {
+                throw unchecked;
+              } catch (Throwable checked) {
+                throw new IllegalStateException(checked);
+              }
+            })
+        .guardedBy(LoopLimit::run);
   }
 
   /**

@@ -3,8 +3,8 @@ package io.raftlessons.site.raft;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.course.play.PlayStart;
-import io.raftlessons.emptypage.RaftServer.Factory;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lab.StoryPlay;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,11 +17,11 @@ import java.util.stream.Stream;
  * if it were a lesson, such as {@code raft-2}.
  */
 final class StagePlays {
-  private final Factory factory;
+  private final Implementation implementation;
   private final PlayAnswers answers = new PlayAnswers((name, bug) -> named(name));
 
-  StagePlays(Factory factory) {
-    this.factory = factory;
+  StagePlays(Implementation implementation) {
+    this.implementation = implementation;
   }
 
   String answer(String request) {
@@ -40,11 +40,11 @@ final class StagePlays {
 
   /** Returns the data with which the page opens a new group of servers, without a story. */
   Map<String, Object> free() {
-    return data(Goal.REPLICATION, PlayStart.free(new StoryPlay(factory, Goal.REPLICATION)));
+    return data(Goal.REPLICATION, PlayStart.free(new StoryPlay(implementation, Goal.REPLICATION)));
   }
 
   private Map<String, Object> data(Goal goal, PlayStart start) {
-    Map<String, Object> data = new LinkedHashMap<>(start.data(new StoryPlay(factory, goal)));
+    Map<String, Object> data = new LinkedHashMap<>(start.data(new StoryPlay(implementation, goal)));
     data.put("lesson", name(goal));
     return data;
   }
@@ -53,7 +53,7 @@ final class StagePlays {
     return Stream.of(Goal.values())
         .filter(goal -> name(goal).equals(name))
         .findFirst()
-        .map(goal -> new StoryPlay(factory, goal));
+        .map(goal -> new StoryPlay(implementation, goal));
   }
 
   private static String name(Goal goal) {

@@ -1,0 +1,5 @@
+/** The task of lesson 3 on the empty page. It is here because the checker is in lesson 2. */
+@NullMarked
+package io.raftlessons.emptypage.members;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The task of lesson 4 on the empty page. It is here because the checker is in lesson 2. */
+@NullMarked
+package io.raftlessons.emptypage.snapshots;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Our solution of the empty page in lesson 5: that of lesson 4, with reads and a store. */
+@NullMarked
+package io.raftlessons.emptypage.lesson5;
+
+import org.jspecify.annotations.NullMarked;
