@@ -7,10 +7,19 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.wire.Envelope;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** Converts the four messages of Figure 2 to the envelopes of the transport, and back. */
+/**
+ * Converts the messages of the empty page to the envelopes of the transport, and back. A receiver
+ * chooses among {@link #unwrapSnapshot}, {@link #unwrapProbe} and {@link #unwrap} with {@link
+ * #isSnapshot} and {@link #isProbe}.
+ */
 public final class Envelopes {
   private Envelopes() {}
 
@@ -49,6 +58,58 @@ public final class Envelopes {
     return envelope;
   }
 
+  public static Envelope.Builder wrap(InstallSnapshot message) {
+    Snapshot snapshot = message.snapshot();
+    Envelope.Builder envelope = Envelope.newBuilder().setTerm(message.term());
+    var body = envelope.getInstallSnapshotBuilder();
+    body.setData(ByteString.copyFromUtf8(snapshot.state()));
+    var meta = body.getMetaBuilder().setIndex(snapshot.index()).setTerm(snapshot.term());
+    for (int voter : snapshot.voters()) {
+      meta.getConfigurationBuilder().addServersBuilder().setId(Integer.toString(voter));
+    }
+    return envelope;
+  }
+
+  /** Wraps a probe as a ReadIndex or its reply, with the round as the id of the request. */
+  public static Envelope.Builder wrap(Probe message) {
+    Envelope.Builder envelope = Envelope.newBuilder().setTerm(message.term());
+    if (message.isReply()) {
+      envelope.getReadIndexReplyBuilder().setRequestId(message.round());
+    } else {
+      envelope.getReadIndexBuilder().setRequestId(message.round());
+    }
+    return envelope;
+  }
+
+  public static boolean isSnapshot(Envelope envelope) {
+    return envelope.hasInstallSnapshot();
+  }
+
+  public static boolean isProbe(Envelope envelope) {
+    return envelope.hasReadIndex() || envelope.hasReadIndexReply();
+  }
+
+  public static InstallSnapshot unwrapSnapshot(Envelope envelope) {
+    var meta = envelope.getInstallSnapshot().getMeta();
+    Set<Integer> voters = new TreeSet<>();
+    for (var server : meta.getConfiguration().getServersList()) {
+      voters.add(Integer.parseInt(server.getId()));
+    }
+    String state = envelope.getInstallSnapshot().getData().toStringUtf8();
+    Snapshot snapshot = new Snapshot((int) meta.getIndex(), (int) meta.getTerm(), voters, state);
+    return new InstallSnapshot((int) envelope.getTerm(), snapshot);
+  }
+
+  public static Probe unwrapProbe(Envelope envelope) {
+    boolean isReply = envelope.hasReadIndexReply();
+    long round =
+        isReply
+            ? envelope.getReadIndexReply().getRequestId()
+            : envelope.getReadIndex().getRequestId();
+    return new Probe((int) envelope.getTerm(), (int) round, isReply);
+  }
+
+  /** Returns the message of Figure 2 that is in the envelope. */
   public static Message unwrap(Envelope envelope) {
     int term = (int) envelope.getTerm();
     return switch (envelope.getBodyCase()) {
