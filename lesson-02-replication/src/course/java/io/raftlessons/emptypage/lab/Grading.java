@@ -27,18 +27,25 @@ public final class Grading {
     boolean hasPrinted();
   }
 
+  private final RaftLesson lesson;
   private final List<Goal> goals;
   private final Consumer<String> out;
 
   /** The verdicts so far, in the order of the goals. Only the last verdict can be a failure. */
   private final List<Verdict> verdicts = new ArrayList<>();
 
+  /** Creates the grading of some stages of lesson 2. */
+  public Grading(List<Goal> goals, Consumer<String> out) {
+    this(RaftLesson.FIGURE_2, goals, out);
+  }
+
   /**
-   * Creates the grading of some stages.
+   * Creates the grading of some stages, with the points that they are worth in a lesson.
    *
    * @param out receives each line of the report as soon as it is known
    */
-  public Grading(List<Goal> goals, Consumer<String> out) {
+  public Grading(RaftLesson lesson, List<Goal> goals, Consumer<String> out) {
+    this.lesson = lesson;
     this.goals = goals;
     this.out = out;
   }
@@ -56,7 +63,7 @@ public final class Grading {
       if (!changed.isEmpty()) {
         verdict = new Verdict(goal, Optional.of(Story.ofStaticFields(changed)));
       }
-      printRow(goal, verdict.passed() ? "passed" : "FAILED", verdict.points());
+      printRow(goal, verdict.passed() ? "passed" : "FAILED", points(verdict));
       if (verdict.story().isPresent()) {
         told().ifPresent(earlier -> out.accept("  " + lostPoints(earlier.goal())));
       }
@@ -82,11 +89,17 @@ public final class Grading {
   }
 
   public int points() {
-    return verdicts.stream().mapToInt(Verdict::points).sum();
+    return verdicts.stream().mapToInt(this::points).sum();
+  }
+
+  /** Returns the points of a verdict in this lesson. A flaw costs the same in every lesson. */
+  public int points(Verdict verdict) {
+    int lost = verdict.goal().points() - verdict.points();
+    return verdict.passed() ? lesson.points(verdict.goal()) - lost : 0;
   }
 
   public int maxPoints() {
-    return goals.stream().mapToInt(Goal::points).sum();
+    return goals.stream().mapToInt(lesson::points).sum();
   }
 
   /** Returns the last line of the report. */
@@ -108,7 +121,7 @@ public final class Grading {
   private void printRow(Goal goal, String result, int points) {
     out.accept(
         "Stage %d  %-24s %-7s %2d of %d"
-            .formatted(goal.number(), goal.title(), result, points, goal.points()));
+            .formatted(goal.number(), goal.title(), result, points, lesson.points(goal)));
   }
 
   private void printStory(Story story) {

@@ -2,26 +2,48 @@ package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Outside;
-import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A compiled solution, loaded with a {@link LoopLimit} and with static fields of its own. */
-final class RaftClass extends ClassLoader {
-  private final String name;
+public final class RaftClass extends ClassLoader {
+  private final RaftLesson lesson;
+  private final String raftName;
+  private final String storeName;
 
   /** The class files of the solution and of its helpers, by name. */
   private final Map<String, byte[]> classes;
 
-  RaftClass(String name, Map<String, byte[]> classes) {
+  /** Loads the student's classes of a lesson. */
+  public RaftClass(RaftLesson lesson, Map<String, byte[]> classes) {
+    this(lesson, SolutionRules.raftClass(lesson), SolutionRules.storeClass(lesson), classes);
+  }
+
+  /** Loads a solution of lesson 2 with another name. */
+  RaftClass(String raftName, Map<String, byte[]> classes) {
+    this(RaftLesson.FIGURE_2, raftName, "", classes);
+  }
+
+  /**
+   * Loads a solution whose classes have other full names.
+   *
+   * @param storeName unused in a lesson without a store
+   */
+  RaftClass(RaftLesson lesson, String raftName, String storeName, Map<String, byte[]> classes) {
     super(RaftClass.class.getClassLoader());
-    this.name = name;
+    this.lesson = lesson;
+    this.raftName = raftName;
+    this.storeName = storeName;
     this.classes = classes;
   }
 
@@ -44,26 +66,72 @@ final class RaftClass extends ClassLoader {
   }
 
   /**
-   * Returns the constructor of the solution.
+   * Returns the constructors of the solution.
    *
-   * @throws UsageException if the class or its constructor is missing
+   * @throws UsageException if a class, its interface or its constructor is missing
    */
-  Implementation implementation() {
-    try {
-      Constructor<? extends RaftServer> constructor =
-          loadClass(name)
-              .asSubclass(RaftServer.class)
-              .getDeclaredConstructor(int.class, int.class, Saved.class, Outside.class);
-      constructor.setAccessible(true);
+  public Implementation implementation() {
+    Implementation raft = raft().guardedBy(LoopLimit::run);
+    if (!lesson.hasStore()) {
+      return raft;
+    }
+    Constructor<?> store =
+        declared(storeName)
+            .filter(Store.class::isAssignableFrom)
+            .flatMap(type -> constructor(type, List.of(List.of(StoreOutside.class))))
+            .orElseThrow(SolutionRules::incompleteStore);
+    return raft.withStore(outside -> (Store) create(store, outside));
+  }
+
+  private Implementation raft() {
+    Class<?> type =
+        declared(raftName)
+            .orElseThrow(
+                () ->
+                    lesson == RaftLesson.FIGURE_2
+                        ? SolutionRules.missingConstructor(raftName)
+                        : new UsageException(
+                            "MyRaft.java must begin with 'package "
+                                + lesson.packageName()
+                                + ";' and declare the class MyRaft"));
+    boolean hasInterface = SolutionRules.raftInterface(lesson).isAssignableFrom(type);
+    Optional<Constructor<?>> found = constructor(type, SolutionRules.constructors(lesson));
+    if (!hasInterface || found.isEmpty()) {
+      throw SolutionRules.incompleteRaft(lesson, hasInterface, found.isPresent());
+    }
+    Constructor<?> raft = found.get();
+    if (List.of(raft.getParameterTypes()).contains(Snapshot.class)) {
       return Implementation.of(
-              (me, servers, saved, outside) -> create(constructor, me, servers, saved, outside))
-          .guardedBy(LoopLimit::run);
-    } catch (ClassNotFoundException | NoSuchMethodException | ClassCastException e) {
-      throw SolutionRules.missingConstructor(name);
+          (me, servers, saved, snapshot, outside) ->
+              (RaftServer) create(raft, me, servers, saved, snapshot, outside));
+    }
+    return Implementation.of(
+        (me, servers, saved, outside) -> (RaftServer) create(raft, me, servers, saved, outside));
+  }
+
+  /** Returns a class of the solution; empty if its files do not declare that class. */
+  private Optional<Class<?>> declared(String name) {
+    try {
+      return classes.containsKey(name) ? Optional.of(loadClass(name)) : Optional.empty();
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(e);
     }
   }
 
-  private static RaftServer create(Constructor<? extends RaftServer> constructor, Object... args) {
+  /** Returns the first of the allowed constructors that a class has. */
+  private static Optional<Constructor<?>> constructor(Class<?> type, List<List<Class<?>>> allowed) {
+    for (List<Class<?>> parameters : allowed) {
+      for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+        if (parameters.equals(List.of(constructor.getParameterTypes()))) {
+          constructor.setAccessible(true);
+          return Optional.of(constructor);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Object create(Constructor<?> constructor, Object... args) {
     try {
       return constructor.newInstance(args);
     } catch (InvocationTargetException e) {

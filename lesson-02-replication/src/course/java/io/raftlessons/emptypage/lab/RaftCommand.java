@@ -4,11 +4,7 @@ import static io.raftlessons.emptypage.lab.SolutionRules.MY_RAFT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.course.bugs.MutantCompiler;
-import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayCommand;
@@ -19,13 +15,10 @@ import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.run.RunCommand;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
@@ -127,29 +120,7 @@ public final class RaftCommand implements LessonCommand {
     return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
   }
 
-  /** Compiles MyRaft and the student's other classes beside it. */
-  static Map<String, byte[]> compile() throws IOException {
-    Path directory = StudentImplementation.root(Lesson.current()).resolve(PACKAGE);
-    if (!Files.isRegularFile(directory.resolve("MyRaft.java"))) {
-      throw new UsageException("there is no MyRaft.java in " + directory);
-    }
-    List<Path> files;
-    try (Stream<Path> all = Files.list(directory)) {
-      files =
-          all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"))
-              .sorted()
-              .toList();
-    }
-    Map<String, String> texts = new TreeMap<>();
-    for (Path file : files) {
-      texts.put(PACKAGE + "/" + file.getFileName(), TextFile.readString(file));
-    }
-    // The compiler opens every jar that it sees, and a solution needs only this lesson's classes.
-    try (MutantCompiler compiler =
-        new MutantCompiler(entry -> entry.matches(".*(classes|lesson-02|jspecify).*"))) {
-      return compiler.compile(texts, IllegalStateException::new);
-    } catch (IllegalStateException broken) {
-      throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
-    }
+  private static Map<String, byte[]> compile() throws IOException {
+    return RaftFiles.compile(RaftFiles.currentLesson());
   }
 }

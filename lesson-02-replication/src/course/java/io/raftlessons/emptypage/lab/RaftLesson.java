@@ -41,6 +41,16 @@ public enum RaftLesson {
     return "io.raftlessons.emptypage" + (this == FIGURE_2 ? "" : ".lesson" + number);
   }
 
+  /** Returns the directory of the {@linkplain #packageName package} below a source root. */
+  public String packagePath() {
+    return packageName().replace('.', '/');
+  }
+
+  /** Returns the lesson whose solution this lesson starts from. Lesson 2 has none. */
+  public RaftLesson previous() {
+    return numbered(number - 1);
+  }
+
   public boolean hasStore() {
     return this == STORE;
   }
@@ -52,6 +62,13 @@ public enum RaftLesson {
     all.stream().filter(goal -> goal.lesson() == number).forEach(goals::add);
     all.stream().filter(goal -> goal.lesson() < number).forEach(goals::add);
     return goals;
+  }
+
+  /** Returns the stage with a number, such as "2", or all stages for "". Empty for other text. */
+  public List<Goal> goals(String stage) {
+    return goals().stream()
+        .filter(goal -> stage.isEmpty() || stage.equals("" + goal.number()))
+        .toList();
   }
 
   /** Returns the points that a stage is worth in this lesson. */

@@ -1,12 +1,22 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.Outside;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.members.MemberServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.SnapshotOutside;
+import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ./lab raft} and the browser both demand of the student's class. */
+/** What {@code ./lab raft} and the browser both demand of the student's classes. */
 public final class SolutionRules {
   public static final String MY_RAFT = "io.raftlessons.emptypage.MyRaft";
 
@@ -46,6 +56,77 @@ public final class SolutionRules {
           "A server has no threads, and never waits. For a timer, count the calls of tick.");
     }
     return Optional.empty();
+  }
+
+  /** Returns the full name of the student's server in a lesson. */
+  public static String raftClass(RaftLesson lesson) {
+    return lesson.packageName() + ".MyRaft";
+  }
+
+  /** Returns the full name of the student's store, in a lesson that has a store. */
+  public static String storeClass(RaftLesson lesson) {
+    return lesson.packageName() + ".MyStore";
+  }
+
+  /** Returns the interface that the student's server must implement. */
+  public static Class<? extends RaftServer> raftInterface(RaftLesson lesson) {
+    if (lesson == RaftLesson.FIGURE_2) {
+      return RaftServer.class;
+    }
+    return lesson == RaftLesson.MEMBERS ? MemberServer.class : SnapshotServer.class;
+  }
+
+  /** Returns the parameter types of each allowed constructor of a server, the preferred first. */
+  public static List<List<Class<?>>> constructors(RaftLesson lesson) {
+    if (raftInterface(lesson) != SnapshotServer.class) {
+      return List.of(List.of(int.class, int.class, Saved.class, Outside.class));
+    }
+    List<Class<?>> withSnapshots =
+        List.of(int.class, int.class, Saved.class, Snapshot.class, SnapshotOutside.class);
+    List<Class<?>> withReads =
+        List.of(int.class, int.class, Saved.class, Snapshot.class, ReadOutside.class);
+    return lesson.hasStore() ? List.of(withReads, withSnapshots) : List.of(withSnapshots);
+  }
+
+  /**
+   * Returns the error for a server that lacks its {@linkplain #raftInterface interface}, one of its
+   * {@linkplain #constructors constructors}, or both.
+   */
+  public static UsageException incompleteRaft(
+      RaftLesson lesson, boolean hasInterface, boolean hasConstructor) {
+    if (lesson == RaftLesson.FIGURE_2) {
+      return missingConstructor(MY_RAFT);
+    }
+    boolean members = lesson == RaftLesson.MEMBERS;
+    List<String> lines = new ArrayList<>();
+    lines.add("MyRaft is not ready for lesson " + lesson.number() + " yet.");
+    if (!hasInterface && members) {
+      lines.add("Write 'implements MemberServer' in place of 'implements RaftServer'.");
+      lines.add("Add its methods, which may be empty at first:");
+      lines.add("  public void addVoter(int server)");
+      lines.add("  public void removeServer(int server)");
+    } else if (!hasInterface) {
+      lines.add("Write 'implements SnapshotServer' in place of 'implements MemberServer'.");
+      lines.add("Add its methods, which may be empty at first:");
+      lines.add("  public void compact(int index, String state)");
+      lines.add("  public void receive(int from, InstallSnapshot message)");
+    }
+    if (!hasConstructor) {
+      lines.add("Give the constructor these parameters:");
+      lines.add(
+          "  MyRaft(int me, int servers, Saved saved, "
+              + (members ? "Outside outside)" : "Snapshot snapshot, SnapshotOutside outside)"));
+      if (lesson.hasStore()) {
+        lines.add("A ReadServer takes a ReadOutside in place of the SnapshotOutside.");
+      }
+    }
+    return new UsageException(String.join("\n", lines));
+  }
+
+  /** Returns the error for a store that is missing, or lacks its interface or its constructor. */
+  public static UsageException incompleteStore() {
+    return new UsageException(
+        "the class MyStore must implement Store, and needs a constructor (StoreOutside outside)");
   }
 
   public static UsageException missingConstructor(String type) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class SubmittedRaft implements SeparateExercise {
   @Override
   public boolean belongsTo(Lesson lesson) {
-    return Files.isDirectory(lesson.directory().resolve("src/main/java/" + RaftCommand.PACKAGE));
+    return lesson.name().equals(RaftLesson.FIGURE_2.directory());
   }
 
   @Override
@@ -43,7 +43,7 @@ public final class SubmittedRaft implements SeparateExercise {
     if (!Files.exists(root.resolve(RaftCommand.PACKAGE).resolve(file()))) {
       throw new UsageException(file() + " must begin with 'package io.raftlessons.emptypage;'");
     }
-    Map<String, byte[]> classes = RaftCommand.compile();
+    Map<String, byte[]> classes = RaftFiles.compile(RaftLesson.FIGURE_2);
     List<String> report = new ArrayList<>(UnrepeatableCalls.in(classes.values()));
     Optional<String> refusal = SubmittedParts.refusal(classes);
     if (refusal.isPresent()) {

@@ -1,0 +1,76 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.exercise.CompilerErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Finds and compiles the student's files of the empty page. */
+public final class RaftFiles {
+  private RaftFiles() {}
+
+  /** Returns the lesson in whose directory this JVM runs. */
+  public static RaftLesson currentLesson() {
+    return RaftLesson.numbered(Integer.parseInt(Lesson.current().number()));
+  }
+
+  /**
+   * Compiles MyRaft and the student's other classes beside it.
+   *
+   * @throws UsageException if the lesson has no MyRaft
+   */
+  public static Map<String, byte[]> compile(RaftLesson lesson) throws IOException {
+    if (!isStarted(lesson)) {
+      throw new UsageException(
+          "there is no MyRaft.java in "
+              + directory(lesson)
+              + (lesson == RaftLesson.FIGURE_2
+                  ? ""
+                  : ".\n./lab raft start copies your Raft from the lesson before."
+                      + "\n./lab raft start --reference copies our solution of that lesson"));
+    }
+    List<Path> files = files(lesson);
+    Map<String, String> texts = new TreeMap<>();
+    for (Path file : files) {
+      texts.put(lesson.packagePath() + "/" + file.getFileName(), TextFile.readString(file));
+    }
+    // The compiler opens every jar that it sees, and a solution needs only lesson 2's classes.
+    try (MutantCompiler compiler =
+        new MutantCompiler(entry -> entry.matches(".*(classes|lesson-02|jspecify).*"))) {
+      return compiler.compile(texts, IllegalStateException::new);
+    } catch (IllegalStateException broken) {
+      throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
+    }
+  }
+
+  static boolean isStarted(RaftLesson lesson) {
+    return Files.isRegularFile(directory(lesson).resolve("MyRaft.java"));
+  }
+
+  /** Returns the directory of the student's files, which may not exist. */
+  static Path directory(RaftLesson lesson) {
+    return StudentImplementation.root(module(lesson)).resolve(lesson.packagePath());
+  }
+
+  /** Returns the student's files without the tests, in a lesson that is started. */
+  static List<Path> files(RaftLesson lesson) throws IOException {
+    try (Stream<Path> all = Files.list(directory(lesson))) {
+      return all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  static Lesson module(RaftLesson lesson) {
+    return new Lesson(Lesson.current().directory().resolveSibling(lesson.directory()));
+  }
+}

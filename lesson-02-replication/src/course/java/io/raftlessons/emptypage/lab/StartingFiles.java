@@ -1,0 +1,154 @@
+package io.raftlessons.emptypage.lab;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Turns a solution of one lesson into the files with which the next lesson starts. Only packages
+ * and imports change. This class uses no file, so it also runs as JavaScript in a browser.
+ */
+public final class StartingFiles {
+  private static final String BASE = "io.raftlessons.emptypage.";
+  private static final Pattern IMPORT = Pattern.compile("(?m)^import (?!static )([\\w.*]+);");
+  private static final String EMPTY_STORE =
+      """
+      package io.raftlessons.emptypage.lesson5;
+
+      import io.raftlessons.emptypage.store.Store;
+
+      /**
+       * Your key-value store. Each server has one, on top of your Raft. Read Store first.
+       *
+       * <p>All stores run in one JVM, so keep your state in instance fields.
+       */
+      public final class MyStore implements Store {
+        private final StoreOutside outside;
+
+        public MyStore(StoreOutside outside) {
+          this.outside = outside;
+        }
+
+        @Override
+        public void request(Request request) {}
+
+        @Override
+        public void apply(String command) {}
+
+        @Override
+        public String snapshot() {
+          return "";
+        }
+
+        @Override
+        public void restore(String snapshot) {}
+      }
+      """;
+
+  private StartingFiles() {}
+
+  /**
+   * Returns the first files of a lesson from 3 to 5, by names such as {@code MyRaft.java}.
+   *
+   * @param before the texts of the lesson before by their names: MyRaft.java with its helpers, or
+   *     PlainRaft.java
+   */
+  public static Map<String, String> of(RaftLesson lesson, Map<String, String> before) {
+    Map<String, String> files = new TreeMap<>(before);
+    String ours = files.remove("PlainRaft.java");
+    if (ours != null) {
+      files.putIfAbsent("MyRaft.java", ours.replace("PlainRaft", "MyRaft"));
+    }
+    List<String> texts = List.copyOf(files.values());
+    Map<String, String> started = new TreeMap<>();
+    files.forEach(
+        (name, text) -> {
+          String moved = moved(lesson, text, texts);
+          for (String type : imports(lesson, name, text)) {
+            // An import would hide a class of the student that has the same name.
+            if (!declares(texts, type.substring(type.lastIndexOf('.') + 1))) {
+              moved = withImport(moved, type);
+            }
+          }
+          started.put(name, moved);
+        });
+    if (lesson.hasStore()) {
+      started.putIfAbsent("MyStore.java", EMPTY_STORE);
+    }
+    return started;
+  }
+
+  /** Changes the package of a file, and each full name of one of the student's classes. */
+  private static String moved(RaftLesson lesson, String text, List<String> texts) {
+    String old = lesson.previous().packageName().replace(".", "\\.");
+    Matcher name = Pattern.compile(old + "(?:\\s*;|\\.(\\w+))").matcher(text);
+    StringBuilder moved = new StringBuilder();
+    int copied = 0;
+    while (name.find()) {
+      String type = name.group(1);
+      if (type == null || declares(texts, type)) {
+        moved.append(text, copied, name.start()).append(lesson.packageName());
+        copied = name.start() + lesson.previous().packageName().length();
+      }
+    }
+    return moved.append(text.substring(copied)).toString();
+  }
+
+  /** Returns the classes that a file needs in its new package, and for the new task. */
+  private static List<String> imports(RaftLesson lesson, String name, String text) {
+    List<String> types = new ArrayList<>();
+    if (lesson == RaftLesson.MEMBERS && text.contains("RaftServer")) {
+      types.add(BASE + "RaftServer");
+    }
+    if (name.equals("MyRaft.java")) {
+      if (lesson == RaftLesson.MEMBERS) {
+        types.add(BASE + "members.MemberServer");
+        types.add(BASE + "members.Voters");
+        types.add("java.util.Set");
+      } else {
+        types.add(BASE + (lesson.hasStore() ? "store.ReadServer" : "snapshots.SnapshotServer"));
+      }
+    }
+    return types;
+  }
+
+  private static boolean declares(Collection<String> texts, String type) {
+    Pattern declaration =
+        Pattern.compile(
+            "\\b(class|interface|enum|record)\\s+"
+                + type
+                + "\\s*([{(<]|extends|implements|permits)");
+    return texts.stream().anyMatch(text -> declaration.matcher(text).find());
+  }
+
+  /** Adds an import in alphabetical order, unless the file has that import. */
+  private static String withImport(String text, String type) {
+    String lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
+    String line = "import " + type + ";";
+    if (Pattern.compile("(?m)^" + line).matcher(text).find()) {
+      return text;
+    }
+    Matcher present = IMPORT.matcher(text);
+    int end = -1;
+    while (present.find()) {
+      if (present.group().compareTo(line) > 0) {
+        return text.substring(0, present.start())
+            + line
+            + lineEnd
+            + text.substring(present.start());
+      }
+      end = present.end();
+    }
+    if (end >= 0) {
+      return text.substring(0, end) + lineEnd + line + text.substring(end);
+    }
+    Matcher header = Pattern.compile("package\\s+[\\w.]+\\s*;").matcher(text);
+    return header.find()
+        ? text.substring(0, header.end()) + lineEnd + lineEnd + line + text.substring(header.end())
+        : line + lineEnd + text;
+  }
+}
