@@ -5,6 +5,7 @@ import io.raftlessons.runtime.Host;
 import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -22,6 +23,11 @@ public interface Server {
      *     "applies x"
      */
     Server create(Consumer<String> told);
+
+    /** Returns a line for each request of a client and each answer, if a play lists them. */
+    default List<String> clientRequests() {
+      return List.of();
+    }
   }
 
   /** Starts the server from the contents of its disk. */

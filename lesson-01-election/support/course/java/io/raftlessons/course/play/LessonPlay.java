@@ -1,11 +1,13 @@
 package io.raftlessons.course.play;
 
+import io.raftlessons.course.trace.MessageText;
 import io.raftlessons.script.Commands;
 import io.raftlessons.script.Server;
 import io.raftlessons.script.Wording;
 import io.raftlessons.sim.Check;
 import io.raftlessons.sim.ElectionChecks;
 import io.raftlessons.sim.ReachCounters;
+import io.raftlessons.wire.Envelope;
 import java.util.List;
 
 /**
@@ -28,6 +30,16 @@ public interface LessonPlay {
   Commands commands();
 
   Wording wording();
+
+  /** Returns the meaning of a message, as its sender would say it. */
+  default String words(Envelope message) {
+    return MessageWords.of(message);
+  }
+
+  /** Returns the technical name of a message. */
+  default String label(Envelope message) {
+    return MessageText.label(message);
+  }
 
   /**
    * Creates the checks for the servers of one play, in addition to those that the servers make

@@ -34,26 +34,30 @@ final class PlayJson {
 
   private static Map<String, Object> of(Playback played, List<String> lines, int events) {
     Situation situation = played.situation();
+    LessonPlay lesson = played.lesson();
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("time", time(played.timers()));
+    json.put("time", time(played.timers(), lesson));
     json.put("servers", situation.servers().stream().map(PlayJson::server).toList());
-    json.put("messages", situation.messages().stream().map(PlayJson::message).toList());
+    json.put("messages", messages(situation.messages(), lesson));
     json.put("cuts", situation.cuts());
     TreeSet<String> words = new TreeSet<>(List.of(String.join(" ", lines).split(" ")));
     json.put(
         "choices",
-        Choice.of(situation, played.lesson().requests(), words).stream()
-            .map(PlayJson::choice)
-            .toList());
+        Choice.of(situation, lesson.requests(), words).stream().map(PlayJson::choice).toList());
+    if (!played.clientRequests().isEmpty()) {
+      json.put("clients", played.clientRequests());
+    }
     json.put("events", played.events());
     played.stop().ifPresent(stop -> json.put("stop", stop(stop)));
     played.broken().ifPresent(rule -> json.put("broken", broken(rule)));
     played.scene().ifPresent(scene -> json.put("scene", scene(played, scene, situation)));
-    json.put("run", played.excerpt().data(events, played.broken().isEmpty(), MessageWords::of));
+    json.put(
+        "run",
+        played.excerpt().data(events, played.broken().isEmpty(), lesson::words, lesson::label));
     return json;
   }
 
-  private static Map<String, Object> time(Timers timers) {
+  private static Map<String, Object> time(Timers timers, LessonPlay lesson) {
     Map<String, Object> due = new LinkedHashMap<>();
     timers.dueAt().forEach((server, at) -> due.put(server, at / 1_000));
     return map(
@@ -61,7 +65,7 @@ final class PlayJson {
         "next", timers.nextEvent() / 1_000,
         "latency", RunningTime.LATENCY / 1_000,
         "due", due,
-        "cutOff", timers.cutOff().stream().map(PlayJson::message).toList());
+        "cutOff", messages(timers.cutOff(), lesson));
   }
 
   private static Map<String, Object> server(ServerState server) {
@@ -73,7 +77,11 @@ final class PlayJson {
         "fields", server.fields());
   }
 
-  private static Map<String, Object> message(MessageInFlight flying) {
+  private static List<Map<String, Object>> messages(List<MessageInFlight> all, LessonPlay lesson) {
+    return all.stream().map(flying -> message(flying, lesson)).toList();
+  }
+
+  private static Map<String, Object> message(MessageInFlight flying, LessonPlay lesson) {
     Envelope message = flying.message();
     return map(
         "place", flying.place(),
@@ -81,8 +89,8 @@ final class PlayJson {
         "from", message.getFrom(),
         "to", message.getTo(),
         "term", message.getTerm(),
-        "words", MessageWords.of(message),
-        "label", MessageText.label(message),
+        "words", lesson.words(message),
+        "label", lesson.label(message),
         "style", MessageText.style(message));
   }
 

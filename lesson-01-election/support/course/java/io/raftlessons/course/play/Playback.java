@@ -5,6 +5,7 @@ import io.raftlessons.course.trace.Excerpt;
 import io.raftlessons.script.ClientChecks;
 import io.raftlessons.script.CommandRun;
 import io.raftlessons.script.ScriptException;
+import io.raftlessons.script.Server;
 import io.raftlessons.script.Situation;
 import io.raftlessons.script.Timers;
 import io.raftlessons.sim.Violation;
@@ -28,6 +29,7 @@ final class Playback {
 
   private final LessonPlay lesson;
   private final @Nullable Scene scene;
+  private final Server.Factory servers;
   private final CommandRun run;
   private final Excerpt excerpt;
   private final List<String> lines = new ArrayList<>();
@@ -42,7 +44,8 @@ final class Playback {
   private Playback(LessonPlay lesson, @Nullable Scene scene) {
     this.lesson = lesson;
     this.scene = scene;
-    run = new CommandRun(lesson.servers(), lesson.commands(), lesson.wording(), lesson.checks());
+    servers = lesson.servers();
+    run = new CommandRun(servers, lesson.commands(), lesson.wording(), lesson.checks());
     excerpt = run.excerpt();
   }
 
@@ -172,6 +175,10 @@ final class Playback {
 
   Situation situation() {
     return run.situation();
+  }
+
+  List<String> clientRequests() {
+    return servers.clientRequests();
   }
 
   /** Returns the trace of each line that was played. */

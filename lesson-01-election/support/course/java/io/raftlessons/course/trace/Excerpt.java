@@ -78,14 +78,21 @@ public final class Excerpt {
         .map(run.messages::get);
   }
 
+  /** Returns the data of the diagram, with the usual technical names of the messages. */
+  public Map<String, Object> data(int count, boolean ok, Function<Envelope, String> words) {
+    return data(count, ok, words, MessageText::label);
+  }
+
   /**
    * Returns the data from which a page draws the diagram.
    *
    * @param count the maximum number of events
    * @param ok false if the last event breaks a rule
    * @param words returns the name of a message for beginners
+   * @param label returns the technical name of a message
    */
-  public Map<String, Object> data(int count, boolean ok, Function<Envelope, String> words) {
+  public Map<String, Object> data(
+      int count, boolean ok, Function<Envelope, String> words, Function<Envelope, String> label) {
     int first = Math.max(0, events.size() - count);
     Map<String, Map<String, String>> state = new LinkedHashMap<>();
     before.forEach((node, fields) -> state.put(node, new LinkedHashMap<>(fields)));
@@ -98,7 +105,7 @@ public final class Excerpt {
     int from = shown.isEmpty() ? run.size() : shown.get(0).number;
     json.put("key", List.of(ordered("step", from, "state", state)));
     json.put("ev", shown.stream().map(event -> TraceJson.event(event, true)).toList());
-    json.put("msg", messages(shown, words));
+    json.put("msg", messages(shown, words, label));
     json.put(
         "fault",
         recorder.faultsSoFar().stream()
@@ -132,17 +139,21 @@ public final class Excerpt {
   }
 
   /** Returns the messages that the events send or receive, by their number. */
-  private Map<String, Object> messages(List<Event> shown, Function<Envelope, String> words) {
+  private Map<String, Object> messages(
+      List<Event> shown, Function<Envelope, String> words, Function<Envelope, String> label) {
     Map<String, Object> messages = new TreeMap<>();
     for (Event event : shown) {
       messagesOf(event)
-          .forEach(m -> messages.computeIfAbsent("" + m.number, absent -> message(m, words)));
+          .forEach(
+              m -> messages.computeIfAbsent("" + m.number, absent -> message(m, words, label)));
     }
     return messages;
   }
 
-  private static Map<String, Object> message(Message message, Function<Envelope, String> words) {
+  private static Map<String, Object> message(
+      Message message, Function<Envelope, String> words, Function<Envelope, String> label) {
     Map<String, Object> json = TraceJson.message(message);
+    json.put("l", label.apply(message.envelope));
     json.put("words", words.apply(message.envelope));
     return json;
   }

@@ -1,5 +1,7 @@
 /* ---- the cards: what each server knows, the messages on their way to it, and its buttons ---- */
 const term = server => +(server.fields.currentTerm || 0);
+/* Returns whether a server lists its voters, and is not among them. */
+const isOutsider = server => Boolean(server.fields.voters) && !server.fields.voters.split(' ').includes(server.id);
 
 /* Returns the buttons of a server, or those of the whole group for ''. While time runs, there are no buttons for timers and messages. */
 const choices = id => current.broken ? [] : current.choices.filter(c => c.server === id && !(clock.running && /^(timeout|heartbeat|tick|deliver) /.test(c.command)));
@@ -22,9 +24,10 @@ function facts(server, names) {
   const f = server.fields, out = [];
   if (server.stopped) out.push(server.stopped.trim());
   if (term(server) > 0) out.push('term ' + f.currentTerm);
-  const hidden = new Set(['role', 'currentTerm', 'votedFor', 'leader', 'votes', 'log', 'commitIndex', 'lastApplied', 'persisted', 'configuration', 'committedConfiguration', 'snapshot', ...names]);
+  const hidden = new Set(['role', 'currentTerm', 'votedFor', 'leader', 'votes', 'log', 'commitIndex', 'lastApplied', 'persisted', 'configuration', 'committedConfiguration', 'snapshot', 'voterEntries', ...names]);
   if (f.votes) out.push('votes from ' + f.votes.replace(/[[\]]/g, '')); else if (f.votedFor && f.votedFor !== '-') out.push('voted for ' + f.votedFor);
   if (f.configuration && !f.configuration.endsWith('[]')) out.push('members ' + f.configuration.replace(/^\d+:\[|\]$/g, ''));
+  if (isOutsider(server)) out.push('not a voter');
   if (f.snapshot) out.push('snapshot up to ' + f.snapshot.replace(/:.*/, ''));
   for (const name in f) if (!hidden.has(name)) out.push(`${name} ${f[name]}`);
   return out;

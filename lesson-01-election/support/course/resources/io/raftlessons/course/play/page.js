@@ -33,6 +33,7 @@ function show(result) {
   showSettings();
   showControls();
   drawLogs(from);
+  update($('clients'), result.clients ? [el('h2', {}, 'Clients'), el('ul', {}, result.clients.map(line => el('li', {}, line)))] : []);
   drawHistory(from);
   paint(clock.running ? Math.max(clock.shown, result.time.now) : result.time.now);
   announce(from);

@@ -55,9 +55,9 @@ function disc(field, server, now) {
   const {x, y} = field.at[server.id], {radius, outer} = field, due = current.time.due[server.id];
   const left = due === undefined ? undefined : Math.max(0, due - (stillPictures.matches ? current.time.now : now));
   const state = server.down ? 'down' : server.fields.role ? server.role : 'other', timed = left !== undefined;
-  const caption = server.down ? 'down' : !server.fields.role ? 'stores the chain' : server.role.toLowerCase();
+  const caption = server.down ? 'down' : !server.fields.role ? 'stores the chain' : isOutsider(server) ? (server.role === 'FOLLOWER' ? 'non-voter' : 'removed ' + server.role.toLowerCase()) : server.role.toLowerCase();
   const toggle = !guided() && !current.broken && current.choices.find(c => c.server === server.id && /^(crash|restart) /.test(c.command));
-  return shape('g', {id: 'disc-' + server.id, class: 'server ' + state, transform: `translate(${tenths(x)} ${tenths(y)})`, style: `--c: ${colour(server)}`, 'data-does': toggle && toggle.command},
+  return shape('g', {id: 'disc-' + server.id, class: 'server ' + state + (isOutsider(server) ? ' outsider' : ''), transform: `translate(${tenths(x)} ${tenths(y)})`, style: `--c: ${colour(server)}`, 'data-does': toggle && toggle.command},
     shape('title', {}, toggle ? `${toggle.label} ${server.id}` : server.id),
     shape('circle', {class: 'ground', r: outer}),
     shape('circle', {class: 'track', r: radius + 6, visibility: timed ? undefined : 'hidden'}),

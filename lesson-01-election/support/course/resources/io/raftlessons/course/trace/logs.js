@@ -7,7 +7,8 @@ function places(log) {
 
 function logs(state, before, nodes) {
   const all = Object.fromEntries(nodes.map(n => [n, places(state[n].log)]));
-  const indices = nodes.flatMap(n => all[n].list.map(x => x[0]));
+  const cuts = nodes.map(n => all[n].cut).filter(Boolean), indices = [...cuts, ...nodes.flatMap(n => all[n].list.map(x => x[0]))];
+  const changes = n => (state[n].voterEntries || '').split(' ').filter(Boolean).map(Number);
   const hi = Math.max(1, ...indices), lo = Math.max(Math.min(hi, ...indices), hi - 9);
   const lead = NODES.filter(n => (state[n] || {}).role === 'LEADER').sort((a, b) => state[b].currentTerm - state[a].currentTerm)[0];
   let out = '<h2>Logs</h2><table class="logs"><thead><tr><th>';
@@ -20,10 +21,11 @@ function logs(state, before, nodes) {
     out += `<tr><th scope="row" title="commitIndex ${commit}, lastApplied ${esc(s.lastApplied || 0)}">${esc(n)}${n === lead ? '★' : ''}</th>`;
     for (let i = lo; i <= hi + 1; i++) {
       const entry = all[n].list.find(x => x[0] === i), mark = pr ? (+pr[2] === i ? ' m' : '') + (+pr[1] === i ? ' x' : '') : '';
-      if (entry) out += `<td class="e${i <= commit ? ' c' : ''}${i <= disk ? ' p' : ''}${old.includes(String(entry)) ? '' : ' new'}${mark}" style="--c:var(--t${entry[1] % 8})" title="entry ${i} of ${UNIT} ${entry[1]}${i <= commit ? ', committed' : ''}${i <= disk ? ', on disk' : ''}">${entry[1]}`;
+      if (entry) out += `<td class="e${i <= commit ? ' c' : ''}${i <= disk ? ' p' : ''}${old.includes(String(entry)) ? '' : ' new'}${mark}" style="--c:var(--t${entry[1] % 8})" title="entry ${i} of ${UNIT} ${entry[1]}${i <= commit ? ', committed' : ''}${i <= disk ? ', on disk' : ''}">${entry[1]}${changes(n).includes(i) ? '<sup>v</sup>' : ''}`;
       else out += `<td class="${mark}">${i <= all[n].cut ? '▒' : ''}`;
     }
     out += '</tr>';
   }
-  return out + '</table><p class="soft">Each cell is an entry and shows its ' + UNIT + '. The border is solid if the server knows that the entry is committed. The ' + UNIT + ' is underlined if the entry is on disk.</p>';
+  return out + '</table><p class="soft">Each cell is an entry and shows its ' + UNIT + '. The border is solid if the server knows that the entry is committed. The ' + UNIT + ' is underlined if the entry is on disk.'
+    + (nodes.some(n => changes(n).length) ? ' An entry with a v changes the voters.' : '') + (cuts.length ? ' ▒ is in the snapshot.' : '') + '</p>';
 }

@@ -9,7 +9,6 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.Words;
-import io.raftlessons.replication.script.ReplicationWording;
 import io.raftlessons.script.Actor;
 import io.raftlessons.script.Command;
 import io.raftlessons.script.Commands;
@@ -18,6 +17,7 @@ import io.raftlessons.script.Server;
 import io.raftlessons.script.Stage;
 import io.raftlessons.script.Wording;
 import io.raftlessons.sim.Check;
+import io.raftlessons.wire.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +172,17 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
 
   @Override
   public Wording wording() {
-    return new ReplicationWording();
+    return new StoryWording(goal);
+  }
+
+  @Override
+  public String words(Envelope message) {
+    return new StoryWording(goal).words(message);
+  }
+
+  @Override
+  public String label(Envelope message) {
+    return new StoryWording(goal).label(message);
   }
 
   @Override

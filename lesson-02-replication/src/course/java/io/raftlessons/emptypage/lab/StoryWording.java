@@ -1,0 +1,94 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.core.Effect;
+import io.raftlessons.course.play.MessageWords;
+import io.raftlessons.course.trace.MessageText;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.members.Voters;
+import io.raftlessons.emptypage.run.Envelopes;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import io.raftlessons.replication.script.ReplicationWording;
+import io.raftlessons.script.Wording;
+import io.raftlessons.wire.Envelope;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Names the messages of the student's servers in the trace and on the page. */
+record StoryWording(Goal goal) implements Wording {
+  private static final Wording FIGURE_2 = new ReplicationWording();
+
+  @Override
+  public String message(Envelope message) {
+    return isOfFigure2(message) ? FIGURE_2.message(message) : label(message);
+  }
+
+  /** Returns the technical name of a message. */
+  String label(Envelope message) {
+    String term = " t" + message.getTerm();
+    if (Envelopes.isProbe(message)) {
+      Probe probe = Envelopes.unwrapProbe(message);
+      return (probe.isReply() ? "Probe reply" : "Probe") + " round " + probe.round() + term;
+    } else if (Envelopes.isSnapshot(message)) {
+      Snapshot snapshot = Envelopes.unwrapSnapshot(message).snapshot();
+      return "InstallSnapshot " + snapshot.index() + ":" + snapshot.term() + voters(message) + term;
+    }
+    return MessageText.label(message) + voters(message);
+  }
+
+  /** Returns the meaning of a message, as its sender would say it. */
+  String words(Envelope message) {
+    if (Envelopes.isProbe(message)) {
+      return Envelopes.unwrapProbe(message).isReply()
+          ? "My term is " + message.getTerm()
+          : "Am I still the leader?";
+    } else if (Envelopes.isSnapshot(message)) {
+      int index = Envelopes.unwrapSnapshot(message).snapshot().index();
+      return "Install this snapshot up to entry " + index;
+    } else if (goal.compareTo(Goal.SNAPSHOTS) >= 0
+        && Envelopes.unwrap(message) instanceof AppendEntriesReply reply
+        && reply.success()
+        && reply.prevLogIndex() + reply.count() > 0) {
+      // The answer to a snapshot looks like the answer to a heartbeat, so the words must fit both.
+      return "I have all up to entry " + (reply.prevLogIndex() + reply.count());
+    }
+    return MessageWords.of(message) + voters(message);
+  }
+
+  /** Describes the newest configuration in a message. Returns "" if the message has none. */
+  private static String voters(Envelope message) {
+    Set<Integer> newest = Set.of();
+    if (Envelopes.isSnapshot(message)) {
+      newest = Envelopes.unwrapSnapshot(message).snapshot().voters();
+    } else if (Envelopes.unwrap(message) instanceof AppendEntries request) {
+      for (Entry entry : request.entries()) {
+        Set<Integer> voters = Voters.in(entry.command());
+        newest = voters.isEmpty() ? newest : voters;
+      }
+    }
+    return newest.isEmpty() ? "" : " (voters " + names(newest) + ")";
+  }
+
+  static String names(Set<Integer> servers) {
+    return servers.stream().map(Words::server).collect(Collectors.joining(" "));
+  }
+
+  private static boolean isOfFigure2(Envelope message) {
+    return !Envelopes.isSnapshot(message) && !Envelopes.isProbe(message);
+  }
+
+  @Override
+  public Optional<String> effect(Effect effect) {
+    return FIGURE_2.effect(effect);
+  }
+
+  @Override
+  public Optional<String> field(String name, String value) {
+    return FIGURE_2.field(name, value);
+  }
+}
