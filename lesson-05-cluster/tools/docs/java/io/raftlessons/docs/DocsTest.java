@@ -70,17 +70,18 @@ class DocsTest {
   }
 
   @Test
-  void lessons1To4HaveAtMost17000Words() throws IOException {
+  void exercisesOfLessons1To4HaveAtMost16000Words() throws IOException {
     Map<String, Integer> words = new TreeMap<>();
     for (Page page : Page.all(root)) {
       Optional<Chapter.Kind> kind = kind(page);
-      if (kind.isPresent() && !page.path().startsWith("lesson-05-cluster")) {
+      boolean ownRaft = page.path().toString().endsWith("your-own-raft.md");
+      if (kind.isPresent() && !ownRaft && !page.path().startsWith("lesson-05-cluster")) {
         words.put(page.path().toString(), new Chapter(page, kind.get()).words());
       }
     }
     assertThat(words.values().stream().mapToInt(Integer::intValue).sum())
         .as("words of " + words)
-        .isLessThanOrEqualTo(17_000);
+        .isLessThanOrEqualTo(16_000);
   }
 
   private static Optional<Chapter.Kind> kind(Page page) {

@@ -9,11 +9,13 @@ import java.util.regex.PatternSyntaxException;
 /** Generates the blocks below the directives of a page. */
 final class GeneratedPage implements AutoCloseable {
   private final CodeSnippet code;
+  private final SolutionDiff diff;
   private final Transcript transcript;
   private final Tables tables;
 
   GeneratedPage(Path root) {
     code = new CodeSnippet(root);
+    diff = new SolutionDiff(root);
     transcript = new Transcript(root);
     tables = new Tables();
   }
@@ -63,6 +65,7 @@ final class GeneratedPage implements AutoCloseable {
   private List<String> generate(Page page, Directive directive) throws IOException {
     return switch (directive.kind()) {
       case "code" -> code.generate(directive);
+      case "diff" -> diff.generate(directive);
       case "run" -> transcript.generate(directive);
       default -> tables.generate(directive, page.path());
     };

@@ -21,7 +21,8 @@ final class LabCommands {
       Pattern.compile("[\\w./-]*/lab(?= |`|$)[^`\n]*", Pattern.MULTILINE);
 
   private static final Pattern RAFT =
-      Pattern.compile("raft( [123]| run( --reference| --fresh| --help| --port \\d+)*)?");
+      Pattern.compile(
+          "raft( [1-6]| diff| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
 
   private final Sources sources;
   private final Set<String> exercises = new TreeSet<>();
@@ -64,7 +65,7 @@ final class LabCommands {
     return switch (words.get(0)) {
       case "bug" -> bugs.contains(name) ? "" : "no bug " + name;
       case "hint" ->
-          String.join(" ", words).matches("hint raft [123]")
+          String.join(" ", words).matches("hint raft [1-6]")
               ? ""
               : exercise(words.subList(1, words.size()));
       case "start", "solution" -> exercise(words.subList(1, words.size()));

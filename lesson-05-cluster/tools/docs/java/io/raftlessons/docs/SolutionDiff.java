@@ -1,0 +1,40 @@
+package io.raftlessons.docs;
+
+import io.raftlessons.course.TextFile;
+import io.raftlessons.emptypage.lab.LineDiff;
+import io.raftlessons.emptypage.lab.RaftLesson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Generates the block below {@code <!-- diff 3 -->}: what the {@code PlainRaft} of this lesson adds
+ * to that of the lesson before.
+ */
+final class SolutionDiff {
+  private final Path root;
+
+  SolutionDiff(Path root) {
+    this.root = root;
+  }
+
+  List<String> generate(Directive directive) throws IOException {
+    String number = directive.word(0, "a lesson");
+    if (!number.matches("[345]")) {
+      throw new DocsException("lesson " + number + " has no diff. Name lesson 3, 4 or 5");
+    }
+    RaftLesson lesson = RaftLesson.numbered(Integer.parseInt(number));
+    List<String> block = new ArrayList<>(List.of("```diff"));
+    LineDiff.changes(withoutImports(lesson.previous()), withoutImports(lesson))
+        .forEach(line -> block.add(line.stripTrailing()));
+    block.add("```");
+    return block;
+  }
+
+  private String withoutImports(RaftLesson lesson) throws IOException {
+    Path sources = root.resolve(lesson.directory()).resolve("src/main/java");
+    String source = TextFile.readString(sources.resolve(lesson.packagePath() + "/PlainRaft.java"));
+    return source.substring(source.indexOf("/**"));
+  }
+}
