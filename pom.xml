@@ -201,7 +201,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration><failOnWarning>${lint.failOnWarning}</failOnWarning><compilerArgs><arg>-Xlint:all,-processing</arg></compilerArgs>
             <!-- Maven does not compile the student's classes, so that a mistake in them cannot stop the build. The tests compile them in memory. src/exercise/java is a source root only for editors. -->
-            <testExcludes><testExclude>io/raftlessons/**/My*.java</testExclude></testExcludes></configuration></plugin>
+            <testExcludes><testExclude>io/raftlessons/**/My*.java</testExclude><testExclude>io/raftlessons/emptypage/lesson?/*.java</testExclude></testExcludes></configuration></plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
           <!-- docs/architecture.md describes the source roots. -->

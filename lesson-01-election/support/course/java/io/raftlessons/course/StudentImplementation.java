@@ -82,7 +82,7 @@ public final class StudentImplementation {
   public static List<Path> files(Lesson lesson) throws IOException {
     try (Stream<Path> all = Files.walk(root(lesson))) {
       return all.filter(file -> file.getFileName().toString().matches("My\\w*(?<!Test)\\.java"))
-          .filter(file -> !file.resolveSibling("").endsWith("emptypage"))
+          .filter(file -> !file.toString().replace('\\', '/').contains("raftlessons/emptypage/"))
           .filter(file -> !file.endsWith("MyRaft.java"))
           .sorted()
           .toList();

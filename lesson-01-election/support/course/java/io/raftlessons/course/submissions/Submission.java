@@ -46,7 +46,7 @@ public record Submission(
    */
   public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
       throws IOException {
-    SubmittedFiles submitted = SubmittedFiles.read(sources);
+    SubmittedFiles submitted = SubmittedFiles.read(lesson.number(), sources);
     List<String> missing = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
       if (!submitted.texts().containsKey(part.name() + ".java")) {
@@ -58,7 +58,8 @@ public record Submission(
     List<String> others = new ArrayList<>(submitted.others());
     Set<String> ofOtherLessons = filesOfOtherLessons(lesson);
     for (Map.Entry<String, String> file : submitted.texts().entrySet()) {
-      if (ofOtherLessons.contains(file.getKey())) {
+      if (ofOtherLessons.contains(file.getKey())
+          && SubmittedFiles.emptyPageLesson(file.getValue()).isEmpty()) {
         others.add(file.getKey());
         continue;
       }

@@ -13,6 +13,8 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +36,9 @@ final class SubmittedFiles {
   private static final Pattern JAVA =
       Pattern.compile("(?:.+_(?:\\d+|file)_)?(My\\w*?)(?:[- ]\\(?\\d+\\)?)?\\.java");
 
+  private static final Pattern EMPTY_PAGE =
+      Pattern.compile("(?m)^package io\\.raftlessons\\.emptypage(?:\\.lesson(\\d))?;");
+
   private static final int MAX_BYTES = 1 << 20;
   private static final int MAX_ZIP_BYTES = 50 << 20;
   private static final int MAX_FILES = 2_000;
@@ -45,17 +50,23 @@ final class SubmittedFiles {
   private final Map<String, String> origins = new TreeMap<>();
 
   private final List<String> others = new ArrayList<>();
+  private final String lesson;
   private int files;
+
+  private SubmittedFiles(String lesson) {
+    this.lesson = lesson;
+  }
 
   /**
    * Reads the files of a submission.
    *
+   * @param lesson the number of the lesson that is graded
    * @param sources directories, zip files and single files
    * @throws IOException if a file cannot be read, if it is too large, or if there are two versions
    *     of it
    */
-  static SubmittedFiles read(List<Path> sources) throws IOException {
-    SubmittedFiles submitted = new SubmittedFiles();
+  static SubmittedFiles read(String lesson, List<Path> sources) throws IOException {
+    SubmittedFiles submitted = new SubmittedFiles(lesson);
     for (Path source : sources) {
       if (Files.isDirectory(source)) {
         submitted.addDirectory(source);
@@ -74,6 +85,14 @@ final class SubmittedFiles {
   /** Returns the names of all other files. */
   List<String> others() {
     return List.copyOf(others);
+  }
+
+  /** Returns the number of the lesson to whose empty page a text belongs; empty for other texts. */
+  static Optional<String> emptyPageLesson(String text) {
+    Matcher declared = EMPTY_PAGE.matcher(text);
+    return declared.find()
+        ? Optional.of(Objects.requireNonNullElse(declared.group(1), "2"))
+        : Optional.empty();
   }
 
   private void addDirectory(Path directory) throws IOException {
@@ -151,6 +170,10 @@ final class SubmittedFiles {
     }
     String key = java.group(1) + ".java";
     String text = TextFile.decode(bytes).normalized();
+    if (!emptyPageLesson(text).orElse(lesson).equals(lesson)) {
+      others.add(key); // each lesson has a MyRaft.java of its own
+      return;
+    }
     String first = texts.put(key, text);
     String origin = origins.put(key, path);
     if (first != null && !first.equals(text)) {

@@ -35,7 +35,7 @@ class SubmittedFilesTest {
   private SubmittedFiles read(String name, byte[] content) throws IOException {
     Files.createDirectories(directory.resolve(name).getParent());
     Files.write(directory.resolve(name), content);
-    return SubmittedFiles.read(List.of(directory));
+    return SubmittedFiles.read("3", List.of(directory));
   }
 
   @ParameterizedTest
@@ -50,6 +50,16 @@ class SubmittedFilesTest {
   void fileIsRecognizedWithoutTheAdditionsOfMoodleAndCanvas(String name) throws IOException {
     assertThat(read(name, TEXT.getBytes(StandardCharsets.UTF_8)).texts())
         .isEqualTo(Map.of("MyElection.java", TEXT));
+  }
+
+  @Test
+  void onlyTheRaftOfTheGradedLessonIsRead() throws IOException {
+    String header = "package io.raftlessons.emptypage%s;";
+    read("2/MyRaft.java", header.formatted("").getBytes(StandardCharsets.UTF_8));
+    read("4/MyRaft.java", header.formatted(".lesson4").getBytes(StandardCharsets.UTF_8));
+    String wanted = header.formatted(".lesson3");
+    assertThat(read("3/MyRaft.java", wanted.getBytes(StandardCharsets.UTF_8)).texts())
+        .isEqualTo(Map.of("MyRaft.java", wanted));
   }
 
   @ParameterizedTest

@@ -10,19 +10,23 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 
 /** A solution that runs in this JVM, with a {@link BlockingLimit}. */
 final class LoadedSolution implements Grading.Solution {
   private final RaftClass type;
   private final Implementation implementation;
+  private final ObjIntConsumer<Goal> progress;
   private volatile boolean printed;
 
   /**
    * Loads a solution.
    *
+   * @param progress receives how many walks of a stage are done
    * @throws UsageException if the class or its constructor is missing
    */
-  LoadedSolution(RaftClass type) {
+  LoadedSolution(RaftClass type, ObjIntConsumer<Goal> progress) {
+    this.progress = progress;
     this.type = type;
     implementation = type.implementation();
   }
@@ -60,7 +64,7 @@ final class LoadedSolution implements Grading.Solution {
     System.setErr(hidden);
     try {
       return BlockingLimit.run(
-          () -> Checker.check(implementation, goal),
+          () -> Checker.check(implementation, goal, 0, walks -> progress.accept(goal, walks)),
           place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
     } finally {
       System.setOut(systemOut);

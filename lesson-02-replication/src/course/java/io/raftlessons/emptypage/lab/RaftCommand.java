@@ -1,7 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
-import static io.raftlessons.emptypage.lab.SolutionRules.MY_RAFT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
@@ -19,11 +19,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
-  static final String PACKAGE = "io/raftlessons/emptypage";
-  private static final String USAGE =
+  private static final Pattern OUR_SOLUTION =
+      Pattern.compile("io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store))\\b");
+  private static final String USAGE_OF_LESSON_2 =
       """
       Usage: ./lab raft [1|2|3|run]
 
@@ -34,14 +37,32 @@ public final class RaftCommand implements LessonCommand {
         ./lab raft run     runs MyRaft in three processes. ./lab raft run --help says more
         ./lab watch raft   grades again whenever you save a file
       """;
+  private static final String USAGE =
+      """
+      Usage: ./lab raft [STAGE|start|diff|run]
 
+        ./lab raft start   copies your Raft from lesson %2$d. It never overwrites a file
+        ./lab raft start --reference
+                           copies our solution of lesson %2$d instead
+        ./lab raft         grades stage %1$d and then the earlier stages, up to the first one that fails
+        ./lab raft %1$d       grades one stage:
+      %3$s
+        ./lab hint raft %1$d  prints the next of three hints for a stage
+        ./lab play raft    opens the story of the last failure with your servers
+        ./lab raft run     runs your Raft in several processes. ./lab raft run --help says more
+        ./lab watch raft   grades again whenever you save a file
+        ./lab raft diff    prints our solution as its difference from that of lesson %2$d
+      """;
+
+  private final RaftLesson lesson;
   private final StoryFile lastStory;
 
   public RaftCommand() {
-    this(Path.of("target", "stories", "raft.script"));
+    this(RaftFiles.currentLesson(), Path.of("target", "stories", "raft.script"));
   }
 
-  RaftCommand(Path lastStory) {
+  RaftCommand(RaftLesson lesson, Path lastStory) {
+    this.lesson = lesson;
     this.lastStory = new StoryFile(lastStory.toString());
   }
 
@@ -54,24 +75,71 @@ public final class RaftCommand implements LessonCommand {
   public boolean run(List<String> args, PrintStream out) throws IOException, InterruptedException {
     String first = args.isEmpty() ? "" : args.get(0);
     if (List.of("help", "-h", "--help").contains(first)) {
-      out.print(USAGE);
+      out.print(usage());
       return true;
     }
     if (first.equals("run")) {
-      return new RunCommand(args.subList(1, args.size())).run(RaftCommand::compile);
+      return new RunCommand(args.subList(1, args.size())).run(() -> RaftFiles.compile(lesson));
     }
-    if (args.size() > 1 || !first.matches("[123]?")) {
+    if (first.equals("start") || first.equals("diff")) {
+      startOrCompare(args).forEach(out::println);
+      return true;
+    }
+    if (args.size() > 1 || lesson.goals(first).isEmpty()) {
       throw new UsageException(
-          "there is no stage '" + String.join(" ", args) + "'.\n" + USAGE.strip());
+          "there is no stage '" + String.join(" ", args) + "'.\n" + usage().strip());
     }
-    Map<String, byte[]> classes = compile();
-    if (classes.values().stream().anyMatch(RaftCommand::usesOurSolution)) {
-      throw new UsageException("your class uses PlainRaft, which is our solution. Write your own");
+    return grade(lesson.goals(first), out);
+  }
+
+  private String usage() {
+    if (lesson == RaftLesson.FIGURE_2) {
+      return USAGE_OF_LESSON_2;
     }
+    String stages =
+        lesson.goals().stream()
+            .sorted()
+            .map(goal -> " ".repeat(23) + goal.number() + " " + goal.title())
+            .collect(joining("\n"));
+    return USAGE.formatted(lesson.goals().get(0).number(), lesson.previous().number(), stages);
+  }
+
+  private List<String> startOrCompare(List<String> args) throws IOException {
+    if (lesson == RaftLesson.FIGURE_2) {
+      throw new UsageException(
+          "./lab raft %s works in lessons 3 to 5. In this lesson, write your Raft in %s"
+              .formatted(args.get(0), RaftFiles.shown(RaftFiles.myRaft(lesson))));
+    }
+    LessonStep step = new LessonStep(lesson);
+    return switch (String.join(" ", args)) {
+      case "start" -> step.startFromMine();
+      case "start --reference" -> step.startFromOurs();
+      case "diff" -> step.diff();
+      default ->
+          throw new UsageException(
+              "there is no command 'raft " + String.join(" ", args) + "'.\n" + usage().strip());
+    };
+  }
+
+  private boolean grade(List<Goal> goals, PrintStream out)
+      throws IOException, InterruptedException {
+    Map<String, byte[]> classes = RaftFiles.compile(lesson);
+    classes.values().forEach(RaftCommand::refuseOurSolution);
     UnrepeatableCalls.in(classes.values()).forEach(out::println);
-    LoadedSolution solution = new LoadedSolution(new RaftClass(MY_RAFT, classes));
+    ProgressLine progress = ProgressLine.onTerminal(out);
+    LoadedSolution solution;
+    try {
+      solution = new LoadedSolution(new RaftClass(lesson, classes), progress::show);
+    } catch (UsageException incomplete) {
+      if (lesson == RaftLesson.FIGURE_2) {
+        throw incomplete;
+      }
+      // Every fresh copy is incomplete, and an exception would end ./lab watch raft.
+      out.println(incomplete.getMessage());
+      return false;
+    }
     lastStory.delete();
-    Grading grading = new Grading(Goal.named(first), out::println);
+    Grading grading = new Grading(lesson, goals, progress::println);
     grading.grade(solution);
     Optional<Verdict> told = grading.told();
     Optional<Story> story = told.flatMap(Verdict::story).filter(found -> !found.moves().isEmpty());
@@ -82,6 +150,8 @@ public final class RaftCommand implements LessonCommand {
       out.println(
           "For a hint: ./lab hint raft "
               + grading.verdicts().get(grading.verdicts().size() - 1).goal().number());
+    } else if (lesson != RaftLesson.FIGURE_2 && goals.equals(lesson.goals())) {
+      out.println("./lab raft run starts your cluster. ./lab raft diff shows our solution.");
     }
     return grading.passed();
   }
@@ -89,11 +159,15 @@ public final class RaftCommand implements LessonCommand {
   @Override
   public String hint(List<String> args, Hints hints) throws IOException {
     String stage = String.join(" ", args);
-    if (!stage.matches("[123]")) {
-      throw new UsageException("name a stage from 1 to 3, as in ./lab hint raft 1");
+    List<Goal> goals = lesson.goals(stage);
+    if (stage.isEmpty() || goals.isEmpty()) {
+      throw new UsageException(
+          "name a stage from 1 to %d, as in ./lab hint raft %d"
+              .formatted(lesson.goals().size(), lesson.goals().get(0).number()));
     }
-    Goal goal = Goal.named(stage).get(0);
-    return hints.next(Lesson.current(), hintsName(goal), "Stage " + stage + ": " + goal.title());
+    Goal goal = goals.get(0);
+    Lesson owner = RaftFiles.module(RaftLesson.numbered(goal.lesson()));
+    return hints.next(owner, hintsName(goal), "Stage " + stage + ": " + goal.title());
   }
 
   /** Returns the name of the file in {@code src/hints} for a stage, without its extension. */
@@ -101,8 +175,12 @@ public final class RaftCommand implements LessonCommand {
     return "raft-" + goal.number();
   }
 
-  private static boolean usesOurSolution(byte[] classFile) {
-    return new String(classFile, ISO_8859_1).contains(PACKAGE + "/PlainRaft");
+  private static void refuseOurSolution(byte[] classFile) {
+    Matcher used = OUR_SOLUTION.matcher(new String(classFile, ISO_8859_1));
+    if (used.find()) {
+      throw new UsageException(
+          "your class uses " + used.group(1) + ", which is our solution. Write your own");
+    }
   }
 
   /** Plays a story by its path. The name {@code raft} means the last story, or else a free play. */
@@ -113,14 +191,16 @@ public final class RaftCommand implements LessonCommand {
     if (goal.isEmpty() && !name.equals(name())) {
       return Optional.empty();
     }
+    Goal played =
+        goal.orElse(lesson == RaftLesson.FIGURE_2 ? Goal.REPLICATION : lesson.goals().get(0));
+    if (!lesson.goals().contains(played)) {
+      throw new UsageException(
+          "%s is a story of stage %d. Play it in %s"
+              .formatted(name, played.number(), RaftLesson.numbered(played.lesson()).directory()));
+    }
     System.setProperty("raft.impl", "mine"); // the page says whose servers it shows
     StoryPlay play =
-        new StoryPlay(
-            new RaftClass(MY_RAFT, compile()).implementation(), goal.orElse(Goal.REPLICATION));
+        new StoryPlay(new RaftClass(lesson, RaftFiles.compile(lesson)).implementation(), played);
     return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
-  }
-
-  private static Map<String, byte[]> compile() throws IOException {
-    return RaftFiles.compile(RaftFiles.currentLesson());
   }
 }

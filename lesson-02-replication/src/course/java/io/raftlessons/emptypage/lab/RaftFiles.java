@@ -18,9 +18,12 @@ import java.util.stream.Stream;
 public final class RaftFiles {
   private RaftFiles() {}
 
-  /** Returns the lesson in whose directory this JVM runs. */
+  /** Returns the lesson in whose directory this JVM runs, and lesson 2 in other directories. */
   public static RaftLesson currentLesson() {
-    return RaftLesson.numbered(Integer.parseInt(Lesson.current().number()));
+    return Stream.of(RaftLesson.values())
+        .filter(lesson -> lesson.directory().equals(Lesson.current().name()))
+        .findFirst()
+        .orElse(RaftLesson.FIGURE_2);
   }
 
   /**
@@ -29,14 +32,17 @@ public final class RaftFiles {
    * @throws UsageException if the lesson has no MyRaft
    */
   public static Map<String, byte[]> compile(RaftLesson lesson) throws IOException {
+    if (!isStarted(lesson) && lesson == RaftLesson.FIGURE_2) {
+      throw new UsageException("there is no MyRaft.java in " + directory(lesson));
+    }
     if (!isStarted(lesson)) {
       throw new UsageException(
-          "there is no MyRaft.java in "
-              + directory(lesson)
-              + (lesson == RaftLesson.FIGURE_2
-                  ? ""
-                  : ".\n./lab raft start copies your Raft from the lesson before."
-                      + "\n./lab raft start --reference copies our solution of that lesson"));
+          """
+          lesson %1$d has no MyRaft.java yet. Start it with one of these commands:
+            ./lab raft start              copies your Raft from lesson %2$d
+            ./lab raft start --reference  copies our solution of lesson %2$d\
+          """
+              .formatted(lesson.number(), lesson.previous().number()));
     }
     List<Path> files = files(lesson);
     Map<String, String> texts = new TreeMap<>();
@@ -53,7 +59,17 @@ public final class RaftFiles {
   }
 
   static boolean isStarted(RaftLesson lesson) {
-    return Files.isRegularFile(directory(lesson).resolve("MyRaft.java"));
+    return Files.isRegularFile(myRaft(lesson));
+  }
+
+  static Path myRaft(RaftLesson lesson) {
+    return directory(lesson).resolve("MyRaft.java");
+  }
+
+  /** Returns a path for a message: relative to the working directory if the file is below it. */
+  static Path shown(Path file) {
+    Path here = Lesson.current().directory();
+    return file.startsWith(here) ? here.relativize(file) : file;
   }
 
   /** Returns the directory of the student's files, which may not exist. */

@@ -64,7 +64,7 @@ class RaftCommandTest {
             root,
             () -> {
               try {
-                return new RaftCommand(root.resolve("raft.script"))
+                return new RaftCommand(RaftLesson.FIGURE_2, root.resolve("raft.script"))
                     .run(List.of(args), new PrintStream(output, true, UTF_8));
               } catch (IOException | InterruptedException e) {
                 throw new AssertionError(e);
@@ -238,7 +238,7 @@ class RaftCommandTest {
         root,
         () -> {
           try {
-            return new RaftCommand(root.resolve("raft.script")).play(name, 0);
+            return new RaftCommand(RaftLesson.FIGURE_2, root.resolve("raft.script")).play(name, 0);
           } catch (IOException e) {
             throw new AssertionError(e);
           }

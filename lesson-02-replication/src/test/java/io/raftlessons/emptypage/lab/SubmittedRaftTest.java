@@ -40,11 +40,11 @@ class SubmittedRaftTest {
   }
 
   @Test
-  void onlyLesson2HasASeparateExercise() throws IOException {
+  void lessons2To5HaveASeparateExercise() throws IOException {
     assertThat(Lesson.all())
         .filteredOn(lesson -> SeparateExercise.of(lesson).isPresent())
         .extracting(Lesson::number)
-        .containsExactly("2");
+        .containsExactly("2", "3", "4", "5");
   }
 
   @Test

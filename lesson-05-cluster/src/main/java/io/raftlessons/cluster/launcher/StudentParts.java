@@ -108,7 +108,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
     String name = String.valueOf(file.getFileName());
     return name.endsWith(".java")
         && !name.endsWith("Test.java")
-        && !file.resolveSibling("").endsWith("emptypage");
+        && !file.toString().replace('\\', '/').contains("raftlessons/emptypage/");
   }
 
   private static List<Integer> named(String wanted, Map<Integer, List<Path>> files)

@@ -75,6 +75,14 @@ class StudentPartsTest {
   }
 
   @Test
+  void filesOfTheEmptyPageAreNotCompiled() throws IOException {
+    Path directory =
+        repository.resolve("lesson-01-x/src/exercise/java/io/raftlessons/emptypage/lesson5");
+    Files.writeString(Files.createDirectories(directory).resolve("MyStore.java"), "half written");
+    assertThat(compile("1").lessons()).containsExactly(1);
+  }
+
+  @Test
   void earlierClassesAreDeletedBeforeCompiling() throws IOException {
     compile("1");
     write(1, "class MyOther { }");

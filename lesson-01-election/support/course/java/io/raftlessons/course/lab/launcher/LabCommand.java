@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record LabCommand(Path lesson, List<String> options, List<String> words) {
   private static final String LESSON = "lesson-0";
 
-  /** The command for the student's own Raft, and the directory that marks its lesson. */
+  /** The command for the student's own Raft, and the directory that marks its lessons. */
   private static final String RAFT = "raft";
 
   private static final String EMPTY_PAGE = "src/main/java/io/raftlessons/emptypage";
@@ -76,7 +76,7 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         require(
             words.size() >= 2, "name an exercise: ./lab %s %s.3".formatted(name(), number(lesson)));
         if (name().equals("hint") && word(1).equals(RAFT)) {
-          return withFile(EMPTY_PAGE);
+          return ofRaft();
         }
         return word(1).equals("--all") ? lesson : ofExercise(word(1));
       case "bug":
@@ -86,14 +86,14 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         require(words.size() == 2, "name a scenario or a seed: ./lab trace figure8");
         return ofScenario(word(1));
       case "play":
-        return words.contains(RAFT) ? withFile(EMPTY_PAGE) : ofPlay();
+        return words.contains(RAFT) ? ofRaft() : ofPlay();
       case "reference":
         require(words.size() >= 2, "name a test: ./lab reference VotingTest");
         return ofTest(word(1).replaceFirst("[#$].*", "") + ".java");
       default:
         String first = word(name().equals("watch") ? 1 : 0);
         if (first.equals(RAFT)) {
-          return withFile(EMPTY_PAGE);
+          return ofRaft();
         }
         return first.matches("[1-9]\\..*") ? ofExercise(first) : lesson;
     }
@@ -120,6 +120,20 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
     }
     throw new LaunchException(
         "there is no exercise '" + id + "'. The exercises are " + String.join(" ", known));
+  }
+
+  /**
+   * Returns this lesson if it has the student's own Raft and the stage that the arguments name, or
+   * else the first lesson that has both. From stage 4 on, stage N begins in lesson N - 1.
+   */
+  private Path ofRaft() throws IOException {
+    String stage = word(words.indexOf(RAFT) + 1);
+    int earliest = stage.matches("[4-9]") ? Integer.parseInt(stage) - 1 : 0;
+    Path withRaft = withFile(EMPTY_PAGE);
+    return allLessons(lesson).stream()
+        .filter(each -> number(each).equals("" + earliest) && each.compareTo(withRaft) > 0)
+        .findFirst()
+        .orElse(withRaft);
   }
 
   private Path ofBug(String id) throws IOException {

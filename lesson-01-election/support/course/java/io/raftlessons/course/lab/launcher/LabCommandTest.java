@@ -30,6 +30,10 @@ class LabCommandTest {
     "1.3 duplicateVotesCountOnce, 1",
     "hunt, 1",
     "raft 1, 2",
+    "raft 4, 3",
+    "raft 9, 2",
+    "hint raft 5, 4",
+    "watch raft 6, 5",
     "watch raft, 2",
     "play raft, 2",
     "play, 1",
@@ -40,6 +44,14 @@ class LabCommandTest {
   })
   void commandRunsInTheLessonOfItsArgument(String arguments, String lesson) throws IOException {
     assertThat(LabCommand.number(parse(arguments).lesson())).isEqualTo(lesson);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 4", "1, 4", "4, 4", "5, 4", "6, 5", "start, 4"})
+  void lessonGradesTheEarlierStagesWithItsOwnRaft(String stage, String lesson) throws IOException {
+    Path here = Path.of("").toAbsolutePath().resolveSibling("lesson-04-snapshots");
+    assertThat(LabCommand.number(LabCommand.parse(here, List.of("raft", stage)).lesson()))
+        .isEqualTo(lesson);
   }
 
   @ParameterizedTest

@@ -1,0 +1,118 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The step from the lesson before to a lesson from 3 to 5: {@code ./lab raft start} and {@code
+ * ./lab raft diff}. Each method returns the lines to print.
+ */
+record LessonStep(RaftLesson lesson) {
+  private static final String PLAIN_RAFT = "PlainRaft.java";
+
+  /** A line of lesson 2's starter. No Raft works with that line. */
+  private static final String EMPTY_TICK = "public void tick() {}";
+
+  /**
+   * Copies the student's files of the lesson before.
+   *
+   * @throws UsageException if the student has not written a Raft in that lesson
+   */
+  List<String> startFromMine() throws IOException {
+    if (RaftFiles.isStarted(lesson)) {
+      return startedAlready();
+    }
+    RaftLesson previous = lesson.previous();
+    if (!RaftFiles.isStarted(previous)
+        || TextFile.readString(RaftFiles.myRaft(previous)).contains(EMPTY_TICK)) {
+      throw new UsageException(
+          "you have not written MyRaft in %s. Do that first, or start from our solution:\n"
+                  .formatted(previous.directory())
+              + "  ./lab raft start --reference");
+    }
+    Map<String, String> before = new TreeMap<>();
+    for (Path file : RaftFiles.files(previous)) {
+      before.put(String.valueOf(file.getFileName()), TextFile.read(file).text());
+    }
+    return start("your Raft", before);
+  }
+
+  /** Copies our solution of the lesson before. */
+  List<String> startFromOurs() throws IOException {
+    if (RaftFiles.isStarted(lesson)) {
+      return startedAlready();
+    }
+    String text = TextFile.read(ours(lesson.previous(), PLAIN_RAFT)).text();
+    return start("our solution", Map.of(PLAIN_RAFT, text));
+  }
+
+  /** Compares our solution with our solution of the lesson before. */
+  List<String> diff() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String name : List.of(PLAIN_RAFT, "PlainStore.java")) {
+      Path after = ours(lesson, name);
+      Path before = ours(lesson.previous(), name);
+      if (Files.exists(after)) {
+        String old = Files.exists(before) ? TextFile.readString(before) : "";
+        lines.add("--- " + (old.isEmpty() ? "no " : "") + title(lesson.previous(), name));
+        lines.add("+++ " + title(lesson, name));
+        lines.addAll(LineDiff.changes(old, TextFile.readString(after)));
+      }
+    }
+    return lines;
+  }
+
+  private List<String> startedAlready() throws IOException {
+    List<String> lines = new ArrayList<>();
+    lines.add(RaftFiles.shown(RaftFiles.myRaft(lesson)) + " exists already, and stays as it is.");
+    lines.addAll(writeMissing(StartingFiles.of(lesson, Map.of()))); // the empty store
+    lines.add("./lab raft grades it. To start again, move it out of its directory first.");
+    return lines;
+  }
+
+  private List<String> start(String origin, Map<String, String> before) throws IOException {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Lesson %d starts from %s of lesson %d:"
+            .formatted(lesson.number(), origin, lesson.previous().number()));
+    lines.addAll(writeMissing(StartingFiles.of(lesson, before)));
+    lines.add(
+        "Read chapters/%d.9-your-own-raft.md. Then ./lab raft says what to add first."
+            .formatted(lesson.number()));
+    return lines;
+  }
+
+  private List<String> writeMissing(Map<String, String> files) throws IOException {
+    Path directory = Files.createDirectories(RaftFiles.directory(lesson));
+    List<String> lines = new ArrayList<>();
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      Path path = directory.resolve(file.getKey());
+      boolean exists = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+      if (!exists) {
+        Files.writeString(path, file.getValue(), CREATE_NEW);
+      }
+      lines.add((exists ? "  kept     " : "  created  ") + RaftFiles.shown(path));
+    }
+    return lines;
+  }
+
+  private static String title(RaftLesson lesson, String name) {
+    return name + " of lesson " + lesson.number();
+  }
+
+  /** Returns the path of a file of our solution. */
+  static Path ours(RaftLesson lesson, String name) {
+    Path sources = RaftFiles.module(lesson).directory().resolve("src/main/java");
+    return sources.resolve(lesson.packagePath()).resolve(name);
+  }
+}

@@ -1,0 +1,219 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.emptypage.check.Goal;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests {@code ./lab raft} in lessons 3 to 5. One source root has the files of all lessons. */
+class LaterLessonsTest {
+  private final Path root;
+  private boolean passed;
+
+  LaterLessonsTest(@TempDir Path root) {
+    this.root = root;
+  }
+
+  private Path file(int lesson, String name) throws IOException {
+    return Files.createDirectories(root.resolve(RaftLesson.numbered(lesson).packagePath()))
+        .resolve(name);
+  }
+
+  /** Returns a class of our solution, Raft or Store, as the student's class. */
+  private static String solution(int lesson, String kind) throws IOException {
+    Path ours = LessonStep.ours(RaftLesson.numbered(lesson), "Plain" + kind + ".java");
+    return TextFile.readString(ours).replace("Plain" + kind, "My" + kind);
+  }
+
+  private RaftCommand command(int lesson) {
+    return new RaftCommand(RaftLesson.numbered(lesson), root.resolve("raft.script"));
+  }
+
+  private String lab(int lesson, String... args) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(output, true, UTF_8);
+    passed = inRoot(() -> command(lesson).run(List.of(args), out));
+    return output.toString(UTF_8);
+  }
+
+  private <T> T inRoot(Callable<T> task) {
+    return StudentImplementation.whileTesting(
+        root,
+        () -> {
+          try {
+            return task.call();
+          } catch (RuntimeException e) {
+            throw e;
+          } catch (Exception e) {
+            throw new AssertionError(e);
+          }
+        });
+  }
+
+  @Test
+  void gradingWithoutACopySaysHowToStart() {
+    assertThatThrownBy(() -> lab(4))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("./lab raft start ", "from lesson 3", "start --reference");
+  }
+
+  @Test
+  void startWithoutAnEarlierRaftOffersOurSolutionAndWritesNothing() throws IOException {
+    Files.writeString(file(2, "MyRaft.java"), "class MyRaft { public void tick() {} }");
+    for (int lesson : List.of(3, 4)) {
+      assertThatThrownBy(() -> lab(lesson, "start"))
+          .isInstanceOf(UsageException.class)
+          .hasMessageContainingAll("lesson-0" + (lesson - 1), "./lab raft start --reference");
+      assertThat(file(lesson, "MyRaft.java")).doesNotExist();
+    }
+  }
+
+  @Test
+  void startKeepsEveryFileThatExists() throws IOException {
+    Path store = Files.writeString(file(5, "MyStore.java"), "my store");
+    assertThat(lab(5, "start", "--reference")).containsSubsequence("created", "kept", "5.9");
+    assertThat(store).hasContent("my store");
+
+    Path raft = Files.writeString(file(5, "MyRaft.java"), "my work");
+    Files.delete(store);
+    assertThat(lab(5, "start")).contains("exists already", "created");
+    assertThat(lab(5, "start", "--reference")).contains("exists already");
+    assertThat(raft).hasContent("my work");
+    assertThat(store).content().contains("class MyStore implements Store");
+  }
+
+  @Test
+  @Tag("slow")
+  void copyOfTheStudentsFilesCompilesWithTheirHelpers() throws IOException {
+    Files.writeString(
+        file(2, "MyRaft.java"),
+        solution(2, "Raft")
+            .replace("import java.util.Set;", "import static io.raftlessons.emptypage.Log.size;")
+            .replace("Set<Integer> votes", "java.util.Set<Integer> votes")
+            .replace("votes.clear();", "votes.clear(); size(log);"));
+    Files.writeString(
+        file(2, "Log.java"),
+        "package io.raftlessons.emptypage;\r\n// Jürgen\r\n"
+            + "class Log { static int size(java.util.List<RaftServer.Entry> log) { return 0; } }",
+        UTF_16);
+    assertThat(lab(3, "start")).contains("Log.java", "MyRaft.java");
+    assertThat(Files.readString(file(3, "Log.java"))).startsWith("package").contains("Jürgen\r\n");
+    assertThat(lab(3)).startsWith("MyRaft is not ready for lesson 3");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({
+    "3, 'implements MemberServer', 'removeServer(int server)'",
+    "4, 'implements SnapshotServer', 'Snapshot snapshot, SnapshotOutside outside)'"
+  })
+  void freshCopyCompilesAndIsToldWhatIsMissing(int lesson, String first, String second) {
+    lab(lesson, "start", "--reference");
+    assertThat(lab(lesson)).containsSubsequence(first, second);
+    assertThat(passed).isFalse();
+  }
+
+  @Test
+  @Tag("slow")
+  void storeWithoutItsConstructorIsNamed() throws IOException {
+    lab(5, "start", "--reference");
+    Files.writeString(file(5, "MyStore.java"), "package io.raftlessons.emptypage.lesson5;");
+    assertThat(lab(5)).contains("MyStore", "(StoreOutside outside)");
+  }
+
+  @Test
+  @Tag("slow")
+  void earlierStageIsGradedWithTheCopyOfThisLesson() throws IOException {
+    Files.writeString(file(5, "MyRaft.java"), solution(5, "Raft"));
+    Files.writeString(file(5, "MyStore.java"), solution(5, "Store"));
+    assertThat(lab(5, "1")).contains("passed", "10 of 10 points");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PlainRaft", "PlainStore"})
+  @Tag("slow")
+  void classThatUsesOurSolutionOfALaterLessonIsRefused(String ours) throws IOException {
+    // Our classes of lesson 5 are not on the class path of this test.
+    Files.writeString(
+        file(5, "MyRaft.java"),
+        "package io.raftlessons.emptypage.lesson5; class MyRaft extends %s {} class %s {}"
+            .formatted(ours, ours));
+    assertThatThrownBy(() -> lab(5)).hasMessageContaining("uses " + ours);
+  }
+
+  @Test
+  void diffShowsOnlyTheChangesAndTheWholeStore() {
+    assertThat(lab(4, "diff"))
+        .startsWith("--- PlainRaft.java of lesson 3")
+        .contains("+public final class PlainRaft implements SnapshotServer")
+        .doesNotContain("HEARTBEAT_TICKS =", "PlainStore");
+    assertThat(lab(5, "diff")).contains("+public final class PlainStore");
+  }
+
+  @Test
+  void helpNamesTheStagesOfTheLesson() {
+    assertThat(lab(4, "--help"))
+        .contains("hint raft 5", Goal.MEMBERS.title(), "from lesson 3")
+        .doesNotContain(Goal.STORE.title());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 5, no stage '5'", "3, start --mine, no command", "2, start, lessons 3 to 5"})
+  void wrongArgumentIsRefused(int lesson, String args, String message) {
+    assertThatThrownBy(() -> lab(lesson, args.split(" ")))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void lastLessonHasTheHintsOfAllStages() throws IOException {
+    for (Goal goal : RaftLesson.FIGURE_2.goals()) {
+      assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
+          .contains(goal.title(), "Hint 1 of 3");
+    }
+  }
+
+  @Test
+  void storyOfALaterStageNamesItsLesson() throws IOException {
+    Path story = Files.writeString(root.resolve("a.script"), "# " + StoryPlay.title(Goal.STORE));
+    assertThatThrownBy(() -> command(3).play(story.toString(), 0))
+        .hasMessageContaining("Play it in lesson-05-cluster");
+  }
+
+  @Test
+  void filesOfTheEmptyPageAreNoExerciseFiles() throws IOException {
+    lab(5, "start", "--reference");
+    assertThat(inRoot(() -> StudentImplementation.files(Lesson.current()))).isEmpty();
+  }
+
+  @Test
+  void resultOfAStageOverwritesItsProgressOnATerminalOnly() {
+    for (boolean terminal : List.of(true, false)) {
+      ByteArrayOutputStream output = new ByteArrayOutputStream();
+      ProgressLine progress = new ProgressLine(new PrintStream(output, true, UTF_8), terminal);
+      progress.show(Goal.MEMBERS, Goal.MEMBERS.walks() / 2);
+      progress.println("passed");
+      assertThat(output.toString(UTF_8))
+          .matches(terminal ? "\r+Stage 4 .* 50 %\r +\rpassed\\R" : "passed\\R");
+    }
+  }
+}
