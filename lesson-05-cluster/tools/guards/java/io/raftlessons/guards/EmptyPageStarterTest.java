@@ -2,6 +2,7 @@ package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -25,6 +26,17 @@ class EmptyPageStarterTest {
     try (FileSystem released = FileSystems.newFileSystem(root.resolve(RELEASED))) {
       assertThat(root.resolve(UNSOLVED))
           .hasContent(Files.readString(released.getPath("io/raftlessons/emptypage/MyRaft.java")));
+    }
+  }
+
+  /** A helper of the student may have any name, so the build excludes these whole packages. */
+  @Test
+  void noTestOrToolIsInAPackageThatMavenLeavesToTheStudent() throws IOException {
+    for (Lesson lesson : Lesson.all()) {
+      assertThat(lesson.javaFiles())
+          .filteredOn(file -> file.toString().matches(".*emptypage.lesson\\d.\\w+\\.java"))
+          .as("Maven compiles emptypage.lessonN only in src/main. Use another package")
+          .isSubsetOf(lesson.productFiles());
     }
   }
 }

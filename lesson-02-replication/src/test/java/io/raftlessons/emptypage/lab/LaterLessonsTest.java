@@ -186,7 +186,7 @@ class LaterLessonsTest {
 
   @Test
   void lastLessonHasTheHintsOfAllStages() throws IOException {
-    for (Goal goal : RaftLesson.FIGURE_2.goals()) {
+    for (Goal goal : Goal.values()) {
       assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
           .contains(goal.title(), "Hint 1 of 3");
     }
