@@ -1,6 +1,6 @@
 package io.raftlessons.emptypage.check;
 
-import java.util.ArrayList;
+import io.raftlessons.emptypage.store.Store.Request;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -17,10 +17,19 @@ public final class Calm {
     void tick(int server);
 
     void propose(int server, String command);
+
+    void addVoter(int server, int member);
+
+    void removeServer(int server, int member);
+
+    void compact(int server, int index);
+
+    /** Gives a request to the store of a server. The answer is not lost. */
+    void request(int server, Request request);
   }
 
   /** Ticks within which the group must reach each aim. */
-  private static final int DEADLINE = 1_000;
+  static final int DEADLINE = 1_000;
 
   /** Ticks for each aim of a short calm. They suffice to show an exchange that repeats. */
   private static final int SHORT_DEADLINE = 100;
@@ -35,28 +44,21 @@ public final class Calm {
 
   private final Referee referee;
   private final Driver driver;
-
-  /** The servers that neither tick nor receive messages, as bits. */
-  private final int stopped;
-
-  private final List<WatchedServer> running = new ArrayList<>();
+  private final Rounds rounds;
+  private final List<WatchedServer> running;
 
   /** Loses the messages in flight. The servers in the bits of {@code stopped} take no part. */
   public Calm(Referee referee, Driver driver, int stopped) {
     this.referee = referee;
     this.driver = driver;
-    this.stopped = stopped;
-    for (int server = 0; server < referee.size(); server++) {
-      if (!Group.contains(stopped, server)) {
-        running.add(referee.server(server));
-      }
-    }
+    rounds = new Rounds(referee, driver, stopped);
+    running = rounds.running;
     driver.dropAll();
   }
 
   /** Requires a stable leader that finishes its old work, rests, and accepts new work. */
   public void requireProgress() {
-    requireProgress(DEADLINE);
+    rounds.whileProgressIsDue(() -> requireProgress(DEADLINE));
   }
 
   /**
@@ -64,7 +66,22 @@ public final class Calm {
    * fail here, so only a failure that the full time confirms may become a verdict.
    */
   public void requireEarlyProgress() {
-    requireProgress(SHORT_DEADLINE);
+    rounds.whileProgressIsDue(() -> requireProgress(SHORT_DEADLINE));
+  }
+
+  /** Requires that the group removes a server if it is a voter, and otherwise adds it. */
+  public void requireChange(int member) {
+    rounds.whileProgressIsDue(() -> new RepeatedCalls(referee, driver, rounds).change(member));
+  }
+
+  /** Requires that each server saves a snapshot of what it has applied. */
+  public void requireSnapshots() {
+    rounds.whileProgressIsDue(new RepeatedCalls(referee, driver, rounds)::compact);
+  }
+
+  /** Requires an answer for each client: to the request that it waits for, or else to a GET. */
+  public void requireAnswers() {
+    rounds.whileProgressIsDue(new RepeatedCalls(referee, driver, rounds)::request);
   }
 
   private void requireProgress(int deadline) {
@@ -72,7 +89,7 @@ public final class Calm {
     awaitCommand(false, deadline);
     int before = referee.messages;
     for (int time = 0; time < IDLE; time++) {
-      round();
+      rounds.next();
     }
     // A heartbeat and its reply every 2 ticks make one message per tick and follower.
     if (referee.messages - before > 3 * IDLE * (referee.size() - 1) / 2) {
@@ -89,7 +106,7 @@ public final class Calm {
       for (int i = 0; i < 5; i++) {
         driver.tick(candidate);
       }
-      round();
+      rounds.next();
       for (WatchedServer server : running) {
         if (server.ticksWithoutReason > TWO_TIMEOUTS) {
           throw Rule.TIMER_KEEPS_RUNNING.broken(
@@ -105,6 +122,12 @@ public final class Calm {
     int stable = 0;
     for (int time = 0; stable < STABLE; time++) {
       if (time >= deadline && stable == 0) {
+        WatchedServer leader = rounds.leader();
+        if (leader != null && !rounds.takesPart(leader)) {
+          throw Rule.REMOVED_LEADER_LEAVES.broken(
+              "%s has applied its own removal, but still leads term %s.",
+              leader, leader.campaignTerm);
+        }
         throw referee.leaders == before
             ? Rule.LEADER_IS_ELECTED.broken(
                 "The servers campaign up to term %s, but none becomes the only leader.",
@@ -113,10 +136,10 @@ public final class Calm {
                 "The servers win elections, but none stays the only leader for %s ticks.", STABLE);
       }
       int elected = referee.leaders;
-      round();
+      rounds.next();
       int leaders = 0;
       for (WatchedServer server : running) {
-        leaders += server.isLeader() ? 1 : 0;
+        leaders += server.isLeader() && rounds.takesPart(server) ? 1 : 0;
       }
       stable = leaders == 1 && referee.leaders == elected ? stable + 1 : 0;
     }
@@ -133,7 +156,7 @@ public final class Calm {
     WatchedServer leader = null;
     for (int time = 0; time < deadline; time++) {
       for (WatchedServer server : running) {
-        if (server.isLeader()) {
+        if (server.isLeader() && rounds.takesPart(server)) {
           if ((fresh && awaited.isEmpty()) || server.commandTerm != server.campaignTerm) {
             driver.propose(server.id, referee.nextCommand());
           }
@@ -144,14 +167,14 @@ public final class Calm {
           }
         }
       }
-      round();
+      rounds.next();
     }
     if (leader == null) {
       throw Rule.LEADER_IS_ELECTED.broken("The leader steps down, and no server replaces it.");
     }
     StringJoiner behind = new StringJoiner(", ");
     for (WatchedServer server : running) {
-      if (!hasApplied(server, awaited)) {
+      if (rounds.takesPart(server) && !hasApplied(server, awaited)) {
         behind.add(server + " stops at index " + server.lastApplied);
       }
     }
@@ -162,7 +185,7 @@ public final class Calm {
 
   private boolean isAppliedByAll(String command) {
     for (WatchedServer server : running) {
-      if (!hasApplied(server, command)) {
+      if (rounds.takesPart(server) && !hasApplied(server, command)) {
         return false;
       }
     }
@@ -175,18 +198,5 @@ public final class Calm {
       index--;
     }
     return index > 0;
-  }
-
-  /** Lets 10 ms pass. */
-  private void round() {
-    int before = referee.messages;
-    driver.deliverAll(stopped);
-    for (WatchedServer server : running) {
-      driver.tick(server.id);
-    }
-    if (referee.messages - before > 100 * referee.size()) {
-      throw Rule.FEW_MESSAGES.broken(
-          "The servers send %s messages in one tick.", referee.messages - before);
-    }
   }
 }

@@ -7,6 +7,8 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.Store.Request;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +21,23 @@ final class Copies {
 
   static Saved of(Saved state) {
     return new Saved(state.currentTerm(), state.votedFor(), of(state.log()));
+  }
+
+  static Snapshot of(Snapshot snapshot) {
+    return new Snapshot(snapshot.index(), snapshot.term(), snapshot.voters(), of(snapshot.state()));
+  }
+
+  static Request of(Request request) {
+    return new Request(
+        request.client(),
+        request.number(),
+        of(request.method()),
+        of(request.key()),
+        of(request.value()));
+  }
+
+  private static String of(String text) {
+    return new String(text.toCharArray());
   }
 
   static Message of(Message message) {
@@ -48,8 +67,7 @@ final class Copies {
     List<Entry> copies = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
       String command = entry.command();
-      copies.add(
-          new Entry(entry.term(), command == null ? command : new String(command.toCharArray())));
+      copies.add(new Entry(entry.term(), command == null ? command : of(command)));
     }
     return copies;
   }

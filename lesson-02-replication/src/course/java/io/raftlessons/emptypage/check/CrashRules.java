@@ -45,7 +45,7 @@ final class CrashRules implements Rules {
       if (disk.currentTerm() < term.number || (disk.currentTerm() == term.number && lacks)) {
         throw Rule.SAVE_BEFORE_ANSWER.broken(
             "%s confirms the log of term %s up to index %s, but has saved %s.",
-            server, term.number, upTo, Words.saved(disk));
+            server, term.number, upTo, Words.disk(referee.disk(server.id)));
       }
     }
   }
@@ -80,7 +80,7 @@ final class CrashRules implements Rules {
         || (disk.currentTerm() == term.number && disk.votedFor() != candidate)) {
       throw Rule.SAVE_BEFORE_ANSWER.broken(
           "%s votes for %s in term %s, but has saved %s.",
-          voter, Words.server(candidate), term.number, Words.saved(disk));
+          voter, Words.server(candidate), term.number, Words.disk(referee.disk(voter.id)));
     }
   }
 
@@ -131,7 +131,8 @@ final class CrashRules implements Rules {
       for (int voter = 0; voter < referee.size(); voter++) {
         voters |= rank(candidate) >= rank(voter) ? 1 << voter : 0;
       }
-      if (Integer.bitCount(voters) > referee.size() / 2) {
+      voters &= referee.voters(candidate);
+      if (Configurations.isMajority(voters, referee.voters(candidate))) {
         throw Rule.APPLIED_IS_SAFE.broken(
             "%s was applied, but after a crash %s lacks it and can be elected by %s. %s",
             Words.entry(index, entry), Words.server(candidate), Words.servers(voters), logs());
@@ -151,7 +152,7 @@ final class CrashRules implements Rules {
   private String logs() {
     StringJoiner text = new StringJoiner(", ", "The saved logs are ", ".");
     for (int server = 0; server < referee.size(); server++) {
-      text.add(Words.server(server) + " " + Words.entries(0, referee.saved(server).log()));
+      text.add(Words.server(server) + " " + Words.log(referee.disk(server)));
     }
     return text.toString();
   }

@@ -9,10 +9,10 @@ import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 
 /** The rules of stage 1. Together they ensure that a term has at most one leader. */
 final class ElectionRules implements Rules {
-  private final int servers;
+  private final Referee referee;
 
-  ElectionRules(int servers) {
-    this.servers = servers;
+  ElectionRules(Referee referee) {
+    this.referee = referee;
   }
 
   @Override
@@ -49,14 +49,15 @@ final class ElectionRules implements Rules {
   @Override
   public void elected(WatchedServer server, Term term) {
     int votes = term.votesReceived[server.id] | (1 << server.id);
-    if (Integer.bitCount(votes) <= servers / 2) {
+    int voters = referee.votersAt(referee.saved(server.id).log(), (int) term.claimed[server.id]);
+    if (!Configurations.isMajority(votes, voters)) {
       String act =
           term.firstAppend == null
               ? "returns true from isLeader in term " + term.number
               : "sends " + Words.message(term.firstAppend) + " as a leader";
       throw Rule.LEADER_HAS_MAJORITY.broken(
-          "%s %s. Of %s servers, it has only the votes of %s in this term.",
-          server, act, servers, Words.servers(votes));
+          "%s %s. Of %s, it has only the votes of %s in this term.",
+          server, act, referee.votersInWords(voters), Words.serversOrNone(votes & voters));
     }
     vote(server, server.id, term);
   }

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.check;
 
-import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,8 +20,7 @@ record Exchange(String heading, List<Sent> messages) {
 
   /** Returns the exchange at the end of some delivered messages; empty if none repeats. */
   static Optional<Exchange> thatRepeats(List<Sent> delivered, Group failed) {
-    List<Integer> terms =
-        delivered.stream().map(one -> one.message().term()).distinct().sorted().toList();
+    List<Integer> terms = delivered.stream().map(Sent::term).distinct().sorted().toList();
     return failed.breaks(Rule.LEADER_IS_ELECTED) && terms.size() > 2
         ? Optional.of(ofTerm(delivered, terms.get(terms.size() - 2)))
         : withFollower(delivered, failed.referee);
@@ -30,12 +28,11 @@ record Exchange(String heading, List<Sent> messages) {
 
   /** Returns the messages of a term, and the one that begins the next term. */
   private static Exchange ofTerm(List<Sent> delivered, int term) {
-    Sent next =
-        delivered.stream().filter(one -> one.message().term() > term).findFirst().orElseThrow();
+    Sent next = delivered.stream().filter(one -> one.term() > term).findFirst().orElseThrow();
     Set<String> told = new HashSet<>();
     List<Sent> round = new ArrayList<>();
     for (Sent one : delivered) {
-      if (one.message().term() == term && told.add(one.inWords())) {
+      if (one.term() == term && told.add(one.inWords())) {
         round.add(one);
       }
     }
@@ -64,7 +61,7 @@ record Exchange(String heading, List<Sent> messages) {
         delivered.stream()
             .filter(
                 one ->
-                    one.message() instanceof AppendEntries
+                    one.carriesLog()
                         ? one.to() == follower
                         : one.message() instanceof AppendEntriesReply && one.from() == follower)
             .toList();
@@ -78,7 +75,7 @@ record Exchange(String heading, List<Sent> messages) {
       if (!earlier.contains(words)) {
         return List.of();
       }
-      if ((!round.isEmpty() || one.message() instanceof AppendEntries) && told.add(words)) {
+      if ((!round.isEmpty() || one.carriesLog()) && told.add(words)) {
         round.add(one);
       }
     }
@@ -96,7 +93,7 @@ record Exchange(String heading, List<Sent> messages) {
     String what;
     if (isRefused(messages)) {
       what = follower + " refuses, and " + leader + " sends the same again";
-    } else if (messages.stream().allMatch(one -> one.message() instanceof AppendEntries)) {
+    } else if (messages.stream().allMatch(Sent::carriesLog)) {
       what = follower + " does not answer";
     } else {
       what = follower + " accepts, and " + leader + " sends nothing new";

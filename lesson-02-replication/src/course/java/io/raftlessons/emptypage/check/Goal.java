@@ -60,4 +60,21 @@ public enum Goal {
   boolean hasCrashes() {
     return compareTo(CRASHES) >= 0;
   }
+
+  public boolean hasChanges() {
+    return compareTo(MEMBERS) >= 0;
+  }
+
+  public boolean hasSnapshots() {
+    return compareTo(SNAPSHOTS) >= 0;
+  }
+
+  public boolean hasStore() {
+    return this == STORE;
+  }
+
+  /** Returns how many servers of a group start without being voters. They are the last ones. */
+  public int spareServers() {
+    return hasChanges() ? 2 : 0;
+  }
 }

@@ -1,8 +1,8 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Message;
-import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.Store.Request;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -84,7 +84,16 @@ final class Group implements Calm.Driver {
   boolean isStalled() {
     return breaks(Rule.LEADER_IS_ELECTED)
         || breaks(Rule.COMMANDS_ARE_APPLIED)
-        || breaks(Rule.FEW_MESSAGES);
+        || breaks(Rule.FEW_MESSAGES)
+        || breaks(Rule.CHANGES_FINISH)
+        || leavesWorkUndone();
+  }
+
+  /** Returns whether the group has failed because a server leaves its own work undone. */
+  boolean leavesWorkUndone() {
+    return breaks(Rule.REMOVED_LEADER_LEAVES)
+        || breaks(Rule.LOG_IS_SHORT)
+        || breaks(Rule.REQUESTS_ARE_ANSWERED);
   }
 
   boolean endsInLongMove() {
@@ -97,13 +106,11 @@ final class Group implements Calm.Driver {
 
   /** Plays a move. Skips it if the removal of earlier moves has made it impossible. */
   void play(Move wanted) {
-    int server = wanted.server();
-    Sent message = wanted.kind() == Move.Kind.DELIVER ? find(wanted.delivered()) : null;
-    if ((wanted.kind() == Move.Kind.DELIVER && message == null)
-        || (wanted.kind() == Move.Kind.PROPOSE && !isLeader(server))) {
+    Move move = adapt(wanted);
+    if (move == null) {
       return;
     }
-    Move move = new Move(wanted.id(), wanted.kind(), server, message);
+    int server = move.server();
     moves.add(move);
     moveId = move.id();
     inLongMove = move.isLong();
@@ -130,12 +137,45 @@ final class Group implements Calm.Driver {
       case CALM -> new Calm(referee, this, server).requireProgress();
       case SHORT_CALM -> new Calm(referee, this, server).requireEarlyProgress();
       case DISTURB -> new Calm(referee, this, 1 << server).disturb(server);
+      case ADD -> addVoter(server, move.member());
+      case REMOVE -> removeServer(server, move.member());
+      case COMPACT -> compact(server, move.compaction().index());
+      case REQUEST ->
+          referee
+              .server(server)
+              .request(move.submission().request(), move.submission().answerIsLost());
+      case AWAIT_CHANGE -> new Calm(referee, this, server).requireChange(move.member());
+      case AWAIT_SNAPSHOTS -> new Calm(referee, this, server).requireSnapshots();
+      case AWAIT_ANSWERS -> new Calm(referee, this, server).requireAnswers();
     }
     if (narrator != null && couldWin && isLeader(server)) {
       narrator.add("leads");
     } else if (narrator != null && led && !isLeader(server)) {
       narrator.add("steps down");
     }
+  }
+
+  /** Returns a move as it can be played after the moves so far, or null if it is impossible. */
+  private @Nullable Move adapt(Move wanted) {
+    return switch (wanted.kind()) {
+      case DELIVER -> {
+        Sent message = find(wanted.delivered());
+        yield message == null ? null : wanted.with(message);
+      }
+      case PROPOSE, ADD -> isLeader(wanted.server()) ? wanted : null;
+      case REMOVE -> referee.server(wanted.server()).mayRemove(wanted.member()) ? wanted : null;
+      case COMPACT -> {
+        int delay = wanted.compaction().delay();
+        int index = referee.server(wanted.server()).indexToCompact(delay);
+        yield index == 0 ? null : wanted.with(new Move.Compaction(delay, index));
+      }
+      case REQUEST -> {
+        Move.Submission like = wanted.submission();
+        Request request = referee.clients().choose(like);
+        yield wanted.with(new Move.Submission(request, like.choice(), like.answerIsLost()));
+      }
+      default -> wanted;
+    };
   }
 
   /** Returns the message with the same cause, or else the newest of its type on its link. */
@@ -180,9 +220,7 @@ final class Group implements Calm.Driver {
           stepsUntilElected = stepsUntilElected == 0 ? steps.size() : stepsUntilElected;
           if (narrator != null) {
             narrator.milestone(
-                Words.server(message.to())
-                    + " wins the election of term "
-                    + message.message().term());
+                Words.server(message.to()) + " wins the election of term " + message.term());
           }
         }
       }
@@ -204,21 +242,50 @@ final class Group implements Calm.Driver {
 
   @Override
   public void propose(int server, String command) {
-    beginStep(Move.Kind.PROPOSE, server, null);
-    if (narrator != null && inLongMove) {
-      narrator.milestone(Words.server(server) + ": propose " + command);
-    }
+    beginCall(Move.Kind.PROPOSE, server, null);
     referee.server(server).propose(command);
   }
 
+  @Override
+  public void addVoter(int server, int member) {
+    beginCall(Move.Kind.ADD, server, new Move.Member(member));
+    referee.server(server).addVoter(member);
+  }
+
+  @Override
+  public void removeServer(int server, int member) {
+    beginCall(Move.Kind.REMOVE, server, new Move.Member(member));
+    referee.server(server).removeServer(member);
+  }
+
+  @Override
+  public void compact(int server, int index) {
+    beginCall(Move.Kind.COMPACT, server, new Move.Compaction(0, index));
+    referee.server(server).compact(index);
+  }
+
+  @Override
+  public void request(int server, Request request) {
+    beginCall(Move.Kind.REQUEST, server, new Move.Submission(request, Move.Choice.CURRENT, false));
+    referee.server(server).request(request, false);
+  }
+
+  /** Records and tells a call to a server if the call is a step of a long move. */
+  private void beginCall(Move.Kind kind, int server, Move.@Nullable Detail detail) {
+    beginStep(kind, server, detail);
+    if (narrator != null && inLongMove) {
+      narrator.milestone(Narrator.describe(new Move(moveId, kind, server, detail), referee));
+    }
+  }
+
   /** Adds a move to {@link #steps} during a long move. Returns whether it has added the move. */
-  private boolean beginStep(Move.Kind kind, int server, @Nullable Sent message) {
+  private boolean beginStep(Move.Kind kind, int server, Move.@Nullable Detail detail) {
     if (!inLongMove || steps.size() == MAX_STEPS) {
       return false;
     }
     moveId = --stepId;
     Arrays.fill(sentInMove, 0);
-    return steps.add(new Move(moveId, kind, server, message));
+    return steps.add(new Move(moveId, kind, server, detail));
   }
 
   private void start(int server) {
@@ -226,10 +293,10 @@ final class Group implements Calm.Driver {
         server,
         new Referee.Listener() {
           @Override
-          public void sent(int to, Message message) {
+          public void sent(int to, Object message) {
             Sent one = new Sent(moveId, sentInMove[to]++, server, to, message);
             inFlight.add(one);
-            digest = 31 * (31 * digest + referee.calls) + message.term() + to;
+            digest = 31 * (31 * digest + referee.calls) + one.term() + to;
             if (!inLongMove) {
               sent.add(one);
             }
@@ -239,9 +306,29 @@ final class Group implements Calm.Driver {
           }
 
           @Override
-          public void saved(Saved before, Saved state) {
-            if (narrator != null && !inLongMove && !state.log().equals(before.log())) {
-              narrator.add("saves " + Words.entries(0, state.log()));
+          public void saved(Disk before, Disk disk) {
+            if (narrator != null
+                && !inLongMove
+                && (!disk.whole().log().equals(before.whole().log())
+                    || disk.snapshot().index() != before.snapshot().index())) {
+              narrator.add("saves " + Words.log(disk));
+            }
+          }
+
+          @Override
+          public void restored(Snapshot snapshot) {
+            if (narrator != null && !inLongMove && snapshot.index() > 0) {
+              narrator.add("restores " + snapshot.index() + ":" + snapshot.term());
+            }
+          }
+
+          @Override
+          public void answered(Request request, String value, boolean isLost) {
+            digest = 31 * digest + value.hashCode();
+            if (narrator != null && inLongMove) {
+              narrator.milestone(Words.server(server) + " " + Words.answer(request, value, isLost));
+            } else if (narrator != null) {
+              narrator.add(Words.answer(request, value, isLost));
             }
           }
 

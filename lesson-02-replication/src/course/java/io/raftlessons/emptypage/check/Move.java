@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.check;
 
+import io.raftlessons.emptypage.store.Store.Request;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -7,10 +8,11 @@ import org.jspecify.annotations.Nullable;
  * One step of a walk.
  *
  * @param id unique in a walk, and unchanged when other moves are removed
- * @param server the server that acts; for a calm, the stopped servers as bits
- * @param sent the message of a {@code DELIVER}; otherwise null
+ * @param server the server that acts; for a long move other than {@code DISTURB}, the stopped
+ *     servers as bits
+ * @param detail what the kind of move needs besides; null if it needs nothing
  */
-record Move(int id, Kind kind, int server, @Nullable Sent sent) {
+record Move(int id, Kind kind, int server, @Nullable Detail detail) {
   /** Ticks of a {@code WAIT}: one less than the shortest election timeout. */
   static final int WAIT_TICKS = 14;
 
@@ -27,11 +29,68 @@ record Move(int id, Kind kind, int server, @Nullable Sent sent) {
     /** Runs {@link Calm#requireEarlyProgress}. */
     SHORT_CALM,
     /** Runs {@link Calm#disturb}. */
-    DISTURB
+    DISTURB,
+    ADD,
+    REMOVE,
+    COMPACT,
+    REQUEST,
+    /** Runs {@link Calm#requireChange}. */
+    AWAIT_CHANGE,
+    /** Runs {@link Calm#requireSnapshots}. */
+    AWAIT_SNAPSHOTS,
+    /** Runs {@link Calm#requireAnswers}. */
+    AWAIT_ANSWERS
+  }
+
+  /** The argument of a move. A group adapts it if earlier moves were removed. */
+  interface Detail {}
+
+  /** The server that {@code ADD}, {@code REMOVE} or {@code AWAIT_CHANGE} adds or removes. */
+  record Member(int server) implements Detail {}
+
+  /**
+   * The argument of {@code COMPACT}.
+   *
+   * @param delay by how many steps of the state machine the call is late
+   * @param index the index that results from the delay; 0 until the move is played
+   */
+  record Compaction(int delay, int index) implements Detail {}
+
+  /**
+   * The argument of {@code REQUEST}.
+   *
+   * @param request until the move is played, only its client, its method and its key count
+   */
+  record Submission(Request request, Choice choice, boolean answerIsLost) implements Detail {}
+
+  /** Which of its requests a client sends. A client without an answered one sends the current. */
+  enum Choice {
+    /** The request that the client waits for, or else a new one. */
+    CURRENT,
+    /** A late copy of the last answered request. */
+    LAST_ANSWERED,
+    /** A late copy of the first request. */
+    FIRST
   }
 
   Sent delivered() {
-    return Objects.requireNonNull(sent);
+    return (Sent) Objects.requireNonNull(detail);
+  }
+
+  int member() {
+    return ((Member) Objects.requireNonNull(detail)).server();
+  }
+
+  Compaction compaction() {
+    return (Compaction) Objects.requireNonNull(detail);
+  }
+
+  Submission submission() {
+    return (Submission) Objects.requireNonNull(detail);
+  }
+
+  Move with(Detail adapted) {
+    return new Move(id, kind, server, adapted);
   }
 
   /** Returns whether this move delivers what the previous move has sent, or ticks its server. */
@@ -43,11 +102,16 @@ record Move(int id, Kind kind, int server, @Nullable Sent sent) {
 
   /** Returns this move with the kind {@code to} if it has the kind {@code from}. */
   Move replacing(Kind from, Kind to) {
-    return kind == from ? new Move(id, to, server, sent) : this;
+    return kind == from ? new Move(id, to, server, detail) : this;
   }
 
   /** Returns whether this move stands for many ticks of all servers. */
   boolean isLong() {
-    return kind == Kind.CALM || kind == Kind.SHORT_CALM || kind == Kind.DISTURB;
+    return kind == Kind.CALM || kind == Kind.SHORT_CALM || kind == Kind.DISTURB || isAwait();
+  }
+
+  /** Returns whether this move repeats a call until the call has its effect. */
+  boolean isAwait() {
+    return kind == Kind.AWAIT_CHANGE || kind == Kind.AWAIT_SNAPSHOTS || kind == Kind.AWAIT_ANSWERS;
   }
 }

@@ -1,7 +1,5 @@
 package io.raftlessons.emptypage.check;
 
-import io.raftlessons.emptypage.RaftServer.AppendEntries;
-import io.raftlessons.emptypage.RaftServer.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +11,7 @@ final class Narrator {
   private static final int LAST_MESSAGES = 6;
   private static final int MAX_MILESTONES = 4;
   private static final int MAX_SENT = 3;
+  private static final String HEARTBEAT = ": heartbeat";
   private static final String ELECTION_TIMEOUT = ": election timeout";
 
   final List<String> lines = new ArrayList<>();
@@ -21,34 +20,57 @@ final class Narrator {
   private final List<Sent> delivered = new ArrayList<>();
 
   /** The messages that the current move has sent, with their receivers as bits. */
-  private final Map<Message, Integer> sent = new LinkedHashMap<>();
+  private final Map<Object, Integer> sent = new LinkedHashMap<>();
 
   private int milestones;
   private boolean inLongMove;
 
   void begins(Move move, Referee referee) {
-    String server = Words.server(move.server());
     delivered.clear();
     sent.clear();
     milestones = 0;
     inLongMove = move.isLong();
-    lines.add(
-        switch (move.kind()) {
-          case TIMER ->
-              server
-                  + (referee.server(move.server()).isLeader() ? ": heartbeat" : ELECTION_TIMEOUT);
-          case TICK -> server + ": 1 tick";
-          case WAIT -> server + ": " + Move.WAIT_TICKS + " ticks";
-          case DELIVER -> move.delivered().inWords();
-          case PROPOSE -> server + ": propose " + referee.nextCommand();
-          case RESTART ->
-              server + ": crashes and restarts with " + Words.saved(referee.saved(move.server()));
-          case CALM, SHORT_CALM ->
-              "time passes, and every new message arrives after 1 tick"
-                  + (move.server() == 0 ? "" : "; unreachable: " + Words.servers(move.server()));
-          case DISTURB ->
-              "time passes; " + server + " receives nothing, and its clock runs 5 times as fast";
-        });
+    lines.add(describe(move, referee));
+  }
+
+  /** Describes a move before it is played. */
+  static String describe(Move move, Referee referee) {
+    String server = Words.server(move.server());
+    return switch (move.kind()) {
+      case TIMER -> server + timer(move.server(), referee);
+      case TICK -> server + ": 1 tick";
+      case WAIT -> server + ": " + Move.WAIT_TICKS + " ticks";
+      case DELIVER -> move.delivered().inWords();
+      case PROPOSE -> server + ": propose " + referee.nextCommand();
+      case RESTART ->
+          server + ": crashes and restarts with " + Words.disk(referee.disk(move.server()));
+      case CALM, SHORT_CALM -> timePasses(move, "");
+      case DISTURB ->
+          "time passes; " + server + " receives nothing, and its clock runs 5 times as fast";
+      case ADD -> server + ": addVoter " + Words.server(move.member());
+      case REMOVE -> server + ": removeServer " + Words.server(move.member());
+      case COMPACT -> server + ": compact up to index " + move.compaction().index();
+      case REQUEST -> server + " < " + Words.request(move.submission().request());
+      case AWAIT_CHANGE ->
+          timePasses(
+              move,
+              "; each leader is asked to "
+                  + (Group.contains(referee.appliedVoters(), move.member()) ? "remove " : "add ")
+                  + Words.server(move.member()));
+      case AWAIT_SNAPSHOTS -> timePasses(move, "; each server is asked to compact");
+      case AWAIT_ANSWERS ->
+          timePasses(move, "; each client repeats its request at the leader, or sends a GET");
+    };
+  }
+
+  private static String timer(int server, Referee referee) {
+    return referee.server(server).isLeader() ? HEARTBEAT : ELECTION_TIMEOUT;
+  }
+
+  private static String timePasses(Move move, String calls) {
+    return "time passes, and every new message arrives after 1 tick"
+        + calls
+        + (move.server() == 0 ? "" : "; unreachable: " + Words.servers(move.server()));
   }
 
   /** Adds what the server of the current move does. A constructor runs before the first move. */
@@ -62,7 +84,7 @@ final class Narrator {
     }
   }
 
-  /** Adds an election or a command of a long move on a line of its own. */
+  /** Adds an election, a call or an answer of a long move on a line of its own. */
   void milestone(String event) {
     if (++milestones <= MAX_MILESTONES) {
       append("\n" + event);
@@ -76,8 +98,8 @@ final class Narrator {
       return;
     }
     int last = lines.size() - 1;
-    if (sent.isEmpty() && one.message() instanceof AppendEntries) {
-      lines.set(last, lines.get(last).replace(ELECTION_TIMEOUT, ": heartbeat"));
+    if (sent.isEmpty() && one.carriesLog()) {
+      lines.set(last, lines.get(last).replace(ELECTION_TIMEOUT, HEARTBEAT));
     }
     sent.put(one.message(), sent.getOrDefault(one.message(), 0) | (1 << one.to()));
   }
@@ -101,7 +123,7 @@ final class Narrator {
                         + Words.servers(one.getValue())
                         + "  "
                         + Words.message(one.getKey())));
-    if (delivered.isEmpty()) {
+    if (delivered.isEmpty() || failed.leavesWorkUndone()) {
       return List.of();
     }
     Optional<Exchange> exchange =

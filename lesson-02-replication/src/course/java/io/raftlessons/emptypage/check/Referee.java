@@ -2,13 +2,17 @@ package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.Store.Request;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +22,25 @@ import org.jspecify.annotations.Nullable;
 public final class Referee {
   /** Receives what a server does, before the rules judge it. */
   public interface Listener {
-    void sent(int to, Message message);
+    /** Receives a {@code Message}, an {@code InstallSnapshot} or a {@code Probe}. */
+    void sent(int to, Object message);
 
-    void saved(Saved before, Saved state);
+    void saved(Disk before, Disk disk);
 
     void applied(int index, Entry entry);
+
+    void restored(Snapshot snapshot);
+
+    /** Receives the answer to a request that a client waits for. */
+    void answered(Request request, String value, boolean isLost);
   }
 
   final Goal goal;
+
+  /** The servers that are voters at the start, as bits. */
+  final int firstVoters;
+
+  final SnapshotRules snapshotRules = new SnapshotRules(this);
   final List<Rules> rules = new ArrayList<>();
   final NavigableMap<Integer, Term> terms = new TreeMap<>();
 
@@ -41,30 +56,47 @@ public final class Referee {
 
   final Implementation implementation;
   private final WatchedServer[] servers;
-  private final Saved[] disks;
+  private final Disk[] disks;
+  private final Clients clients = new Clients();
   private final SplittableRandom[] randoms;
 
   /** The result of the last {@link #term} call, which most calls ask for again. */
   private Term recent;
 
+  /**
+   * Creates the referee of some servers, of which the last {@link Goal#spareServers} are no voters.
+   */
   public Referee(Implementation implementation, Goal goal, int size) {
     this.implementation = implementation;
     this.goal = goal;
     servers = new WatchedServer[size];
-    disks = new Saved[size];
+    disks = new Disk[size];
+    Set<Integer> voters = new TreeSet<>();
+    for (int server = 0; server < size - goal.spareServers(); server++) {
+      voters.add(server);
+    }
+    firstVoters = Configurations.bits(voters);
+    Saved empty = new Saved(0, RaftServer.NOBODY, List.of());
+    Arrays.fill(disks, new Disk(empty, new Snapshot(0, 0, voters, ""), firstVoters));
     randoms = new SplittableRandom[size];
     for (int server = 0; server < size; server++) {
-      disks[server] = new Saved(0, RaftServer.NOBODY, List.of());
+
       randoms[server] = new SplittableRandom(server + 1L);
     }
-    recent = new Term(0, size);
+    recent = new Term(0, size, firstVoters);
     terms.put(0, recent);
-    rules.add(new ElectionRules(size));
+    rules.add(new ElectionRules(this));
     if (goal.hasCommands()) {
       rules.add(new ReplicationRules(this));
     }
     if (goal.hasCrashes()) {
       rules.add(new CrashRules(this));
+    }
+    if (goal.hasChanges()) {
+      rules.add(new MemberRules(this));
+    }
+    if (goal.hasSnapshots()) {
+      rules.add(snapshotRules);
     }
   }
 
@@ -82,12 +114,47 @@ public final class Referee {
     return servers[id];
   }
 
-  public Saved saved(int id) {
+  public Clients clients() {
+    return clients;
+  }
+
+  public Disk disk(int id) {
     return disks[id];
   }
 
-  void save(int id, Saved state) {
-    disks[id] = state;
+  /** Returns the saved state of a server, with a log that begins at index 1. */
+  public Saved saved(int id) {
+    return disks[id].whole();
+  }
+
+  /** Returns the newest configuration that a server has saved, as bits. */
+  public int voters(int id) {
+    return disks[id].voters();
+  }
+
+  /** Returns the newest configuration that any server has applied, as bits. */
+  public int appliedVoters() {
+    return votersAt(committed, committed.size());
+  }
+
+  int votersAt(List<Entry> log, int index) {
+    return goal.hasChanges() ? Configurations.votersAt(log, index, firstVoters) : firstVoters;
+  }
+
+  /** Returns "3 servers" while all servers are voters, and from stage 4 on names the voters. */
+  String votersInWords(int voters) {
+    return goal.hasChanges() ? "its voters " + Words.servers(voters) : size() + " servers";
+  }
+
+  /** Saves a state whose log follows a snapshot. The snapshot must be exact. */
+  void save(int id, Saved state, Snapshot snapshot) {
+    Saved whole = state;
+    if (snapshot.index() > 0) {
+      List<Entry> log = new ArrayList<>(committed.subList(0, snapshot.index()));
+      log.addAll(state.log());
+      whole = new Saved(state.currentTerm(), state.votedFor(), log);
+    }
+    disks[id] = new Disk(whole, snapshot, votersAt(whole.log(), whole.log().size()));
   }
 
   /** Returns a command that differs from all earlier ones. */
@@ -97,7 +164,7 @@ public final class Referee {
 
   Term term(int number) {
     if (recent.number != number) {
-      recent = terms.computeIfAbsent(number, absent -> new Term(number, size()));
+      recent = terms.computeIfAbsent(number, absent -> new Term(number, size(), firstVoters));
     }
     return recent;
   }
@@ -105,9 +172,9 @@ public final class Referee {
   /**
    * Notes that a server acts as the leader of a term.
    *
-   * @param sent the AppendEntries that the server sends; null if its {@code isLeader} returns true
+   * @param sent the request that the server sends; null if its {@code isLeader} returns true
    */
-  void leads(WatchedServer server, Term term, @Nullable Message sent) {
+  void leads(WatchedServer server, Term term, @Nullable Object sent) {
     if (term.leader != server.id) {
       term.firstAppend = sent;
       rules.forEach(each -> each.elected(server, term));

@@ -109,30 +109,33 @@ final class ReplicationRules implements Rules {
     }
   }
 
-  /** Also accepts an entry of an old term that all servers have, as section 5.4.2 does. */
+  /** Also accepts an entry of an old term that all voters have, as section 5.4.2 does. */
   private void requireCommitted(WatchedServer server, int index, Entry entry) {
-    int majority = referee.size() / 2 + 1;
+
     int most = 1 << server.id;
     for (Term term : referee.terms.descendingMap().values()) {
       if (term.leader == RaftServer.NOBODY) {
         continue;
       }
       int holders = holders(term, index, server);
-      if (Integer.bitCount(holders) == referee.size()
-          || Integer.bitCount(holders(term, Math.max(index, term.firstOwnIndex), server))
-              >= majority) {
+      int ownIndex = Math.max(index, term.firstOwnIndex);
+      int ownHolders = holders(term, ownIndex, server);
+      if (term.anyVotersFrom(index, voters -> (voters & ~holders) == 0)
+          || term.anyVotersFrom(
+              ownIndex, voters -> Configurations.isMajority(ownHolders, voters))) {
         return;
       }
       most = Integer.bitCount(holders) > Integer.bitCount(most) ? holders : most;
     }
     String applies = server + " applies " + Words.entry(index, entry);
-    throw Integer.bitCount(most) >= majority
+    int voters = referee.voters(server.id);
+    throw Configurations.isMajority(most, voters)
         ? Rule.COMMIT_NEEDS_OWN_TERM.broken(
             "%s, but no majority has an entry of the leader's own term at or after this index. Another leader could still replace the entry.",
             applies)
         : Rule.COMMIT_NEEDS_MAJORITY.broken(
-            "%s. Of %s servers, only these are known to have it: %s.",
-            applies, referee.size(), Words.servers(most));
+            "%s. Of %s, only these are known to have it: %s.",
+            applies, referee.votersInWords(voters), Words.serversOrNone(most & voters));
   }
 
   /** Returns the servers that have the leader's log up to an index, as bits. */

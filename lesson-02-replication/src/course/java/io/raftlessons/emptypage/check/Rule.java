@@ -44,7 +44,22 @@ public enum Rule {
       "A server votes only for a candidate whose log is at least as up-to-date as its own (section 5.4.1)."),
   LOG_MATCHING(
       "Two logs with an entry of the same index and term are identical up to that entry (Figure 3)."),
-  APPLIED_IS_SAFE("No server that lacks an applied entry can win an election (section 5.4).");
+  APPLIED_IS_SAFE("No server that lacks an applied entry can win an election (section 5.4)."),
+  HAS_INTERFACE("A solution implements the interfaces of its stage."),
+  CHANGE_AS_ASKED(
+      "A configuration differs from the one before it in at most one server, as addVoter or removeServer has asked (thesis 4.1)."),
+  CHANGES_FINISH("When a majority can communicate, it makes a requested change (thesis 4.1)."),
+  REMOVED_LEADER_LEAVES("A leader steps down when its removal is committed (thesis 4.2.2)."),
+  EXACT_SNAPSHOT(
+      "A snapshot has the term, the voters and the state that held after its last entry (section 7)."),
+  NO_ROLLBACK("A state machine never returns to an earlier index (Figure 13)."),
+  CONFIRMED_STAYS(
+      "A follower keeps the entries that it has confirmed to its leader (Figure 13, step 6)."),
+  LOG_IS_SHORT("A server replaces entries by a snapshot when compact asks for it (section 7)."),
+  LINEARIZABLE(
+      "Each request takes effect exactly once, after its client first sends it and before the answer (section 8)."),
+  REQUESTS_ARE_ANSWERED(
+      "When a majority can communicate, its leader answers every client (section 8).");
 
   private final String sentence;
 

@@ -43,11 +43,12 @@ final class Shrinker {
    * long move, but an election in single moves replaces the ticks that only chose the winner.
    */
   private Group withSingleSteps(Group best) {
-    if (!best.endsInLongMove()) {
-      return best;
-    }
     List<Move> moves = new ArrayList<>(best.moves);
     int last = moves.size() - 1;
+    // A script cannot select the messages that an earlier long move has left in flight.
+    if (!best.endsInLongMove() || moves.subList(0, last).stream().anyMatch(Move::isAwait)) {
+      return best;
+    }
     moves.addAll(
         last, best.isStalled() ? best.steps.subList(0, best.stepsUntilElected) : best.steps);
     Group tried = replay(best, moves);

@@ -7,6 +7,7 @@ import java.util.List;
  * A few moves after which a rule is broken.
  *
  * @param seen what happened in the last move
+ * @param voters how many of the servers are voters at the start
  * @param moves the text of each move. A message that no move delivers is lost
  * @param lastMessages the exchange that repeats, or else the last delivered messages, if the last
  *     move lets time pass
@@ -16,6 +17,7 @@ public record Story(
     Rule rule,
     String seen,
     int servers,
+    int voters,
     List<String> moves,
     List<String> lastMessages,
     List<String> script) {
@@ -38,6 +40,7 @@ public record Story(
                     broken.rule(),
                     String.valueOf(broken.getMessage()),
                     size,
+                    size - failed.referee.goal.spareServers(),
                     joined(group.moves, narrator.lines),
                     lastMessages,
                     script(group)))
@@ -68,6 +71,7 @@ public record Story(
             + String.join(", ", fields)
             + ". Remove the word static.",
         0,
+        0,
         List.of(),
         List.of(),
         List.of());
@@ -86,6 +90,7 @@ public record Story(
             + ". All servers share one thread, so no time passes and no message arrives until the call returns."
             + " Do not sleep, wait or read input. To let time pass, count the calls of tick. To wait for an answer, return, and handle the answer in receive.",
         0,
+        0,
         List.of(),
         List.of(),
         List.of());
@@ -95,6 +100,7 @@ public record Story(
     return new Story(
         Rule.REPEATABLE,
         "The same moves had two different results. Take random numbers only from outside.random, count ticks instead of reading a clock, and keep no state in static fields.",
+        0,
         0,
         List.of(),
         List.of(),
@@ -122,11 +128,27 @@ public record Story(
         case CALM -> lines.add(("calm " + Words.servers(move.server())).strip());
         case SHORT_CALM -> lines.add(("short-calm " + Words.servers(move.server())).strip());
         case DISTURB -> lines.add("disturb " + server);
+        case ADD -> lines.add("add " + server + " " + Words.server(move.member()));
+        case REMOVE -> lines.add("remove " + server + " " + Words.server(move.member()));
+        case COMPACT -> lines.add("compact " + server + " " + move.compaction().index());
+        case REQUEST ->
+            lines.add(
+                (move.submission().answerIsLost() ? "request-lost " : "request ")
+                    + server
+                    + " "
+                    + Words.request(move.submission().request()).replace("#", ""));
+        case AWAIT_CHANGE ->
+            lines.add(
+                ("await-change " + Words.server(move.member()) + " " + Words.servers(move.server()))
+                    .strip());
+        case AWAIT_SNAPSHOTS ->
+            lines.add(("await-snapshots " + Words.servers(move.server())).strip());
+        case AWAIT_ANSWERS -> lines.add(("await-answers " + Words.servers(move.server())).strip());
         case DELIVER -> {
           Sent message = move.delivered();
           String which = select(message, inFlight);
           inFlight.remove(message);
-          if (group.moves.stream().skip(i + 1L).anyMatch(later -> message.equals(later.sent()))) {
+          if (group.moves.stream().skip(i + 1L).anyMatch(later -> message.equals(later.detail()))) {
             lines.add("duplicate " + which);
             inFlight.add(message);
           }
@@ -161,7 +183,11 @@ public record Story(
     if (!moves.isEmpty()) {
       lines.add(
           servers
-              + " servers start. \"s1 < s0\" means that s1 receives a message from s0. Other messages are lost.");
+              + " servers start"
+              + (voters == servers
+                  ? ""
+                  : ", and " + Words.servers((1 << voters) - 1) + " are the voters")
+              + ". \"s1 < s0\" means that s1 receives a message from s0. Other messages are lost.");
     }
     for (int i = 0; i < moves.size(); i++) {
       String margin = (i < 9 ? "   " : "  ") + (i + 1) + ". ";

@@ -1,21 +1,27 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Message;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the messages of a group have shown of one term. Arrays are indexed by server. */
 final class Term {
+  /** The voters that a leader was asked for when its saved log ended at an index, as bits. */
+  record RequestedChange(int lastIndex, int voters) {}
+
   final int number;
   int leader = RaftServer.NOBODY;
   final int[] votedFor;
 
   /** The message by which the leader first acted as one; null if {@code isLeader} came first. */
-  @Nullable Message firstAppend;
+  @Nullable Object firstAppend;
 
   /** The candidates whose requests have reached each server before a higher term, as bits. */
   final int[] askedBy;
@@ -41,8 +47,15 @@ final class Term {
   /** The lowest index at which the leader has sent an entry of this term. */
   int firstOwnIndex = Integer.MAX_VALUE;
 
-  Term(int number, int servers) {
+  /** The voters in the leader's log by index, as bits. Index 0 has the first voters. */
+  final NavigableMap<Integer, Integer> configurations = new TreeMap<>();
+
+  /** The changes that the leader was asked for. It may use one before it saves or sends it. */
+  final List<RequestedChange> requestedChanges = new ArrayList<>();
+
+  Term(int number, int servers, int firstVoters) {
     this.number = number;
+    configurations.put(0, firstVoters);
     votedFor = new int[servers];
     askedBy = new int[servers];
     votesReceived = new int[servers];
@@ -50,6 +63,24 @@ final class Term {
     confirmed = new int[servers];
     Arrays.fill(votedFor, RaftServer.NOBODY);
     Arrays.fill(claimed, -1);
+  }
+
+  /** Returns whether a test holds for any voters with which the leader may commit an index. */
+  boolean anyVotersFrom(int index, IntPredicate test) {
+    for (RequestedChange change : requestedChanges) {
+      if (change.lastIndex() >= index && test.test(change.voters())) {
+        return true;
+      }
+    }
+    int atIndex = 0;
+    for (Map.Entry<Integer, Integer> configuration : configurations.entrySet()) {
+      if (configuration.getKey() <= index) {
+        atIndex = configuration.getValue();
+      } else if (test.test(configuration.getValue())) {
+        return true;
+      }
+    }
+    return test.test(atIndex);
   }
 
   /** Returns a number that orders logs by their last entries, as section 5.4.1 does. */

@@ -8,17 +8,21 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.members.MemberServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.Request;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class WatchedServer {
   /** Ticks after which an election is overdue. The interface allows timeouts up to 60 ticks. */
   static final int PATIENCE = 100;
-
-  private static final int MAX_EFFECTS_PER_CALL = 2_000;
 
   final int id;
   int lastApplied;
@@ -47,6 +49,9 @@ public final class WatchedServer {
 
   /** The term of this server's last RequestVote, or 0. A leader leads this term. */
   int campaignTerm;
+
+  /** The servers that this server was asked to remove and not to add again, as bits. */
+  int leaving;
 
   private final Referee referee;
   private final SplittableRandom random;
@@ -69,16 +74,19 @@ public final class WatchedServer {
   /** The number of messages received since {@link #quietTicks} was 0, and the last of them. */
   private int quietMessages;
 
-  private @Nullable Message lastReceived;
+  private @Nullable Object lastReceived;
 
   /** The ticks so far of a running {@link #tickUntilItSends}; otherwise 0. */
   private int awaitedTicks;
 
   private final TimerRules timerRules;
-  private int effects;
+  private final CallGuard guard;
 
-  /** The first failure of the current call, even if the student's code has caught it; or null. */
-  private @Nullable Throwable failure;
+  /** The indexes at which the state machine has stood since the start, in ascending order. */
+  private final List<Integer> appliedIndexes = new ArrayList<>();
+
+  /** The store of this server; null before stage 6. */
+  private @Nullable WatchedStore store;
 
   WatchedServer(Referee referee, int id, SplittableRandom random, Referee.Listener listener) {
     this.referee = referee;
@@ -88,15 +96,31 @@ public final class WatchedServer {
     statedTerm = referee.saved(id).currentTerm();
     highestTerm = statedTerm;
     timerRules = new TimerRules(this);
+    guard = new CallGuard(referee.implementation, id);
   }
 
   void start(Implementation implementation) {
-    Saved saved = Copies.of(referee.saved(id));
-    Set<Integer> voters = new TreeSet<>();
-    IntStream.range(0, referee.size()).forEach(voters::add);
-    Snapshot snapshot = new Snapshot(0, 0, voters, "");
+    if (referee.goal.hasStore()) {
+      Function<StoreOutside, Store> constructor =
+          implementation
+              .store()
+              .orElseThrow(
+                  () ->
+                      Rule.HAS_INTERFACE.broken(
+                          "Stage 6 needs a second class, MyStore, that implements Store."));
+      store = new WatchedStore(constructor, this, guard, referee.clients(), listener);
+    }
+    Saved saved = Copies.of(referee.disk(id).afterSnapshot());
+    Snapshot snapshot = Copies.of(referee.disk(id).snapshot());
+    int voters = Integer.bitCount(referee.firstVoters);
     ReadOutside watched = new WatchedOutside();
-    call(() -> server = implementation.raft().start(id, referee.size(), saved, snapshot, watched));
+    load(snapshot);
+    call(() -> server = implementation.raft().start(id, voters, saved, snapshot, watched));
+    if (referee.goal.hasSnapshots()) {
+      asSnapshotServer();
+    } else if (referee.goal.hasChanges()) {
+      asMemberServer();
+    }
   }
 
   public boolean isLeader() {
@@ -108,7 +132,7 @@ public final class WatchedServer {
   }
 
   public void tick() {
-    quietTicks++;
+    quietTicks = Group.contains(referee.voters(id), id) ? quietTicks + 1 : 0;
     ticksWithoutReason++;
     timerRules.ticked();
     int messages = referee.messages;
@@ -146,15 +170,20 @@ public final class WatchedServer {
     }
   }
 
-  public void receive(int from, Message message) {
+  /** Delivers a {@link Message}, an {@link InstallSnapshot} or a {@link Probe}. */
+  public void receive(int from, Object received) {
+    Message message = Messages.asFigure2(received, referee.committed);
     quietMessages++;
-    lastReceived = message;
+    lastReceived = received;
     if (message.term() > highestTerm) {
       highestTerm = message.term();
       quietTicks = 0;
       quietMessages = 0;
     }
-    if (message instanceof AppendEntries || message instanceof AppendEntriesReply) {
+    // A leader may ignore the replies of a server that is no longer a voter.
+    if (message instanceof AppendEntries
+        || (message instanceof AppendEntriesReply
+            && Group.contains(referee.voters(id) & ~leaving, from))) {
       bindingTerm = Math.max(bindingTerm, message.term());
     }
     if (message instanceof AppendEntries && message.term() >= statedTerm) {
@@ -164,9 +193,17 @@ public final class WatchedServer {
     for (Rules rules : referee.rules) {
       rules.received(this, from, message, term);
     }
-    timerRules.received(from, message);
-    Message copy = Copies.of(message);
-    call(() -> running().receive(from, copy));
+    if (received instanceof InstallSnapshot request) {
+      InstallSnapshot copy = new InstallSnapshot(request.term(), Copies.of(request.snapshot()));
+      call(() -> asSnapshotServer().receive(from, copy));
+    } else if (received instanceof Probe probe) {
+      Probe copy = new Probe(probe.term(), probe.round(), probe.isReply());
+      call(() -> asReadServer("Your Raft sends a Probe").receive(from, copy));
+    } else {
+      timerRules.received(from, message);
+      Message copy = Copies.of(message);
+      call(() -> running().receive(from, copy));
+    }
   }
 
   public void propose(String proposed) {
@@ -176,57 +213,123 @@ public final class WatchedServer {
     call(() -> running().propose(proposed));
   }
 
-  private RaftServer running() {
+  /** Asks this server, which must be a leader, to add a voter. */
+  public void addVoter(int member) {
+    leaving &= ~(1 << member);
+    referee.rules.forEach(rules -> rules.askedToChange(this, member, true));
+    call(() -> asMemberServer().addVoter(member));
+  }
+
+  /** Returns whether this server leads, and keeps two voters even if it makes all removals. */
+  public boolean mayRemove(int member) {
+    return leader && Integer.bitCount(referee.voters(id) & ~leaving & ~(1 << member)) >= 2;
+  }
+
+  /** Asks this server to remove a voter. {@link #mayRemove} must allow that. */
+  public void removeServer(int member) {
+    leaving |= 1 << member;
+    referee.rules.forEach(rules -> rules.askedToChange(this, member, false));
+    call(() -> asMemberServer().removeServer(member));
+  }
+
+  /** Returns whether the state at an index is known. A store only tells its present state. */
+  public boolean mayCompact(int index) {
+    return index > 0 && (store == null ? appliedIndexes.contains(index) : index == lastApplied);
+  }
+
+  /** Returns the index of a call of compact that is late by some steps of the state machine. */
+  int indexToCompact(int delay) {
+    return store == null
+        ? appliedIndexes.get(Math.max(0, appliedIndexes.size() - 1 - delay))
+        : lastApplied;
+  }
+
+  /** Asks this server to compact its log up to an index. {@link #mayCompact} must allow that. */
+  public void compact(int index) {
+    call(
+        () -> {
+          String state = store == null ? "state " + index : store.snapshot();
+          referee.snapshotRules.askedToCompact(index, state);
+          asSnapshotServer().compact(index, state);
+        });
+  }
+
+  /**
+   * Gives a request to the store of this server. {@link Clients#maySend} must allow the request.
+   *
+   * @param answerIsLost whether the client misses all answers until it sends a request again
+   */
+  public void request(Request request, boolean answerIsLost) {
+    WatchedStore receiver = Objects.requireNonNull(store, "only stage 6 has a store");
+    referee.clients().send(request, answerIsLost);
+    call(() -> receiver.request(request));
+  }
+
+  RaftServer running() {
     return Objects.requireNonNull(server);
   }
 
-  private void mayRestartTimer() {
-    quietTicks = 0;
-    quietMessages = 0;
-    ticksWithoutReason = 0;
+  private MemberServer asMemberServer() {
+    if (running() instanceof MemberServer members) {
+      return members;
+    }
+    throw Rule.HAS_INTERFACE.broken(
+        "Your Raft does not implement MemberServer. Name that interface in place of RaftServer, and add the methods addVoter and removeServer.");
   }
 
+  private SnapshotServer asSnapshotServer() {
+    if (running() instanceof SnapshotServer snapshots) {
+      return snapshots;
+    }
+    throw Rule.HAS_INTERFACE.broken(
+        "Your Raft does not implement SnapshotServer. Name that interface in place of MemberServer, and add the methods compact and receive for InstallSnapshot.");
+  }
+
+  /** Returns the student's object, or reports the use of reads that needs the interface. */
+  ReadServer asReadServer(String use) {
+    if (running() instanceof ReadServer reads) {
+      return reads;
+    }
+    throw Rule.HAS_INTERFACE.broken(
+        "%s, but your Raft does not implement ReadServer. Implement that interface, or send reads through the log.",
+        use);
+  }
+
+  private void load(Snapshot snapshot) {
+    lastApplied = snapshot.index();
+    appliedIndexes.add(lastApplied);
+    if (store != null) {
+      store.queueRestore(snapshot);
+    }
+  }
+
+  /**
+   * Runs a call to the student's code, and then the calls between Raft and store that it causes.
+   */
   private void call(Runnable call) {
+    callOnce(call);
+    if (store != null) {
+      store.runQueuedCalls(this::callOnce);
+    }
+  }
+
+  private void callOnce(Runnable call) {
     referee.calls++;
-    effects = 0;
-    failure = null;
-    try {
-      referee
-          .implementation
-          .guard()
-          .accept(
-              () -> {
-                call.run();
-                leader = running().isLeader();
-              });
-    } catch (BrokenRule
-        | EndlessLoop
-        | StackOverflowError
-        | RuntimeException
-        | AssertionError
-        | LinkageError e) {
-      failure = failure == null ? e : failure;
-    }
-    if (failure != null) {
-      throw asBrokenRule(failure);
-    }
+    guard.call(
+        () -> {
+          call.run();
+          leader = running().isLeader();
+        });
     if (leader) {
       mayRestartTimer();
       referee.leads(this, referee.term(campaignTerm), null);
     }
   }
 
-  private BrokenRule asBrokenRule(Throwable thrown) {
-    if (thrown instanceof BrokenRule broken) {
-      return broken;
-    }
-    String place = place(thrown.getStackTrace());
-    if (thrown instanceof EndlessLoop) {
-      return Rule.CALLS_RETURN.broken("%s is in an endless loop%s.", this, place);
-    } else if (thrown instanceof StackOverflowError) {
-      return Rule.CALLS_RETURN.broken("%s is in an endless recursion%s.", this, place);
-    }
-    return Rule.NO_EXCEPTION.broken("%s throws%s: %s", this, place, thrown);
+  private void mayRestartTimer() {
+    quietTicks = 0;
+    quietMessages = 0;
+    ticksWithoutReason = 0;
   }
 
   /** Returns the innermost lines of the student's code in a stack trace, or "" if it has none. */
@@ -251,43 +354,52 @@ public final class WatchedServer {
 
   private final class WatchedOutside implements ReadOutside {
     @Override
+    public void send(int to, Message message) {
+      guard.effect(() -> sent(to, message));
+    }
+
+    @Override
     public void send(int to, InstallSnapshot message) {
-      throw new IllegalStateException("this stage has no snapshots");
-    }
-
-    @Override
-    public void save(Saved state, Snapshot snapshot) {
-      save(state);
-    }
-
-    @Override
-    public void restore(Snapshot snapshot) {
-      throw new IllegalStateException("this stage has no snapshots");
+      guard.effect(
+          () -> {
+            referee.snapshotRules.requireExact(WatchedServer.this, "sends", message.snapshot());
+            sent(to, message);
+          });
     }
 
     @Override
     public void send(int to, Probe message) {
-      throw new IllegalStateException("this stage has no reads");
-    }
-
-    @Override
-    public void readable(int id) {
-      throw new IllegalStateException("this stage has no reads");
-    }
-
-    @Override
-    public void send(int to, Message message) {
-      watch(() -> sent(to, message));
+      guard.effect(() -> sent(to, message));
     }
 
     @Override
     public void save(Saved state) {
-      watch(() -> saved(state));
+      guard.effect(() -> saved(state, referee.disk(id).snapshot()));
+    }
+
+    @Override
+    public void save(Saved state, Snapshot snapshot) {
+      guard.effect(() -> saved(state, Objects.requireNonNull(snapshot, "the snapshot is null")));
+    }
+
+    @Override
+    public void restore(Snapshot snapshot) {
+      guard.effect(() -> restored(Objects.requireNonNull(snapshot, "restore(null)")));
+    }
+
+    @Override
+    public void readable(int read) {
+      guard.effect(
+          () -> {
+            if (store != null) {
+              store.queueReadable(read);
+            }
+          });
     }
 
     @Override
     public void apply(int index, Entry entry) {
-      watch(() -> applied(index, entry));
+      guard.effect(() -> applied(index, entry));
     }
 
     @Override
@@ -296,30 +408,18 @@ public final class WatchedServer {
       return random.nextInt(bound);
     }
 
-    /** Records a failure before it passes through the student's code, which may catch it. */
-    private void watch(Runnable effect) {
-      if (failure != null) {
-        throw asBrokenRule(failure);
+    private void sent(int to, Object sent) {
+      if (to >= referee.size() && to < MemberServer.MAX_SERVERS && server instanceof MemberServer) {
+        return; // the interface allows this receiver, but it does not run
       }
-      try {
-        if (++effects > MAX_EFFECTS_PER_CALL) {
-          throw new EndlessLoop();
-        }
-        effect.run();
-      } catch (BrokenRule | EndlessLoop | RuntimeException e) {
-        failure = e;
-        throw e;
-      }
-    }
-
-    private void sent(int to, Message message) {
       if (to < 0 || to >= referee.size()) {
         throw new IllegalArgumentException(
             "send to " + to + ", but the servers are 0 to " + (referee.size() - 1));
       }
+      Message message = Messages.asFigure2(sent, referee.committed);
       Term term = referee.term(message.term());
       referee.messages++;
-      listener.sent(to, message);
+      listener.sent(to, sent);
       statedTerm = Math.max(statedTerm, message.term());
       highestTerm = Math.max(highestTerm, statedTerm);
       if (message instanceof RequestVote) {
@@ -328,7 +428,7 @@ public final class WatchedServer {
       } else if (message instanceof RequestVoteReply reply && reply.granted()) {
         mayRestartTimer();
       } else if (message instanceof AppendEntries) {
-        referee.leads(WatchedServer.this, term, message);
+        referee.leads(WatchedServer.this, term, sent);
       }
       timerRules.sent(to, message);
       for (Rules rules : referee.rules) {
@@ -336,12 +436,15 @@ public final class WatchedServer {
       }
     }
 
-    private void saved(Saved state) {
-      Saved before = referee.saved(id);
-      referee.save(id, Objects.requireNonNull(state, "save(null)"));
-      listener.saved(before, state);
+    private void saved(Saved state, Snapshot snapshot) {
+      Disk before = referee.disk(id);
+      if (!snapshot.equals(before.snapshot())) {
+        referee.snapshotRules.requireExact(WatchedServer.this, "saves", snapshot);
+      }
+      referee.save(id, Objects.requireNonNull(state, "save(null)"), snapshot);
+      listener.saved(before, referee.disk(id));
       for (Rules rules : referee.rules) {
-        rules.saved(WatchedServer.this, before);
+        rules.saved(WatchedServer.this, before.whole());
       }
     }
 
@@ -351,6 +454,16 @@ public final class WatchedServer {
         rules.applied(WatchedServer.this, index, entry);
       }
       lastApplied = index;
+      appliedIndexes.add(index);
+      if (store != null) {
+        store.queueApply(entry.command());
+      }
+    }
+
+    private void restored(Snapshot snapshot) {
+      listener.restored(snapshot);
+      referee.snapshotRules.restores(WatchedServer.this, snapshot);
+      load(snapshot);
     }
   }
 }

@@ -3,10 +3,13 @@ package io.raftlessons.emptypage.check;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import io.raftlessons.emptypage.store.Store.Request;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -20,7 +23,7 @@ public final class Words {
   }
 
   /** Returns the names of the servers whose bits are set. */
-  static String servers(int set) {
+  public static String servers(int set) {
     StringJoiner text = new StringJoiner(" ");
     for (int server = 0; set >> server != 0; server++) {
       if (Group.contains(set, server)) {
@@ -28,6 +31,37 @@ public final class Words {
       }
     }
     return text.toString();
+  }
+
+  static String serversOrNone(int set) {
+    return set == 0 ? "none" : servers(set);
+  }
+
+  public static String client(int client) {
+    return "c" + client;
+  }
+
+  /** Describes a request, such as "c0 #2 PUT a v1". */
+  public static String request(Request request) {
+    String sender = client(request.client()) + " #" + request.number();
+    return String.join(" ", sender, request.method(), request.key(), request.value()).strip();
+  }
+
+  /** Describes an answer as an effect of a server. */
+  public static String answer(Request request, String value, boolean isLost) {
+    return "answers " + client(request.client()) + " \"" + value + (isLost ? "\" (lost)" : "\"");
+  }
+
+  /** Describes a snapshot by its last entry and its voters, such as "4:2(s0 s1 s3)". */
+  public static String snapshot(Snapshot snapshot) {
+    return snapshot.index()
+        + ":"
+        + snapshot.term()
+        + voters(Configurations.bits(snapshot.voters()));
+  }
+
+  private static String voters(int set) {
+    return "(" + servers(set) + ")";
   }
 
   public static String entry(int index, Entry entry) {
@@ -38,28 +72,45 @@ public final class Words {
         + ("".equals(entry.command()) ? "no-op" : entry.command());
   }
 
-  /** Describes the entries that follow an index. */
+  /** Describes the entries that follow an index. A configuration also shows its voters. */
   static String entries(int prevIndex, List<Entry> entries) {
     StringJoiner text = new StringJoiner(" ", "[", "]");
     for (int i = 0; i < entries.size(); i++) {
-      text.add((prevIndex + i + 1) + ":" + entries.get(i).term());
+      int voters = Configurations.votersIn(entries.get(i));
+      text.add(
+          (prevIndex + i + 1) + ":" + entries.get(i).term() + (voters == 0 ? "" : voters(voters)));
     }
     return text.toString();
   }
 
   public static String saved(Saved state) {
-    String vote = state.votedFor() < 0 ? "-" : server(state.votedFor());
-    return "currentTerm="
-        + state.currentTerm()
-        + " votedFor="
-        + vote
-        + " log="
-        + entries(0, state.log());
+    return termAndVote(state) + " log=" + entries(0, state.log());
   }
 
-  static String message(Message message) {
-    String term = " term=" + message.term();
-    if (message instanceof RequestVote request) {
+  public static String disk(Disk disk) {
+    return termAndVote(disk.whole()) + " log=" + log(disk);
+  }
+
+  private static String termAndVote(Saved state) {
+    String vote = state.votedFor() < 0 ? "-" : server(state.votedFor());
+    return "currentTerm=" + state.currentTerm() + " votedFor=" + vote;
+  }
+
+  /** Describes the saved log, after the snapshot if there is one. */
+  static String log(Disk disk) {
+    Snapshot snapshot = disk.snapshot();
+    String entries = entries(snapshot.index(), disk.afterSnapshot().log());
+    return snapshot.index() == 0 ? entries : "snapshot " + snapshot(snapshot) + " + " + entries;
+  }
+
+  /** Describes a {@code Message}, an {@code InstallSnapshot} or a {@code Probe}. */
+  public static String message(Object message) {
+    String term = " term=" + Messages.term(message);
+    if (message instanceof InstallSnapshot request) {
+      return "InstallSnapshot" + term + " " + snapshot(request.snapshot());
+    } else if (message instanceof Probe probe) {
+      return (probe.isReply() ? "Probe reply" : "Probe") + term + " round=" + probe.round();
+    } else if (message instanceof RequestVote request) {
       return "RequestVote"
           + term
           + " lastLog="

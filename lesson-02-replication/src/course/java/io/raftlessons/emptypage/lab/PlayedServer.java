@@ -9,10 +9,13 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.BrokenRule;
+import io.raftlessons.emptypage.check.Disk;
 import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.WatchedServer;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.run.Envelopes;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.script.Actor;
 import io.raftlessons.script.Server;
@@ -23,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +139,10 @@ final class PlayedServer implements Server {
       step("propose", () -> watched().propose(command));
     }
 
+    void call(String input, Consumer<WatchedServer> call) {
+      step(input, () -> call.accept(watched()));
+    }
+
     private void receive(int from, Envelope envelope) {
       receive(from, Envelopes.unwrap(envelope), envelope);
     }
@@ -220,7 +228,8 @@ final class PlayedServer implements Server {
     }
 
     @Override
-    public void sent(int to, Message message) {
+    public void sent(int to, Object sentMessage) {
+      Message message = (Message) sentMessage;
       term = Math.max(term, message.term());
       role = message instanceof RequestVote ? "CANDIDATE" : role;
       Envelope envelope = driver == null ? envelope(id, to, message) : driver.send(id, to, message);
@@ -230,16 +239,27 @@ final class PlayedServer implements Server {
     }
 
     @Override
-    public void saved(Saved before, Saved state) {
+    public void saved(Disk before, Disk disk) {
+      Saved state = disk.whole();
       term = Math.max(term, state.currentTerm());
-      if (!state.equals(before)) {
-        done.add("writes " + Words.saved(state));
+      if (!disk.equals(before)) {
+        done.add("writes " + Words.disk(disk));
       }
     }
 
     @Override
     public void applied(int index, Entry entry) {
       done.add("applies " + Words.entry(index, entry));
+    }
+
+    @Override
+    public void restored(Snapshot snapshot) {
+      done.add("restores " + Words.snapshot(snapshot));
+    }
+
+    @Override
+    public void answered(Request request, String value, boolean isLost) {
+      done.add(Words.answer(request, value, isLost));
     }
   }
 }

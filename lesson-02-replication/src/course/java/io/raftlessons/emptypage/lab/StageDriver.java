@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.check.Calm;
 import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.script.Command;
 import io.raftlessons.script.Stage;
 import io.raftlessons.wire.Envelope;
@@ -118,5 +119,25 @@ final class StageDriver implements Calm.Driver {
   @Override
   public void propose(int server, String proposed) {
     stage.hide(() -> servers.get(server).propose(proposed));
+  }
+
+  @Override
+  public void addVoter(int server, int member) {
+    stage.hide(() -> servers.get(server).call("addVoter", one -> one.addVoter(member)));
+  }
+
+  @Override
+  public void removeServer(int server, int member) {
+    stage.hide(() -> servers.get(server).call("removeServer", one -> one.removeServer(member)));
+  }
+
+  @Override
+  public void compact(int server, int index) {
+    stage.hide(() -> servers.get(server).call("compact", one -> one.compact(index)));
+  }
+
+  @Override
+  public void request(int server, Request request) {
+    stage.hide(() -> servers.get(server).call("request", one -> one.request(request, false)));
   }
 }

@@ -1,0 +1,68 @@
+package io.raftlessons.emptypage.check;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the calls to the code of one server, and turns each failure into a {@link BrokenRule}. */
+final class CallGuard {
+  private static final int MAX_EFFECTS_PER_CALL = 2_000;
+
+  private final Consumer<Runnable> guard;
+  private final String server;
+  private int effects;
+
+  /** The first failure of the current call, even if the student's code has caught it; or null. */
+  private @Nullable Throwable failure;
+
+  CallGuard(Implementation implementation, int id) {
+    guard = implementation.guard();
+    server = Words.server(id);
+  }
+
+  void call(Runnable call) {
+    effects = 0;
+    failure = null;
+    try {
+      guard.accept(call);
+    } catch (BrokenRule
+        | EndlessLoop
+        | StackOverflowError
+        | RuntimeException
+        | AssertionError
+        | LinkageError e) {
+      failure = failure == null ? e : failure;
+    }
+    if (failure != null) {
+      throw asBrokenRule(failure);
+    }
+  }
+
+  /** Runs what the student's code asks for. Records a failure, because that code may catch it. */
+  void effect(Runnable effect) {
+    if (failure != null) {
+      throw asBrokenRule(failure);
+    }
+    try {
+      if (++effects > MAX_EFFECTS_PER_CALL) {
+        throw new EndlessLoop();
+      }
+      effect.run();
+    } catch (BrokenRule | EndlessLoop | RuntimeException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  private BrokenRule asBrokenRule(Throwable thrown) {
+    if (thrown instanceof BrokenRule broken) {
+      return broken;
+    }
+    String place = WatchedServer.place(thrown.getStackTrace());
+    if (thrown instanceof EndlessLoop) {
+      return Rule.CALLS_RETURN.broken("%s is in an endless loop%s.", server, place);
+    } else if (thrown instanceof StackOverflowError) {
+      return Rule.CALLS_RETURN.broken("%s is in an endless recursion%s.", server, place);
+    }
+    return Rule.NO_EXCEPTION.broken("%s throws%s: %s", server, place, thrown);
+  }
+}

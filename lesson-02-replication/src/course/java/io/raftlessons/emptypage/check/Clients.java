@@ -1,0 +1,108 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.store.Store.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+
+/** The clients of stage 6. They number their requests, repeat them, and judge the answers. */
+public final class Clients {
+  /** Clients are numbered from 0 to {@code COUNT - 1}. */
+  public static final int COUNT = 4;
+
+  private final Linearizability history = new Linearizability();
+
+  /** The different requests of each client, in the order of their numbers. */
+  private final List<List<Request>> sent = new ArrayList<>();
+
+  /** Whether the answers to each client are lost until it sends a request again. */
+  private final boolean[] losesAnswers = new boolean[COUNT];
+
+  private int writes;
+
+  Clients() {
+    for (int client = 0; client < COUNT; client++) {
+      sent.add(new ArrayList<>());
+    }
+  }
+
+  /** Returns whether the last request of a client has no answer yet. */
+  public boolean isWaiting(int client) {
+    return history.isOpen(client);
+  }
+
+  /** Returns the different requests that a client has sent, in the order of their numbers. */
+  public List<Request> requests(int client) {
+    return List.copyOf(sent.get(client));
+  }
+
+  /** Returns the request that a client waits for, or else a new one with these arguments. */
+  public Request next(int client, String method, String key, String value) {
+    List<Request> own = sent.get(client);
+    return isWaiting(client)
+        ? own.get(own.size() - 1)
+        : new Request(client, own.size() + 1, method, key, value);
+  }
+
+  /** Returns whether a request is a copy of an earlier one, or the next one of an idle client. */
+  public boolean maySend(Request request) {
+    if (request.client() < 0 || request.client() >= COUNT) {
+      return false;
+    }
+    List<Request> own = sent.get(request.client());
+    return own.contains(request)
+        || (!isWaiting(request.client()) && request.number() == own.size() + 1);
+  }
+
+  /**
+   * Returns the request that a move sends after the requests so far. Each write has a new value.
+   */
+  Request choose(Move.Submission wanted) {
+    Request like = wanted.request();
+    List<Request> own = sent.get(like.client());
+    int answered = own.size() - (isWaiting(like.client()) ? 1 : 0);
+    if (wanted.choice() != Move.Choice.CURRENT && answered > 0) {
+      return own.get(wanted.choice() == Move.Choice.FIRST ? 0 : answered - 1);
+    }
+    String value = like.method().equals("GET") ? "" : "v" + (writes + 1);
+    return next(like.client(), like.method(), like.key(), value);
+  }
+
+  void send(Request request, boolean answerIsLost) {
+    if (!maySend(request)) {
+      throw new IllegalArgumentException("the client cannot send " + Words.request(request));
+    }
+    List<Request> own = sent.get(request.client());
+    if (request.number() > own.size()) {
+      own.add(request);
+      history.begin(request);
+      writes += request.method().equals("GET") ? 0 : 1;
+    }
+    losesAnswers[request.client()] = answerIsLost;
+  }
+
+  /** Returns whether a request is the one that its client waits for. */
+  boolean awaits(Request request) {
+    return isWaiting(request.client()) && request.number() == sent.get(request.client()).size();
+  }
+
+  boolean losesAnswers(int client) {
+    return losesAnswers[client];
+  }
+
+  /** Judges the answer to an awaited request, even a lost one: a server cannot know of the loss. */
+  void answered(WatchedServer server, Request request, String value) {
+    Set<String> possible = history.possibleAnswers(request.client());
+    if (!possible.contains(value)) {
+      StringJoiner text = new StringJoiner("\" or \"", "\"", "\"");
+      possible.forEach(text::add);
+      throw Rule.LINEARIZABLE.broken(
+          "%s answers \"%s\" to %s. After the requests and answers so far, the answer must be %s.",
+          server, value, Words.request(request), text);
+    }
+    if (!losesAnswers(request.client())) {
+      history.end(request.client(), value);
+    }
+  }
+}

@@ -1,0 +1,242 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.check.Move.Kind;
+import io.raftlessons.emptypage.store.Store.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * A walk from stage 4 on. It mixes commands with changes, snapshots and requests, and it can elect
+ * a leader among servers that ignore candidates.
+ */
+final class MixedWalk extends Walk {
+  /** Whether the work of this walk includes changes of the voters. */
+  final boolean changesVoters;
+
+  final Referee referee;
+
+  /** Whether a server often compacts its log just before its timer expires. */
+  private final boolean compactsOften;
+
+  private MixedWalk(
+      Group group,
+      SplittableRandom random,
+      int size,
+      boolean changesVoters,
+      boolean compactsOften) {
+    super(group, random, size);
+    this.changesVoters = changesVoters;
+    this.compactsOften = compactsOften;
+    referee = group.referee;
+  }
+
+  /**
+   * Returns a walk for a plan.
+   *
+   * @param isFigure2 whether the plan knows neither of spare servers nor of snapshots
+   */
+  static MixedWalk of(Group group, SplittableRandom random, boolean isFigure2) {
+    Goal goal = group.referee.goal;
+    boolean changes =
+        (goal == Goal.MEMBERS && !isFigure2) || random.nextInt(goal.hasStore() ? 4 : 2) == 0;
+    int size = group.referee.size() - (isFigure2 && !changes ? goal.spareServers() : 0);
+    return new MixedWalk(group, random, size, changes, isFigure2 && random.nextInt(2) == 0);
+  }
+
+  /** Gives a server work: commands, changes or requests, as far as the stage has them. */
+  @Override
+  void propose(int server, int commands) {
+    for (int i = 0; i < commands; i++) {
+      if (changesVoters && oneIn(goal == Goal.MEMBERS ? 2 : 3)) {
+        change(server);
+      } else if (goal.hasStore()) {
+        String method = List.of("GET", "PUT", "APPEND", "APPEND").get(random.nextInt(4));
+        Request request =
+            new Request(random.nextInt(Clients.COUNT), 0, method, oneIn(5) ? "b" : "a", "");
+        request(server, request, anyChoice(), oneIn(3));
+      } else {
+        proposeCommand(server);
+      }
+    }
+  }
+
+  void proposeCommand(int server) {
+    super.propose(server, 1);
+  }
+
+  @Override
+  void heartbeat(int server) {
+    if (compactsOften && oneIn(2)) {
+      compact(server);
+    }
+    super.heartbeat(server);
+  }
+
+  @Override
+  void exchange(int one, int other, int limit) {
+    super.exchange(one, other, limit);
+    if (limit > 2 && oneIn(12)) {
+      compact(oneIn(2) ? one : other);
+    }
+  }
+
+  /** Tries to elect a server. A voter that ignores the request has to forget its leader first. */
+  @Override
+  void elect(int candidate, int voters) {
+    int first = anyServer();
+    if (group.isLeader(candidate)
+        && referee.terms.lastKey() > referee.server(candidate).campaignTerm) {
+      heartbeat(candidate);
+      for (int i = 0; i < size && group.isLeader(candidate); i++) {
+        exchange(candidate, (first + i) % size, 2); // an old leader has to learn the new term first
+      }
+    }
+    int silent = 0;
+    for (int tries = 0; tries < 4 && !group.isLeader(candidate); tries++) {
+      forgetLeader(silent);
+      silent = 0;
+      heartbeat(candidate);
+      for (int i = 0; i < size && !group.isLeader(candidate); i++) {
+        int voter = (first + i) % size;
+        int link = (1 << candidate) | (1 << voter);
+        if (voter != candidate && Group.contains(voters, voter) && deliverWithin(link, false)) {
+          silent |= deliverWithin(link, false) ? 0 : 1 << voter;
+        }
+      }
+    }
+  }
+
+  private void forgetLeader(int servers) {
+    for (int server = 0; server < size; server++) {
+      if (Group.contains(servers, server)) {
+        move(group.isLeader(server) || oneIn(2) ? Kind.RESTART : Kind.TIMER, server);
+      }
+    }
+  }
+
+  @Override
+  void calm() {
+    if (oneIn(3)) {
+      for (int server = 0; server < size; server++) {
+        restart(server);
+      }
+    }
+    settle(oneIn(2) ? 0 : anySubset(all()));
+  }
+
+  /**
+   * Stops as many of some servers as the group can do without, and checks the progress. Requests
+   * and changes come before any command, because they must not depend on one.
+   */
+  void settle(int unwanted) {
+    int stopped = unwanted;
+    while (stopped != 0 && !Rounds.isProgressDue(referee, stopped)) {
+      stopped &= ~(1 << anyOf(stopped));
+    }
+    if (goal.hasStore()) {
+      move(Kind.AWAIT_ANSWERS, stopped);
+    }
+    if (changesVoters && oneIn(2)) {
+      group.play(
+          new Move(group.moves.size(), Kind.AWAIT_CHANGE, stopped, new Move.Member(anyServer())));
+    }
+    if (goal == Goal.SNAPSHOTS && oneIn(2)) {
+      move(Kind.AWAIT_SNAPSHOTS, stopped);
+    }
+    move(Kind.CALM, stopped);
+  }
+
+  /** Adds or removes some server. Now and then, the call asks for what is already the case. */
+  void change(int leader) {
+    int member = oneIn(4) ? leader : anyServer();
+    int strangers = all() & ~referee.voters(leader);
+    if (Group.contains(strangers, member) == oneIn(12)
+        && referee.server(leader).mayRemove(member)) {
+      remove(leader, member);
+    } else {
+      add(leader, strangers == 0 || oneIn(4) ? member : anyOf(strangers));
+    }
+  }
+
+  void add(int leader, int member) {
+    call(Kind.ADD, leader, new Move.Member(member));
+  }
+
+  void remove(int leader, int member) {
+    call(Kind.REMOVE, leader, new Move.Member(member));
+  }
+
+  void compact(int server) {
+    if (goal.hasSnapshots()) {
+      call(Kind.COMPACT, server, new Move.Compaction(oneIn(2) ? 0 : 1 + random.nextInt(2), 0));
+    }
+  }
+
+  /** Lets a client send a request. The clients choose its number and its value. */
+  void request(int server, Request like, Move.Choice choice, boolean answerIsLost) {
+    call(Kind.REQUEST, server, new Move.Submission(like, choice, answerIsLost));
+  }
+
+  Move.Choice anyChoice() {
+    return !oneIn(3)
+        ? Move.Choice.CURRENT
+        : oneIn(2) ? Move.Choice.LAST_ANSWERED : Move.Choice.FIRST;
+  }
+
+  private void call(Kind kind, int server, Move.Detail detail) {
+    playAndTick(new Move(group.moves.size(), kind, server, detail));
+  }
+
+  /** Does the same as {@link #replicate}, but the followers need not learn what is committed. */
+  void copy(int leader, int followers) {
+    if (group.isLeader(leader) && (followers & ~(1 << leader)) != 0) {
+      heartbeat(leader);
+      int first = anyServer();
+      for (int i = 0; i < size; i++) {
+        if (Group.contains(followers, (first + i) % size)) {
+          exchange(leader, (first + i) % size, 16);
+        }
+      }
+    }
+  }
+
+  /** Delivers earlier messages among some servers, and prefers snapshots and probes. */
+  void deliverOld(int servers, int count) {
+    List<Sent> old = new ArrayList<>();
+    List<Sent> rare = new ArrayList<>();
+    for (Sent late : group.sent) {
+      if (Group.contains(servers, late.from()) && Group.contains(servers, late.to())) {
+        old.add(late);
+        if (!(late.message() instanceof Message)) {
+          rare.add(late);
+        }
+      }
+    }
+    for (int i = 0; i < count && !old.isEmpty(); i++) {
+      List<Sent> choice = rare.isEmpty() || oneIn(2) ? old : rare;
+      deliver(choice.get(random.nextInt(choice.size())));
+    }
+  }
+
+  /** Returns a server and a smallest majority of its voters, as far as some servers contain one. */
+  int majority(int server, int among) {
+    int chosen = 1 << server;
+    int voters = referee.voters(server);
+    while (!Configurations.isMajority(chosen, voters) && (voters & among & ~chosen) != 0) {
+      chosen |= 1 << anyOf(voters & among & ~chosen);
+    }
+    return chosen;
+  }
+
+  /** Returns one of the voters of a server. */
+  int anyVoter(int server) {
+    int voters = referee.voters(server) & all();
+    return voters == 0 ? server : anyOf(voters);
+  }
+
+  int anySubset(int servers) {
+    return servers & random.nextInt(1 << size);
+  }
+}

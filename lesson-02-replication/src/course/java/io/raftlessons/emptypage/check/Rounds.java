@@ -1,0 +1,135 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The clock of a {@link Calm}. It also knows from which servers progress is due. */
+final class Rounds {
+  /** Ends a check from which no progress is due. */
+  private static final class NoMajority extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    NoMajority() {
+      super(null, null, false, false);
+    }
+  }
+
+  /** Rounds without a leader after which the servers take turns with a fast clock. */
+  private static final int TIE_ROUNDS = 150;
+
+  private static final int ROUNDS_PER_TURN = 60;
+
+  /** Rounds between two searches for a configuration without a majority. */
+  private static final int MAJORITY_CHECK_ROUNDS = 8;
+
+  /** The servers that neither tick nor receive messages, as bits. */
+  final int stopped;
+
+  final List<WatchedServer> running = new ArrayList<>();
+
+  private final Referee referee;
+  private final Calm.Driver driver;
+  private int round;
+  private int roundsWithoutLeader;
+
+  Rounds(Referee referee, Calm.Driver driver, int stopped) {
+    this.referee = referee;
+    this.driver = driver;
+    this.stopped = stopped;
+    for (int server = 0; server < referee.size(); server++) {
+      if (!Group.contains(stopped, server)) {
+        running.add(referee.server(server));
+      }
+    }
+  }
+
+  /**
+   * Returns whether a majority runs in the applied configuration and in each one that is not
+   * applied. That includes those on a lost branch of the log, whose servers do not know of the
+   * loss.
+   */
+  static boolean isProgressDue(Referee referee, int stopped) {
+    List<Entry> applied = referee.committed;
+    for (int server = 0; server < referee.size(); server++) {
+      List<Entry> log = referee.saved(server).log();
+      for (int i = 0; i < log.size(); i++) {
+        if (i >= applied.size() || log.get(i).term() != applied.get(i).term()) {
+          int voters = Configurations.votersIn(log.get(i));
+          if (voters != 0 && !Configurations.isMajority(~stopped, voters)) {
+            return false;
+          }
+        }
+      }
+    }
+    return Configurations.isMajority(~stopped, referee.appliedVoters());
+  }
+
+  /** Runs a check, and ends it without a verdict once a change has cost the group its majority. */
+  void whileProgressIsDue(Runnable check) {
+    try {
+      check.run();
+    } catch (NoMajority excuse) {
+      driver.dropAll();
+    }
+  }
+
+  /** Lets 10 ms pass. */
+  void next() {
+    boolean changing = referee.goal.hasChanges();
+    if (changing
+        && stopped != 0
+        && round++ % MAJORITY_CHECK_ROUNDS == 0
+        && !isProgressDue(referee, stopped)) {
+      throw new NoMajority();
+    }
+    int before = referee.messages;
+    driver.deliverAll(stopped);
+    for (WatchedServer server : running) {
+      driver.tick(server.id);
+    }
+    if (referee.messages - before > 100 * referee.size()) {
+      throw Rule.FEW_MESSAGES.broken(
+          "The servers send %s messages in one tick.", referee.messages - before);
+    }
+    if (changing) {
+      breakTie();
+    }
+  }
+
+  /**
+   * Gives each server a turn with a fast clock. Candidates with different voters may never ask each
+   * other, and can then tie for a long time. After the turns, a failure means that none can win.
+   */
+  private void breakTie() {
+    roundsWithoutLeader = leader() == null ? roundsWithoutLeader + 1 : 0;
+    if (roundsWithoutLeader > TIE_ROUNDS) {
+      int server = running.get(roundsWithoutLeader / ROUNDS_PER_TURN % running.size()).id;
+      driver.tick(server);
+      driver.tick(server);
+    }
+  }
+
+  /** Returns the running leader of the highest term, or null. */
+  @Nullable WatchedServer leader() {
+    WatchedServer newest = null;
+    for (WatchedServer server : running) {
+      if (server.isLeader() && (newest == null || server.campaignTerm > newest.campaignTerm)) {
+        newest = server;
+      }
+    }
+    return newest;
+  }
+
+  /**
+   * Returns whether progress is due from a server. A removed server may miss everything, but as the
+   * leader it takes part until it has applied its log.
+   */
+  boolean takesPart(WatchedServer server) {
+    WatchedServer leader = referee.goal.hasChanges() ? leader() : null;
+    return leader == null
+        || Group.contains(referee.voters(leader.id), server.id)
+        || (server.id == leader.id && leader.lastApplied < referee.saved(leader.id).log().size());
+  }
+}

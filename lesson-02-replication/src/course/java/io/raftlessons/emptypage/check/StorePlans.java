@@ -1,0 +1,142 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import io.raftlessons.emptypage.store.Store.Request;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The plans that stage 6 adds. */
+final class StorePlans {
+  private final MixedWalk walk;
+  private final Group group;
+  private final SplittableRandom random;
+
+  StorePlans(MixedWalk walk) {
+    this.walk = walk;
+    group = walk.group;
+    random = walk.random;
+  }
+
+  /** Repeats writes at other leaders, after snapshots and restarts, and after newer writes. */
+  void retries() {
+    int leader = 0;
+    walk.elect(0, walk.all());
+    if (walk.oneIn(
+        3)) { // s1 knows an older request of the client, and gets the newer one in a snapshot
+      walk.request(0, onKey(0, "APPEND"), Move.Choice.CURRENT, false);
+      walk.replicate(0, walk.all());
+      walk.request(0, onKey(0, "APPEND"), Move.Choice.CURRENT, true);
+      walk.copy(0, walk.all() & ~0b10);
+      walk.compact(0);
+      walk.copy(0, 0b10);
+      leader = 1;
+      walk.elect(1, walk.all());
+    }
+    for (int steps = 4 + random.nextInt(6); steps > 0; steps--) {
+      Request request = onKey(random.nextInt(2), walk.oneIn(4) ? "PUT" : "APPEND");
+      walk.request(leader, request, walk.anyChoice(), walk.oneIn(2));
+      if (!walk.oneIn(4)) {
+        walk.copy(leader, walk.oneIn(2) ? walk.all() : walk.majority(leader, walk.all()));
+        walk.copy(leader, walk.oneIn(3) ? walk.all() : 0);
+      }
+      if (walk.oneIn(3)) {
+        int old = leader;
+        leader = walk.anyVoter(leader);
+        if (walk.oneIn(3)) {
+          walk.compact(leader);
+          walk.restart(leader);
+        } else if (walk.oneIn(2)) {
+          walk.compact(old);
+          walk.copy(old, 1 << leader);
+        }
+        walk.elect(leader, walk.all());
+      }
+    }
+    walk.copy(leader, walk.all());
+    read(leader, walk.all());
+  }
+
+  /**
+   * Reads at a new leader before it has committed, and at an old one after the new one has. The old
+   * one also gets old replies, which may be from before its restart.
+   */
+  void deposedReader() {
+    walk.elect(0, walk.all());
+    for (int i = random.nextInt(3); i > 0; i--) {
+      read(0, walk.oneIn(2) ? walk.all() : 0);
+      walk.copy(0, walk.all());
+    }
+    if (walk.oneIn(3)) {
+      int first = group.sent.size();
+      walk.restart(0);
+      walk.elect(0, walk.all());
+      walk.copy(0, walk.all());
+      for (Sent late : List.copyOf(group.sent.subList(0, first))) {
+        if (late.message() instanceof Probe) {
+          group.dropAll();
+          walk.deliver(late);
+          walk.exchange(late.from(), late.to(), 1);
+        }
+      }
+    }
+    write(0);
+    walk.copy(0, walk.all());
+    if (walk.changesVoters) {
+      walk.remove(0, walk.oneIn(2) ? 0 : walk.anyServer());
+      walk.heartbeat(0);
+      for (int server = 1; server < walk.size; server++) {
+        walk.exchange(0, server, 1);
+      }
+    }
+    int side = walk.majority(1, walk.all() & ~1);
+    walk.elect(1, side);
+    if (walk.oneIn(2)) {
+      read(1, side);
+    }
+    write(1);
+    walk.copy(1, side);
+    if (walk.oneIn(3)) {
+      write(0);
+    }
+    read(walk.oneIn(6) ? walk.anyServer() : 0, walk.all() & ~side);
+    if (walk.oneIn(2)) {
+      walk.sentTo(0).stream()
+          .filter(late -> late.term() <= group.referee.saved(0).currentTerm())
+          .forEach(walk::deliver);
+    }
+    walk.replicate(1, walk.all());
+    if (walk.oneIn(12)) { // its proposals are overwritten, and the clients repeat them
+      walk.elect(0, walk.all());
+      walk.settle(0);
+    }
+  }
+
+  private void write(int server) {
+    walk.request(
+        server, onKey(idleClient(), walk.oneIn(3) ? "PUT" : "APPEND"), Move.Choice.CURRENT, false);
+  }
+
+  /** Sends a GET, and delivers only what it causes between the server and some others. */
+  private void read(int server, int reached) {
+    group.dropAll();
+    walk.request(server, onKey(idleClient(), "GET"), Move.Choice.CURRENT, false);
+    for (int other = 0; other < walk.size; other++) {
+      if (other != server && Group.contains(reached, other)) {
+        walk.exchange(server, other, 2);
+      }
+    }
+  }
+
+  private int idleClient() {
+    int client = random.nextInt(Clients.COUNT);
+    for (int i = 0; i < Clients.COUNT && group.referee.clients().isWaiting(client); i++) {
+      client = (client + 1) % Clients.COUNT;
+    }
+    return client;
+  }
+
+  /** Returns a request for the one key that these plans use, so that all requests conflict. */
+  private static Request onKey(int client, String method) {
+    return new Request(client, 0, method, "a", "");
+  }
+}
