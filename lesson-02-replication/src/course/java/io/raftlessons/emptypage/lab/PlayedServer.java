@@ -3,18 +3,21 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.course.trace.DescribedStep;
-import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.Disk;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Messages;
 import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.WatchedServer;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.run.Envelopes;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.script.Actor;
@@ -26,27 +29,25 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The student's server in {@code ./lab play}, under the same referee as in the checker. */
 final class PlayedServer implements Server {
-  private final IntFunction<Referee> referees;
+  private final PlayedGroup group;
 
   /** The server since its last start; null before the first one. */
   private @Nullable Running running;
 
-  /** Creates a server. {@code referees} returns the one referee of a play, given its size. */
-  PlayedServer(IntFunction<Referee> referees) {
-    this.referees = referees;
+  PlayedServer(PlayedGroup group) {
+    this.group = group;
   }
 
   @Override
   public void start(RaftConfig config, Collection<String> voters, Host host, Actor actor) {
     List<String> names = List.copyOf(voters);
     Running started =
-        new Running(referees.apply(names.size()), names.indexOf(config.localId()), host, actor);
+        new Running(
+            group, group.referee(names.size()), names.indexOf(config.localId()), host, actor);
     running = started;
     started.step("start", () -> started.referee.start(started.id, started));
     host.transport()
@@ -71,8 +72,26 @@ final class PlayedServer implements Server {
     return new Violation(broken.rule().sentence(), String.valueOf(broken.getMessage()));
   }
 
-  static Envelope envelope(int from, int to, Message message) {
-    return Envelopes.wrap(message).setFrom(Words.server(from)).setTo(Words.server(to)).build();
+  /** Wraps a {@link Message}, an {@link InstallSnapshot} or a {@link Probe}. */
+  static Envelope envelope(int from, int to, Object message) {
+    Envelope.Builder envelope;
+    if (message instanceof InstallSnapshot request) {
+      envelope = Envelopes.wrap(request);
+    } else if (message instanceof Probe probe) {
+      envelope = Envelopes.wrap(probe);
+    } else {
+      envelope = Envelopes.wrap((Message) message);
+    }
+    return envelope.setFrom(Words.server(from)).setTo(Words.server(to)).build();
+  }
+
+  private static Object unwrap(Envelope envelope) {
+    if (Envelopes.isSnapshot(envelope)) {
+      return Envelopes.unwrapSnapshot(envelope);
+    }
+    return Envelopes.isProbe(envelope)
+        ? Envelopes.unwrapProbe(envelope)
+        : Envelopes.unwrap(envelope);
   }
 
   /** A server from one start to the next crash. */
@@ -80,6 +99,7 @@ final class PlayedServer implements Server {
     /** The input of a step that receives a message which the diagram does not show. */
     private static final String HIDDEN = "hidden message";
 
+    final Goal goal;
     final Referee referee;
     final int id;
 
@@ -89,6 +109,7 @@ final class PlayedServer implements Server {
     /** Whether a step that the diagram does not show has changed the state since the last one. */
     private boolean changedUnseen;
 
+    private final PlayedGroup group;
     private final Host host;
     private final Actor actor;
 
@@ -108,7 +129,9 @@ final class PlayedServer implements Server {
     /** The sender of the last AppendEntries of the current term, or "-". */
     private String leader = "-";
 
-    private Running(Referee referee, int id, Host host, Actor actor) {
+    private Running(PlayedGroup group, Referee referee, int id, Host host, Actor actor) {
+      this.group = group;
+      goal = group.goal;
       this.referee = referee;
       this.id = id;
       this.host = host;
@@ -139,25 +162,66 @@ final class PlayedServer implements Server {
       step("propose", () -> watched().propose(command));
     }
 
-    void call(String input, Consumer<WatchedServer> call) {
-      step(input, () -> call.accept(watched()));
+    void addVoter(int member) {
+      call("is asked to add " + Words.server(member), () -> watched().addVoter(member));
+    }
+
+    void removeServer(int member) {
+      call("is asked to remove " + Words.server(member), () -> watched().removeServer(member));
+    }
+
+    void compact(int index) {
+      call("is asked to compact up to index " + index, () -> watched().compact(index));
+    }
+
+    void request(Request request, boolean answerIsLost) {
+      group.sent(request);
+      call(
+          "gets the request " + Words.request(request),
+          () -> watched().request(request, answerIsLost));
+    }
+
+    private void call(String label, Runnable call) {
+      step(
+          "call",
+          () -> {
+            done.add(label);
+            call.run();
+          });
     }
 
     private void receive(int from, Envelope envelope) {
-      receive(from, Envelopes.unwrap(envelope), envelope);
+      receive(from, unwrap(envelope), envelope);
     }
 
-    void receiveHidden(int from, Message message) {
+    void receiveHidden(int from, Object message) {
       receive(from, message, HIDDEN);
     }
 
-    private void receive(int from, Message message, Object input) {
-      boolean fromLeader = message instanceof AppendEntries;
-      if (message.term() > term || (message.term() == term && fromLeader)) {
-        role = "FOLLOWER";
-        leader = fromLeader ? Words.server(from) : "-";
+    private void receive(int from, Object message, Object input) {
+      int termBefore = term;
+      if (Messages.isFromLeader(message) && Messages.term(message) >= term) {
+        follow(Words.server(from));
+        step(input, () -> watched().receive(from, message));
+        return;
       }
-      step(input, () -> watched().receive(from, message));
+      if (Messages.term(message) > term && !goal.hasChanges()) {
+        follow("-");
+      }
+      step(
+          input,
+          () -> {
+            watched().receive(from, message);
+            // From stage 4 on, a server may ignore a higher term, so only its reaction tells.
+            if (term > termBefore && goal.hasChanges()) {
+              follow("-");
+            }
+          });
+    }
+
+    private void follow(String server) {
+      role = "FOLLOWER";
+      leader = server;
     }
 
     void leaveDriver() {
@@ -179,6 +243,7 @@ final class PlayedServer implements Server {
         done.add("starts: term " + term); // the page recognizes a start by this label
       }
       String before = role;
+      boolean led = !input.equals("start") && watched().isLeader();
       boolean breaksRule = false;
       try {
         call.run();
@@ -187,6 +252,9 @@ final class PlayedServer implements Server {
         throw violation(broken);
       } finally {
         role = watched().isLeader() ? "LEADER" : role.equals("LEADER") ? "FOLLOWER" : role;
+        if (goal.hasChanges() && role.equals("LEADER") != led) {
+          done.add(led ? "steps down" : "leads term " + term);
+        }
         boolean changed = !done.isEmpty() || !role.equals(before);
         boolean routine = input.equals("time") || input.equals(HIDDEN);
         boolean hasRoom = driver == null || !driver.isDiagramFull();
@@ -216,6 +284,9 @@ final class PlayedServer implements Server {
       Saved saved = referee.saved(id);
       String persistent =
           saved.currentTerm() == 0 && term > 0 ? "currentTerm=" + term : Words.saved(saved);
+      if (goal.hasChanges()) {
+        persistent = StoryWording.fields(referee.disk(id), term);
+      }
       int applied = watched().lastApplied();
       return String.format(
           "role=%s %s leader=%s commitIndex=%s lastApplied=%s persisted=%s",
@@ -228,10 +299,12 @@ final class PlayedServer implements Server {
     }
 
     @Override
-    public void sent(int to, Object sentMessage) {
-      Message message = (Message) sentMessage;
-      term = Math.max(term, message.term());
-      role = message instanceof RequestVote ? "CANDIDATE" : role;
+    public void sent(int to, Object message) {
+      term = Math.max(term, Messages.term(message));
+      if (message instanceof RequestVote) {
+        role = "CANDIDATE";
+        leader = "-";
+      }
       Envelope envelope = driver == null ? envelope(id, to, message) : driver.send(id, to, message);
       if (envelope != null) {
         sent.add(envelope);
@@ -240,26 +313,28 @@ final class PlayedServer implements Server {
 
     @Override
     public void saved(Disk before, Disk disk) {
-      Saved state = disk.whole();
-      term = Math.max(term, state.currentTerm());
+      term = Math.max(term, disk.whole().currentTerm());
       if (!disk.equals(before)) {
         done.add("writes " + Words.disk(disk));
       }
     }
 
     @Override
-    public void applied(int index, Entry entry) {
-      done.add("applies " + Words.entry(index, entry));
-    }
-
-    @Override
     public void restored(Snapshot snapshot) {
-      done.add("restores " + Words.snapshot(snapshot));
+      if (snapshot.index() > 0) {
+        done.add("restores the snapshot " + Words.snapshot(snapshot));
+      }
     }
 
     @Override
     public void answered(Request request, String value, boolean isLost) {
+      group.answered(id, request, value, isLost);
       done.add(Words.answer(request, value, isLost));
+    }
+
+    @Override
+    public void applied(int index, Entry entry) {
+      done.add("applies " + Words.entry(index, entry));
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.lab;
 
-import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.check.Calm;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.store.Store.Request;
@@ -26,13 +25,14 @@ final class StageDriver implements Calm.Driver {
 
   private static final int MAX_SHOWN_MESSAGES = 120;
 
-  private record Post(int from, int to, Message message) {}
+  private record Post(int from, int to, Object message) {}
 
   /** A message on its way. Its envelope is null if the diagram does not show the message. */
   private record InFlight(Post post, @Nullable Envelope envelope) {}
 
   private final Stage stage;
   private final Command command;
+  private final boolean keepsOldMessages;
   private final List<PlayedServer.Running> servers = new ArrayList<>();
   private final List<InFlight> inFlight = new ArrayList<>();
 
@@ -41,8 +41,14 @@ final class StageDriver implements Calm.Driver {
 
   private int shown;
 
-  /** Carries the messages of all servers until {@link #end} is called. */
-  StageDriver(Stage stage, Command command) {
+  /**
+   * Carries the messages of all servers until {@link #end} is called.
+   *
+   * @param keepsOldMessages whether the stage has the same messages in flight afterwards as before.
+   *     A story of the stages 4 to 6 can go on after time has passed, and then deliver one of them
+   */
+  StageDriver(Stage stage, Command command, boolean keepsOldMessages) {
+    this.keepsOldMessages = keepsOldMessages;
     this.stage = stage;
     this.command = command;
     for (int server = 0; server < stage.actors().size(); server++) {
@@ -53,18 +59,21 @@ final class StageDriver implements Calm.Driver {
 
   /** Returns the network to the stage, and shows the states that hidden steps have changed. */
   void end() {
+    if (keepsOldMessages) {
+      dropAll();
+    }
     stage.hide(() -> servers.forEach(PlayedServer.Running::leaveDriver));
   }
 
-  /** Adds a last step, because the page marks the last step as the one that breaks the rule. */
-  void showStall() {
+  /** Adds a step with a label to the leader, or else to the first server that is not down. */
+  void note(String label) {
     List<PlayedServer.Running> up =
         servers.stream()
             .filter(server -> !stage.actor(command, Words.server(server.id)).isDown())
             .toList();
     PlayedServer.Running last =
         up.stream().filter(server -> server.watched().isLeader()).findFirst().orElse(up.get(0));
-    stage.hide(() -> last.note("goes on like this until the time is up"));
+    stage.hide(() -> last.note(label));
   }
 
   boolean isDiagramFull() {
@@ -72,7 +81,7 @@ final class StageDriver implements Calm.Driver {
   }
 
   /** Takes a message, and returns its envelope if the sender has to send it across the stage. */
-  @Nullable Envelope send(int from, int to, Message message) {
+  @Nullable Envelope send(int from, int to, Object message) {
     Post post = new Post(from, to, message);
     Envelope envelope = null;
     if (!isDiagramFull() && copies.merge(post, 1, Integer::sum) <= SHOWN_COPIES) {
@@ -85,7 +94,9 @@ final class StageDriver implements Calm.Driver {
 
   @Override
   public void dropAll() {
-    stage.drop(message -> true);
+    stage.drop(
+        message ->
+            !keepsOldMessages || inFlight.stream().anyMatch(one -> one.envelope() == message));
     inFlight.clear();
   }
 
@@ -123,21 +134,21 @@ final class StageDriver implements Calm.Driver {
 
   @Override
   public void addVoter(int server, int member) {
-    stage.hide(() -> servers.get(server).call("addVoter", one -> one.addVoter(member)));
+    stage.hide(() -> servers.get(server).addVoter(member));
   }
 
   @Override
   public void removeServer(int server, int member) {
-    stage.hide(() -> servers.get(server).call("removeServer", one -> one.removeServer(member)));
+    stage.hide(() -> servers.get(server).removeServer(member));
   }
 
   @Override
   public void compact(int server, int index) {
-    stage.hide(() -> servers.get(server).call("compact", one -> one.compact(index)));
+    stage.hide(() -> servers.get(server).compact(index));
   }
 
   @Override
   public void request(int server, Request request) {
-    stage.hide(() -> servers.get(server).call("request", one -> one.request(request, false)));
+    stage.hide(() -> servers.get(server).request(request, false));
   }
 }

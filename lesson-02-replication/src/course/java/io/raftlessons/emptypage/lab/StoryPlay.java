@@ -9,6 +9,7 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.script.Actor;
 import io.raftlessons.script.Command;
 import io.raftlessons.script.Commands;
@@ -20,8 +21,6 @@ import io.raftlessons.sim.Check;
 import io.raftlessons.wire.Envelope;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The student's own Raft in {@code ./lab play}, with the rules of one stage. */
@@ -41,30 +40,36 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
 
   @Override
   public Server.Factory servers() {
-    Map<Integer, Referee> bySize = new TreeMap<>();
-    return told ->
-        new PlayedServer(
-            size ->
-                bySize.computeIfAbsent(size, absent -> new Referee(implementation, goal, size)));
+    return new PlayedGroup(implementation, goal);
   }
 
   @Override
   public Commands commands() {
+    Commands commands = commandsOfStage3();
+    CallCommands.addTo(commands, goal);
+    // A server that hears a leader may ignore candidates from stage 4 on, and no story disturbs it.
+    return goal.hasChanges() ? commands.without("disturb") : commands;
+  }
+
+  private Commands commandsOfStage3() {
     return ElectionCommands.all()
         .without("elect", "heartbeats", "slow", "sync", "term", "wait", "without-pre-vote")
         .add(
             "cluster s0 s1 s2...",
-            "starts these servers with empty disks",
+            "starts these servers with empty disks"
+                + (goal.hasChanges() ? ". The last two are not voters" : ""),
             2,
             MAX_SERVERS,
-            StoryPlay::cluster)
+            this::cluster)
         .add("timeout SERVER", "ticks until the server sends a message", 1, 1, StoryPlay::timer)
         .add("heartbeat SERVER", "does the same as timeout", 1, 1, StoryPlay::timer)
         .add("tick SERVER [N]", "ticks once, or N times", 1, 2, StoryPlay::tick)
         .add("propose SERVER COMMAND", "gives a command to a leader", 2, 2, StoryPlay::propose)
         .add(
             "calm [SERVER...]",
-            "restores all links, loses the messages in flight, and lets time pass until a leader is stable and its commands are applied. The named servers are unreachable",
+            "restores all links, "
+                + (goal.hasChanges() ? "delays" : "loses")
+                + " the messages in flight, and lets time pass until a leader is stable and its commands are applied. The named servers are unreachable",
             0,
             MAX_SERVERS,
             StoryPlay::calm)
@@ -73,7 +78,8 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
             "does the same as calm, but waits only 1 s for a command, which can be too short for slow servers",
             0,
             MAX_SERVERS,
-            (stage, command) -> passTime(stage, command, Calm::requireEarlyProgress))
+            (stage, command) ->
+                passTime(stage, command, command.args(), Calm::requireEarlyProgress))
         .add(
             "disturb SERVER",
             "lets time pass while the server receives nothing and its clock runs 5 times as fast",
@@ -82,7 +88,11 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
             StoryPlay::disturb);
   }
 
-  private static void cluster(Stage stage, Command command) {
+  private void cluster(Stage stage, Command command) {
+    int size = command.args().size();
+    if (goal.hasChanges() && (size < 2 + goal.spareServers() || size > MemberServer.MAX_SERVERS)) {
+      throw command.error("name 4 to 7 servers, not " + size + ". The last two are not voters");
+    }
     for (int server = 0; server < command.args().size(); server++) {
       if (!command.arg(server).equals(Words.server(server))) {
         throw command.error("name the servers s0, s1 and so on, in this order");
@@ -118,51 +128,68 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
   }
 
   private static void propose(Stage stage, Command command) {
-    PlayedServer.Running server = running(stage, command);
-    if (!server.watched().isLeader()) {
-      throw command.error(command.arg(0) + " is not the leader");
-    }
+    PlayedServer.Running server = leader(stage, command);
     stage.trace().event(command.arg(0) + ": propose " + command.arg(1));
     stage.actor(command, 0).call(command, () -> server.propose(command.arg(1)));
   }
 
   private static void calm(Stage stage, Command command) {
-    passTime(stage, command, Calm::requireProgress);
+    passTime(stage, command, command.args(), Calm::requireProgress);
   }
 
   private static void disturb(Stage stage, Command command) {
     int candidate = running(stage, command).id;
-    passTime(stage, command, calm -> calm.disturb(candidate));
+    passTime(stage, command, command.args(), calm -> calm.disturb(candidate));
   }
 
-  /** Lets time pass without the servers that the command names, and without those that are down. */
-  private static void passTime(Stage stage, Command command, Consumer<Calm> check) {
-    command.args().forEach(name -> stage.actor(command, name));
-    Referee referee = PlayedServer.of(stage.actor(command, Words.server(0))).referee;
+  /** Lets time pass without the unreachable servers, and without those that are down. */
+  static void passTime(
+      Stage stage, Command command, List<String> unreachable, Consumer<Calm> check) {
+    unreachable.forEach(name -> stage.actor(command, name));
+    PlayedServer.Running first = PlayedServer.of(stage.actor(command, Words.server(0)));
+    Referee referee = first.referee;
     int stopped = 0;
     for (Actor actor : stage.actors()) {
       stopped |=
-          actor.isDown() || command.args().contains(actor.id())
-              ? 1 << PlayedServer.of(actor).id
-              : 0;
+          actor.isDown() || unreachable.contains(actor.id()) ? 1 << PlayedServer.of(actor).id : 0;
     }
-    if (2 * Integer.bitCount(stopped) >= referee.size()) {
+    int voters = referee.appliedVoters();
+    boolean hasMajority = 2 * Integer.bitCount(voters & ~stopped) > Integer.bitCount(voters);
+    // While the voters change, a story may pass time without a majority. No progress is due then.
+    if (first.goal.hasChanges() ? Integer.bitCount(stopped) == referee.size() : !hasMajority) {
       throw command.error("a majority of the servers must be running and reachable");
     }
     stage.heal();
     stage.trace().event("time passes");
-    StageDriver driver = new StageDriver(stage, command);
+    StageDriver driver = new StageDriver(stage, command, first.goal.hasChanges());
     try {
       check.accept(new Calm(referee, driver, stopped));
     } catch (BrokenRule broken) {
       driver.end();
-      driver.showStall();
+      // The page marks the last step as the one that breaks the rule.
+      driver.note("goes on like this until the time is up");
       throw PlayedServer.violation(broken);
     }
     driver.end();
+    if (!hasMajority) {
+      driver.note(
+          "makes no progress, because most of the voters "
+              + Words.servers(voters)
+              + " are down or unreachable");
+    }
   }
 
-  private static PlayedServer.Running running(Stage stage, Command command) {
+  /** Returns the server in the first argument, which must be a leader. */
+  static PlayedServer.Running leader(Stage stage, Command command) {
+    PlayedServer.Running server = running(stage, command);
+    if (!server.watched().isLeader()) {
+      throw command.error(command.arg(0) + " is not the leader");
+    }
+    return server;
+  }
+
+  /** Returns the server in the first argument, which must not be down. */
+  static PlayedServer.Running running(Stage stage, Command command) {
     Actor actor = stage.actor(command, 0);
     if (actor.isDown()) {
       throw command.error(actor.id() + " is down");
@@ -192,7 +219,7 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
 
   @Override
   public List<String> opening() {
-    return List.of("cluster s0 s1 s2");
+    return List.of(goal.hasChanges() ? "cluster s0 s1 s2 s3 s4" : "cluster s0 s1 s2");
   }
 
   @Override
@@ -204,8 +231,21 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
   public List<Request> requests() {
     List<Request> requests =
         new ArrayList<>(List.of(new Request("Tick once", "tick SERVER", false)));
-    if (goal != Goal.ELECTION) {
+    if (goal != Goal.ELECTION && !goal.hasStore()) {
       requests.add(new Request("Send command VALUE", "propose SERVER VALUE", true));
+    }
+    if (goal.hasChanges()) {
+      requests.add(new Request("Add OTHER", "add SERVER OTHER", true));
+      requests.add(new Request("Remove OTHER", "remove SERVER OTHER", true));
+      requests.add(new Request("Remove itself", "remove SERVER SERVER", true));
+    }
+    if (goal.hasSnapshots()) {
+      requests.add(new Request("Compact", "compact SERVER", false));
+    }
+    if (goal.hasStore()) {
+      requests.add(new Request("c0 appends VALUE", "request SERVER c0 APPEND a VALUE", true));
+      requests.add(new Request("c0 retries", "retry SERVER c0", true));
+      requests.add(new Request("c1 reads", "request SERVER c1 GET a", true));
     }
     return requests;
   }

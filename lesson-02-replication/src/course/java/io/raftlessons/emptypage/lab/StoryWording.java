@@ -6,6 +6,7 @@ import io.raftlessons.course.trace.MessageText;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.check.Disk;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.members.Voters;
@@ -17,9 +18,10 @@ import io.raftlessons.script.Wording;
 import io.raftlessons.wire.Envelope;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
-/** Names the messages of the student's servers in the trace and on the page. */
+/** Describes the messages and the disks of the student's servers in the trace and on the page. */
 record StoryWording(Goal goal) implements Wording {
   private static final Wording FIGURE_2 = new ReplicationWording();
 
@@ -50,7 +52,7 @@ record StoryWording(Goal goal) implements Wording {
     } else if (Envelopes.isSnapshot(message)) {
       int index = Envelopes.unwrapSnapshot(message).snapshot().index();
       return "Install this snapshot up to entry " + index;
-    } else if (goal.compareTo(Goal.SNAPSHOTS) >= 0
+    } else if (goal.hasSnapshots()
         && Envelopes.unwrap(message) instanceof AppendEntriesReply reply
         && reply.success()
         && reply.prevLogIndex() + reply.count() > 0) {
@@ -74,8 +76,39 @@ record StoryWording(Goal goal) implements Wording {
     return newest.isEmpty() ? "" : " (voters " + names(newest) + ")";
   }
 
-  static String names(Set<Integer> servers) {
+  private static String names(Set<Integer> servers) {
     return servers.stream().map(Words::server).collect(Collectors.joining(" "));
+  }
+
+  /**
+   * Returns the fields from which the page draws the log, the snapshot and the voters of a server.
+   *
+   * @param term the highest term that the server has sent or saved
+   */
+  static String fields(Disk disk, int term) {
+    Snapshot snapshot = disk.snapshot();
+    String last = snapshot.index() + ":" + snapshot.term();
+    StringJoiner log = new StringJoiner(" ", "[", "]");
+    StringJoiner voterEntries = new StringJoiner(" ");
+    if (snapshot.index() > 0) {
+      log.add("after " + last);
+    }
+    int index = snapshot.index();
+    for (Entry entry : disk.afterSnapshot().log()) {
+      log.add(++index + ":" + entry.term());
+      if (entry.command() != null && !Voters.in(entry.command()).isEmpty()) {
+        voterEntries.add(Integer.toString(index));
+      }
+    }
+    int vote = disk.whole().votedFor();
+    return String.format(
+        "currentTerm=%s votedFor=%s log=%s voters=%s voterEntries=%s%s",
+        term,
+        vote < 0 ? "-" : Words.server(vote),
+        log,
+        Words.servers(disk.voters()),
+        voterEntries,
+        snapshot.index() == 0 ? "" : " snapshot=" + last);
   }
 
   private static boolean isOfFigure2(Envelope message) {

@@ -1,0 +1,60 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Referee;
+import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.store.Store.Request;
+import io.raftlessons.script.Server;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The parts that all servers of one play share: the referee, and the list of the requests. */
+final class PlayedGroup implements Server.Factory {
+  final Goal goal;
+
+  private final Implementation implementation;
+
+  /** What has become of each request, in the order in which the requests were first sent. */
+  private final Map<Request, String> outcomes = new LinkedHashMap<>();
+
+  /** The referee; null until the first server starts. */
+  private @Nullable Referee referee;
+
+  PlayedGroup(Implementation implementation, Goal goal) {
+    this.implementation = implementation;
+    this.goal = goal;
+  }
+
+  @Override
+  public Server create(Consumer<String> told) {
+    return new PlayedServer(this);
+  }
+
+  Referee referee(int size) {
+    if (referee == null) {
+      referee = new Referee(implementation, goal, size);
+    }
+    return referee;
+  }
+
+  void sent(Request request) {
+    outcomes.putIfAbsent(request, "waits");
+  }
+
+  void answered(int server, Request request, String value, boolean isLost) {
+    String answer = "\"" + value + "\" from " + Words.server(server);
+    outcomes.put(request, isLost ? "waits, because " + answer + " was lost" : answer);
+  }
+
+  @Override
+  public List<String> clientRequests() {
+    List<String> lines = new ArrayList<>();
+    outcomes.forEach((request, outcome) -> lines.add(Words.request(request) + ": " + outcome));
+    return lines;
+  }
+}
