@@ -79,7 +79,8 @@ public final class RaftCommand implements LessonCommand {
       return true;
     }
     if (first.equals("run")) {
-      return new RunCommand(args.subList(1, args.size())).run(() -> RaftFiles.compile(lesson));
+      return new RunCommand(lesson.number(), args.subList(1, args.size()))
+          .run(() -> RaftFiles.compile(lesson));
     }
     if (first.equals("start") || first.equals("diff")) {
       startOrCompare(args).forEach(out::println);

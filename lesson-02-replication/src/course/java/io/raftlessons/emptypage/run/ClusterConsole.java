@@ -1,78 +1,141 @@
 package io.raftlessons.emptypage.run;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftlessons.course.UsageException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs the commands that the student types while the servers run. */
 final class ClusterConsole {
-  static final String COMMANDS =
+  private static final String COMMANDS =
       """
         put color blue   writes a value
         get color        reads it
         kill             kills the leader like a crash. 'kill s1' kills server s1
         start            starts the killed servers again. 'start s1' starts only s1
         status           shows which servers run, and which one leads
-        quit             stops all servers, like Ctrl-C. The data stays
       """;
+  private static final String MEMBER_COMMANDS =
+      """
+        add              starts a new server and makes it a voter. 'add s3' names it
+        remove           removes the leader from the voters. 'remove s1' removes s1
+      """;
+  private static final String SNAPSHOT_COMMANDS = "  fill 500         writes 500 values\n";
+  private static final String STORE_COMMANDS =
+      """
+        append color ish appends to a value
+        chaos            kills servers while clients write. 'chaos 60' takes 60 seconds
+        wipe             deletes the directories of all servers, and comes back from S3
+      """;
+  private static final String QUIT =
+      "  quit             stops all servers, like Ctrl-C. The data stays\n";
 
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
-  private static final int HTTP_TIMEOUT_MILLIS = 10_000;
+  private static final int MAX_FILL = 100_000;
+  private static final int MAX_CHAOS_SECONDS = 600;
 
+  private final Program program;
+  private final ClusterData data;
   private final LocalCluster cluster;
   private final PrintStream out;
+  private final VoterChanges changes;
+  private final Workloads workloads;
 
-  ClusterConsole(LocalCluster cluster, PrintStream out) {
+  /** Empty before lesson 5. */
+  private final Optional<Backup> backup;
+
+  ClusterConsole(
+      Program program,
+      ClusterData data,
+      LocalCluster cluster,
+      Optional<Backup> backup,
+      PrintStream out) {
+    this.program = program;
+    this.data = data;
     this.cluster = cluster;
+    this.backup = backup;
     this.out = out;
+    changes = new VoterChanges(program, data, cluster, out);
+    workloads = new Workloads(cluster, out);
   }
 
-  /** Waits for the first leader, and prints what to try. Returns false if none is elected. */
-  boolean welcome() throws InterruptedException {
+  /** Returns the commands of a lesson, one on each line. */
+  static String commands(Program program) {
+    return COMMANDS
+        + (program.hasMembers() ? MEMBER_COMMANDS : "")
+        + (program.hasSnapshots() ? SNAPSHOT_COMMANDS : "")
+        + (program.hasStore() ? STORE_COMMANDS : "")
+        + QUIT;
+  }
+
+  /** Waits for the first leader. Returns false if none is elected. */
+  boolean awaitFirstLeader() throws InterruptedException {
     if (cluster.awaitLeader(ELECTION_TIMEOUT).isEmpty()) {
       out.println("No leader was elected. Run ./lab raft 1 to find the reason.");
       return false;
     }
-    out.print("\nType these commands here. Try put, kill, get and start, in this order:\n");
-    out.print(COMMANDS);
-    anyServer()
-        .flatMap(cluster::url)
-        .ifPresent(
-            url ->
-                out.printf(
-                    "Each server also answers in a second terminal:%n"
-                        + "  curl -X PUT %1$s/kv/color -d blue%n  curl %1$s/kv/color%n%n",
-                    url));
     return true;
+  }
+
+  /** Prints what to try. */
+  void welcome() {
+    String tour =
+        switch (program.lesson()) {
+          case 2 -> "put, kill, get and start";
+          case 3 -> "put, add, remove, get and status";
+          case 4 -> "kill, fill 500, start and status";
+          default -> "put, chaos, wipe and get";
+        };
+    out.print("\nType these commands here. Try " + tour + ", in this order:\n");
+    out.print(commands(program));
+    anyServer().flatMap(cluster::url).ifPresent(this::printCurlCommands);
+  }
+
+  private void printCurlCommands(String url) {
+    out.println("Each server also answers in a second terminal:");
+    out.printf("  curl -X PUT %1$s/kv/color -d blue%n  curl %1$s/kv/color%n", url);
+    if (program.hasStore()) {
+      out.println("This append counts once, even if you repeat it at another server:");
+      out.printf("  curl \"%s/kv/color?client=7&number=1\" -d ish%n", url);
+    }
+    out.println();
   }
 
   /** Runs a typed line. Returns false if the student wants to quit. */
   boolean run(String line) throws IOException, InterruptedException {
     List<String> words = List.of(line.strip().split("\\s+", 3));
     List<String> arguments = words.subList(1, words.size());
+    String command = words.get(0);
+    if (!command.matches("|help|exit")
+        && commands(program).lines().noneMatch(each -> each.startsWith("  " + command + " "))) {
+      out.print("There is no command '" + command + "'. Type:\n" + commands(program));
+      return true;
+    }
     try {
-      switch (words.get(0)) {
-        case "" -> {}
+      switch (command) {
         case "put" -> request("PUT", arguments, 2, "put color blue");
         case "get" -> request("GET", arguments, 1, "get color");
+        case "append" -> request("POST", arguments, 2, "append color ish");
         case "kill" -> kill(servers(arguments));
         case "start" -> start(servers(arguments));
-        case "status" -> StoreServer.NAMES.forEach(name -> out.println(cluster.describe(name)));
-        case "help" -> out.print(COMMANDS);
+        case "status" -> status();
+        case "add" -> changes.add(oneServer(arguments).orElseGet(changes::nextServer));
+        case "remove" -> remove(oneServer(arguments));
+        case "fill" -> fill(number(arguments, MAX_FILL, "fill 500"));
+        case "chaos" ->
+            chaos(
+                arguments.isEmpty()
+                    ? Workloads.CHAOS_SECONDS
+                    : number(arguments, MAX_CHAOS_SECONDS, "chaos 60"));
+        case "wipe" -> backup.orElseThrow().wipe();
+        case "help" -> out.print(commands(program));
         case "quit", "exit" -> {
           return false;
         }
-        default -> out.print("There is no command '" + words.get(0) + "'. Type:\n" + COMMANDS);
+        default -> {} // an empty line
       }
     } catch (UsageException e) {
       out.println(e.getMessage());
@@ -80,39 +143,59 @@ final class ClusterConsole {
     return true;
   }
 
-  private static List<String> servers(List<String> arguments) {
-    List<String> names =
-        arguments.stream().flatMap(text -> List.of(text.split("\\s+")).stream()).toList();
+  private static int number(List<String> arguments, int max, String example) {
+    String text = String.join(" ", arguments);
+    if (!text.matches("[1-9]\\d{0,8}") || Integer.parseInt(text) > max) {
+      throw new UsageException("Give a number from 1 to " + max + ", like this: " + example);
+    }
+    return Integer.parseInt(text);
+  }
+
+  private List<String> servers(List<String> arguments) {
+    List<String> names = arguments.stream().flatMap(text -> Stream.of(text.split("\\s+"))).toList();
     for (String name : names) {
-      if (!StoreServer.NAMES.contains(name)) {
+      if (!program.serverNames().contains(name)) {
         throw new UsageException(
-            "There is no server '" + name + "'. The servers are s0, s1 and s2.");
+            "There is no server '%s'. The servers are %s."
+                .formatted(name, program.hasMembers() ? "s0 to s6" : "s0, s1 and s2"));
       }
     }
     return names;
   }
 
-  private void kill(List<String> named) throws InterruptedException {
-    for (String name : named.isEmpty() ? List.of(leader()) : named) {
-      out.println(name + (cluster.kill(name) ? " was killed" : " does not run"));
+  private Optional<String> oneServer(List<String> arguments) {
+    if (arguments.size() > 1) {
+      throw new UsageException("Name one server. The voters change one at a time.");
     }
-    if (cluster.running().size() <= StoreServer.NAMES.size() / 2) {
-      out.println("No majority runs, so no command can be committed. Type start.");
-    }
+    return servers(arguments).stream().findFirst();
   }
 
-  private String leader() throws InterruptedException {
+  private void kill(List<String> named) throws InterruptedException {
+    for (String name : named.isEmpty() ? List.of(leader("kill")) : named) {
+      out.println(name + (cluster.kill(name) ? " was killed" : " does not run"));
+    }
+    cluster.requireMajority();
+  }
+
+  private String leader(String command) throws InterruptedException {
     return cluster
         .awaitLeader(ELECTION_TIMEOUT)
-        .orElseThrow(() -> new UsageException("There is no leader. Name a server: kill s0"));
+        .orElseThrow(
+            () -> new UsageException("There is no leader. Name a server: " + command + " s0"));
   }
 
   private void start(List<String> named) throws IOException, InterruptedException {
+    if (backup.isPresent() && cluster.running().isEmpty() && data.isEmpty()) {
+      backup.get().restore();
+    }
+    for (String name : named) {
+      if (!data.used().contains(name)) {
+        throw new UsageException(name + " is not in the cluster. Type: add " + name);
+      }
+    }
     List<String> stopped =
-        StoreServer.NAMES.stream()
-            .filter(name -> named.isEmpty() || named.contains(name))
-            .filter(name -> !cluster.running().contains(name))
-            .toList();
+        (named.isEmpty() ? data.wanted() : named)
+            .stream().distinct().filter(name -> !cluster.running().contains(name)).toList();
     out.println(
         stopped.isEmpty()
             ? "There is nothing to start. Type status."
@@ -120,51 +203,54 @@ final class ClusterConsole {
     cluster.start(stopped);
   }
 
+  private void status() {
+    for (String name : program.serverNames()) {
+      if (data.wanted().contains(name) || cluster.running().contains(name)) {
+        out.println(cluster.describe(name));
+      }
+    }
+    if (program.hasMembers()) {
+      out.println(cluster.describeVoters());
+    }
+    backup.ifPresent(s3 -> out.println(s3.describe()));
+  }
+
+  private void remove(Optional<String> named) throws InterruptedException {
+    changes.remove(named.isPresent() ? named.get() : leader("remove"));
+  }
+
+  private void fill(int count) throws InterruptedException {
+    cluster.requireMajority();
+    workloads.fill(count);
+  }
+
+  /** Returns true if each confirmed write is there exactly once. */
+  boolean chaos(int seconds) throws IOException, InterruptedException {
+    cluster.start(data.wanted());
+    cluster.requireMajority();
+    return workloads.chaos(seconds);
+  }
+
   private Optional<String> anyServer() {
-    return cluster.running().stream().filter(name -> cluster.url(name).isPresent()).findFirst();
+    return cluster.readyVoters().stream().findFirst();
   }
 
   private void request(String method, List<String> arguments, int expected, String example) {
     if (arguments.size() != expected) {
       throw new UsageException("Type the command like this: " + example);
     }
-    if (!HttpApi.KEY.matcher(arguments.get(0)).matches()) {
-      throw new UsageException(HttpApi.KEY_RULE);
+    Optional<String> brokenRule = HttpApi.brokenKeyRule(program, arguments.get(0));
+    if (brokenRule.isPresent()) {
+      throw new UsageException(brokenRule.get());
     }
     String name = anyServer().orElse("");
     String url =
         cluster.url(name).orElseThrow(() -> new UsageException("No server runs. Type start."));
-    try {
-      String value = expected == 2 ? arguments.get(1) : "";
-      Answer answer = call(method, url + HttpApi.PATH + arguments.get(0), value.getBytes(UTF_8));
-      out.println(name + " answers: " + answer.text());
-    } catch (IOException e) {
-      out.println(name + " did not answer: " + e.getMessage() + ". Type status.");
-    }
-  }
-
-  /** Sends an HTTP request, and returns the answer without its last line break. */
-  static Answer call(String method, String url, byte[] body) throws IOException {
-    HttpURLConnection connection =
-        (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-    try {
-      connection.setRequestMethod(method);
-      connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
-      connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
-      if (body.length > 0) {
-        connection.setDoOutput(true);
-        try (OutputStream request = connection.getOutputStream()) {
-          request.write(body);
-        }
-      }
-      int status = connection.getResponseCode();
-      InputStream error = connection.getErrorStream();
-      try (InputStream response = error == null ? connection.getInputStream() : error) {
-        return new Answer(
-            status, new String(response.readAllBytes(), UTF_8).replaceFirst("\n\\z", ""));
-      }
-    } finally {
-      connection.disconnect();
-    }
+    String value = expected == 2 ? arguments.get(1) : "";
+    Answer answer = HttpCalls.attempt(method, url + HttpApi.PATH + arguments.get(0), value);
+    out.println(
+        answer.status() == HttpCalls.NO_ANSWER
+            ? name + " did not answer: " + answer.text() + ". Type status."
+            : name + " answers: " + answer.text());
   }
 }

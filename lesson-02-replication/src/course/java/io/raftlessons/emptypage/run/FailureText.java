@@ -19,7 +19,7 @@ final class FailureText {
     if (cause instanceof IOException) {
       return "cannot use its disk or its port: "
           + cause.getMessage()
-          + ".\nCheck that the disk has room. --fresh deletes the data of all three servers.";
+          + ".\nCheck that the disk has room. --fresh deletes the data of all servers.";
     }
     return cause + lines(failure.getStackTrace(), raft) + ADVICE;
   }

@@ -5,53 +5,73 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.emptypage.store.Store.Request;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Turns GET, PUT and DELETE of {@code /kv/KEY} into commands, and waits for their answers. */
+/** Turns HTTP requests for {@code /kv/KEY} into requests to the store, and waits for answers. */
 final class HttpApi implements AutoCloseable {
   static final String HOST = "127.0.0.1";
   static final String PATH = "/kv/";
-  static final Pattern KEY = Pattern.compile("\\w[\\w.-]{0,63}");
-  static final String KEY_RULE = "a key has 1 to 64 letters, digits or the signs _ . -";
+  static final String SNAPSHOT_PATH = "/snapshot";
+
+  /** The client of a request that names none. */
+  static final int NO_CLIENT = 0;
+
   static final int MAX_VALUE_BYTES = 1024;
 
   private static final int THREADS = 32;
+  private static final Pattern SENDER =
+      Pattern.compile("client=([1-9]\\d{0,8})&number=([1-9]\\d{0,8})");
   private static final Pattern LOCAL = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1)(:\\d+)?");
-  private static final Answer NOT_APPLIED =
-      new Answer(
-          503,
-          "the command was not applied in time, but may still be applied later. Check that two"
-              + " servers run, and that ./lab raft passes");
+
+  /** The server behind the API. Its methods return at once, and complete the answer later. */
+  interface Backend {
+    void submit(Request request, CompletableFuture<Answer> answer);
+
+    /** Answers with the saved snapshot. If {@code take} is true, takes a new one first. */
+    void snapshot(boolean take, CompletableFuture<Answer> answer);
+  }
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+  private final Program program;
   private final Duration timeout;
-  private final BiConsumer<String, CompletableFuture<Answer>> store;
+  private final Backend backend;
+  private final List<String> methods;
 
-  /**
-   * Starts to listen on the loopback address.
-   *
-   * @param store takes a command, and completes the answer when the command is applied
-   */
-  HttpApi(int port, Duration timeout, BiConsumer<String, CompletableFuture<Answer>> store)
-      throws IOException {
+  /** Starts to listen on the loopback address. */
+  HttpApi(Program program, int port, Duration timeout, Backend backend) throws IOException {
+    this.program = program;
     this.timeout = timeout;
-    this.store = store;
+    this.backend = backend;
+    methods = List.of("GET", "PUT", program.hasStore() ? "POST" : "DELETE");
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.createContext("/", this::handle);
     server.setExecutor(threads);
     server.start();
+  }
+
+  /** Returns the rule that a key breaks; empty if the key is valid. */
+  static Optional<String> brokenKeyRule(Program program, String key) {
+    if (key.matches(program.hasStore() ? "[a-zA-Z0-9]{1,64}" : "\\w[\\w.-]{0,63}")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "a key has 1 to 64 letters"
+            + (program.hasStore() ? " or digits" : ", digits or the signs _ . -"));
   }
 
   int port() {
@@ -64,7 +84,7 @@ final class HttpApi implements AutoCloseable {
       byte[] body = (answer.text() + "\n").getBytes(UTF_8);
       exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
       exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-      exchange.getResponseHeaders().set("Allow", "GET, PUT, DELETE");
+      exchange.getResponseHeaders().set("Allow", String.join(", ", methods));
       if (exchange.getRequestMethod().equals("HEAD")) {
         exchange.sendResponseHeaders(answer.status(), -1);
       } else {
@@ -80,16 +100,25 @@ final class HttpApi implements AutoCloseable {
       return new Answer(403, "call this server as localhost or " + HOST);
     }
     String path = exchange.getRequestURI().getPath();
+    String method = exchange.getRequestMethod();
+    if (program.hasStore() && path.equals(SNAPSHOT_PATH) && method.matches("GET|PUT")) {
+      return await(answer -> backend.snapshot(method.equals("PUT"), answer));
+    }
     if (!path.startsWith(PATH)) {
       return new Answer(404, "there is no such path. Use " + PATH + "KEY");
     }
-    String method = exchange.getRequestMethod();
-    if (!List.of("GET", "PUT", "DELETE").contains(method)) {
-      return new Answer(405, "use GET, PUT or DELETE. To write with curl, add -X PUT");
+    if (!methods.contains(method)) {
+      return new Answer(
+          405, "use GET, PUT or " + methods.get(2) + ". To write with curl, add -X PUT");
+    }
+    // A browser lets any web page send a POST to this port.
+    if (method.equals("POST") && exchange.getRequestHeaders().containsKey("Origin")) {
+      return new Answer(403, "a web page may not append. Use curl");
     }
     String key = path.substring(PATH.length());
-    if (!KEY.matcher(key).matches()) {
-      return new Answer(400, KEY_RULE);
+    Optional<String> brokenRule = brokenKeyRule(program, key);
+    if (brokenRule.isPresent()) {
+      return new Answer(400, brokenRule.get());
     }
     ByteString value =
         ByteString.copyFrom(exchange.getRequestBody().readNBytes(MAX_VALUE_BYTES + 1));
@@ -99,10 +128,48 @@ final class HttpApi implements AutoCloseable {
     if (!value.isValidUtf8()) {
       return new Answer(400, "a value must be text in UTF-8");
     }
-    String id = UUID.randomUUID().toString();
+    if (program.hasStore()) {
+      return askStore(method, key, value.toStringUtf8(), exchange.getRequestURI().getRawQuery());
+    }
+    return submit(new Request(NO_CLIENT, 0, method, key, value.toStringUtf8()));
+  }
+
+  /** Passes on only requests that the student's store may expect. */
+  private Answer askStore(String method, String key, String body, @Nullable String query) {
+    boolean reads = method.equals("GET");
+    if (!reads && !body.matches("[a-zA-Z0-9]+")) {
+      return new Answer(400, "a value has 1 to " + MAX_VALUE_BYTES + " letters or digits");
+    }
+    int client = NO_CLIENT;
+    int number = 0;
+    if (query != null) {
+      Matcher sender = SENDER.matcher(query);
+      if (!sender.matches()) {
+        return new Answer(400, "name a client as in ?client=7&number=1, each from 1 to 999999999");
+      }
+      client = Integer.parseInt(sender.group(1));
+      number = Integer.parseInt(sender.group(2));
+    }
+    String operation = method.equals("POST") ? "APPEND" : method;
+    return submit(new Request(client, number, operation, key, reads ? "" : body));
+  }
+
+  private Answer submit(Request request) {
+    return await(answer -> backend.submit(request, answer));
+  }
+
+  private Answer await(Consumer<CompletableFuture<Answer>> call) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
-    store.accept(KeyValueStore.command(id, method, key, value.toStringUtf8()), answer);
-    return answer.completeOnTimeout(NOT_APPLIED, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+    call.accept(answer);
+    Answer late =
+        new Answer(
+            503,
+            "the command was not applied in time, but may still be applied later. Check that "
+                + (program.hasMembers()
+                    ? "this server is a voter, that most voters run"
+                    : "two servers run")
+                + ", and that ./lab raft passes");
+    return answer.completeOnTimeout(late, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   @Override

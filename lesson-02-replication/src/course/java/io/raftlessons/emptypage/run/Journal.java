@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.members.Voters;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.runtime.Disk;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,6 +26,10 @@ import java.util.zip.CRC32C;
  * <pre>term=2 votedFor=0 keep=3 2:COMMAND 2:COMMAND CHECKSUM</pre>
  *
  * <p>A save is atomic, because a line that a crash has torn is ignored.
+ *
+ * <p>A save with a new snapshot replaces the file. The new file begins with the snapshot's line:
+ *
+ * <pre>snapshot=200 term=2 voters=s0,s1,s2 state=STATE CHECKSUM</pre>
  */
 final class Journal implements Closeable {
   /** The name of the file. The number is the version of the format. */
@@ -30,7 +37,14 @@ final class Journal implements Closeable {
 
   private static final int CHECKSUM_LENGTH = 8;
 
-  private final Disk.File file;
+  /** The snapshot of a new server. */
+  static final Snapshot NO_SNAPSHOT = new Snapshot(0, 0, Servers.numbers(Servers.FIRST), "");
+
+  private static final String SNAPSHOT = "snapshot=";
+
+  private final Disk disk;
+  private Disk.File file;
+  private Snapshot snapshot = NO_SNAPSHOT;
   private Saved saved = new Saved(0, RaftServer.NOBODY, List.of());
 
   /** The number of bytes in the file's complete lines. */
@@ -42,12 +56,12 @@ final class Journal implements Closeable {
    * @throws IOException if a line other than the last one is damaged
    */
   Journal(Disk disk) throws IOException {
+    this.disk = disk;
+    String text = TextFiles.read(disk, FILE);
     file = disk.open(FILE);
     try {
       disk.syncDirectory("");
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(0, bytes);
-      replay(new String(bytes.array(), ISO_8859_1).split("\n", -1));
+      replay(text.split("\n", -1));
       file.truncate(size);
       // A killed process may have left its last line in the cache of the operating system.
       file.sync();
@@ -63,7 +77,16 @@ final class Journal implements Closeable {
     int term = 0;
     int votedFor = RaftServer.NOBODY;
     int replayed = 0;
-    for (int i = 0; i < lines.length - 1; i++) {
+    if (lines[0].startsWith(SNAPSHOT)) {
+      // The first two lines were written atomically, so a crash cannot have torn them.
+      if (lines.length < 3 || !isIntact(lines[0]) || !isIntact(lines[1])) {
+        throw new IOException("line 1 or 2 of " + FILE + " is damaged");
+      }
+      snapshot = parseSnapshot(lines[0]);
+      size = lines[0].length() + 1;
+      replayed = 1;
+    }
+    for (int i = replayed; i < lines.length - 1; i++) {
       if (!isIntact(lines[i])) {
         continue;
       }
@@ -88,6 +111,35 @@ final class Journal implements Closeable {
     return saved;
   }
 
+  Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /** Returns the newest saved configuration, committed or not. */
+  Set<Integer> voters() {
+    Set<Integer> voters = snapshot.voters();
+    for (Entry entry : saved.log()) {
+      Set<Integer> next = Voters.in(entry.command());
+      voters = next.isEmpty() ? voters : next;
+    }
+    return voters;
+  }
+
+  /** Saves both atomically. The log begins after the snapshot. */
+  void save(Saved next, Snapshot nextSnapshot) throws IOException {
+    if (nextSnapshot.equals(snapshot)) {
+      save(next);
+      return;
+    }
+    String text = format(nextSnapshot) + "\n" + format(next, 0) + "\n";
+    file.close(); // Windows cannot replace an open file
+    TextFiles.replace(disk, FILE, text);
+    file = disk.open(FILE);
+    size = text.length();
+    saved = next;
+    snapshot = nextSnapshot;
+  }
+
   /** Appends the difference to the last saved state, and syncs the file. */
   void save(Saved next) throws IOException {
     if (next.equals(saved)) {
@@ -98,17 +150,46 @@ final class Journal implements Closeable {
     while (keep < common && saved.log().get(keep).equals(next.log().get(keep))) {
       keep++;
     }
-    StringBuilder text = new StringBuilder();
-    text.append("term=" + next.currentTerm() + " votedFor=" + next.votedFor());
-    text.append(" keep=" + keep + " ");
-    for (Entry entry : next.log().subList(keep, next.log().size())) {
-      text.append(entry.term() + ":" + URLEncoder.encode(entry.command(), UTF_8) + " ");
-    }
-    byte[] line = (text + checksum(text.toString()) + "\n").getBytes(ISO_8859_1);
+    byte[] line = (format(next, keep) + "\n").getBytes(ISO_8859_1);
     file.writeAt(size, ByteBuffer.wrap(line));
     file.sync();
     size += line.length;
     saved = next;
+  }
+
+  private static String format(Saved state, int keep) {
+    StringBuilder text = new StringBuilder();
+    text.append("term=" + state.currentTerm() + " votedFor=" + state.votedFor());
+    text.append(" keep=" + keep + " ");
+    for (Entry entry : state.log().subList(keep, state.log().size())) {
+      text.append(entry.term() + ":" + URLEncoder.encode(entry.command(), UTF_8) + " ");
+    }
+    return text + checksum(text.toString());
+  }
+
+  /** Returns the line of a snapshot, which is also its format in S3. */
+  static String format(Snapshot snapshot) {
+    String text =
+        "%s%s term=%s voters=%s state=%s "
+            .formatted(
+                SNAPSHOT,
+                snapshot.index(),
+                snapshot.term(),
+                String.join(",", Servers.names(snapshot.voters())),
+                URLEncoder.encode(snapshot.state(), UTF_8));
+    return text + checksum(text);
+  }
+
+  static Snapshot parseSnapshot(String line) throws IOException {
+    if (!line.startsWith(SNAPSHOT) || !isIntact(line)) {
+      throw new IOException("the snapshot is damaged");
+    }
+    String[] words = line.split(" ", -1);
+    return new Snapshot(
+        number(words[0]),
+        number(words[1]),
+        Servers.numbers(List.of(value(words[2]).split(","))),
+        URLDecoder.decode(value(words[3]), UTF_8));
   }
 
   @Override
@@ -117,7 +198,11 @@ final class Journal implements Closeable {
   }
 
   private static int number(String field) {
-    return Integer.parseInt(field.substring(field.indexOf('=') + 1));
+    return Integer.parseInt(value(field));
+  }
+
+  private static String value(String field) {
+    return field.substring(field.indexOf('=') + 1);
   }
 
   private static boolean isIntact(String line) {

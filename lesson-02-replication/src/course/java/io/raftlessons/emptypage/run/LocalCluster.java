@@ -22,9 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Starts and kills the three {@link ServerProcess}es, and prints their reports. Thread-safe. */
+/** Starts and kills the {@link ServerProcess}es, and prints their reports. Thread-safe. */
 final class LocalCluster implements AutoCloseable {
+  static final String NO_MAJORITY = "No majority runs, so no command can be committed. Type start.";
+
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final int MAX_PORT = 65_535;
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx256m",
@@ -52,6 +55,9 @@ final class LocalCluster implements AutoCloseable {
     /** The term in which the server leads; 0 if it does not lead. */
     int leaderTerm;
 
+    /** The index of the saved snapshot; 0 if there is none. */
+    int snapshotIndex;
+
     Server(String name, Process process) {
       this.name = name;
       this.process = process;
@@ -59,19 +65,23 @@ final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private final String raftClass;
+  private final Program program;
   private final String classPath;
-  private final Path data;
+  private final ClusterData data;
   private final int firstPort;
   private final PrintStream out;
   private final Map<String, Server> running = new TreeMap<>();
   private boolean closed;
 
+  /** The number of servers that have stopped without being killed. */
+  private int failures;
+
   /**
-   * @param firstPort the HTTP port of s0, which those of s1 and s2 follow; 0 for any free ports
+   * @param firstPort the HTTP port of s0, which those of the others follow; 0 for any free ports
    */
-  LocalCluster(String raftClass, String classPath, Path data, int firstPort, PrintStream out) {
-    this.raftClass = raftClass;
+  LocalCluster(
+      Program program, String classPath, ClusterData data, int firstPort, PrintStream out) {
+    this.program = program;
     this.classPath = classPath;
     this.data = data;
     this.firstPort = firstPort;
@@ -79,13 +89,24 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Starts servers, and waits until each one is ready or has stopped.
+   * Starts the servers that do not run, and waits until each one is ready or has stopped. Skips a
+   * server that has lost its directory, and says so.
    *
    * @throws UsageException if a port is in use
    */
   synchronized void start(List<String> names) throws IOException, InterruptedException {
-    requireFreePorts(names);
-    for (String name : closed ? List.<String>of() : names) {
+    List<String> stopped = names.stream().filter(name -> !running.containsKey(name)).toList();
+    requireFreePorts(stopped);
+    for (String name : closed ? List.<String>of() : stopped) {
+      if (data.isLost(name)) {
+        out.println(
+            name
+                + " has lost its directory and stays down: it has forgotten its vote and its log."
+                + (data.voters().contains(name)
+                    ? " To replace it, type 'remove " + name + "' and then 'add'."
+                    : ""));
+        continue;
+      }
       Server server = new Server(name, launch(name));
       running.put(name, server);
       Process process = server.process;
@@ -99,7 +120,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   private int httpPort(String name) {
-    return firstPort == 0 ? 0 : firstPort + StoreServer.NAMES.indexOf(name);
+    return firstPort == 0 ? 0 : firstPort + Servers.number(name);
   }
 
   /** Throws a {@link UsageException} if the HTTP port of one of these servers is in use. */
@@ -110,6 +131,9 @@ final class LocalCluster implements AutoCloseable {
   }
 
   private static void requireFree(int port) throws IOException {
+    if (port > MAX_PORT) {
+      throw new UsageException("there is no port " + port + ". Start with a lower --port");
+    }
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     } catch (BindException e) {
@@ -124,9 +148,10 @@ final class LocalCluster implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
     command.add(ServerProcess.class.getName());
-    command.add(raftClass);
-    command.add(Integer.toString(StoreServer.NAMES.indexOf(name)));
-    command.add(data.resolve(name).toString());
+    command.add(Integer.toString(program.lesson()));
+    command.add(Boolean.toString(program.reference()));
+    command.add(Integer.toString(Servers.number(name)));
+    command.add(data.directory().resolve(name).toString());
     command.add(Integer.toString(httpPort(name)));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("CLASSPATH", classPath); // Windows limits the command line
@@ -174,14 +199,29 @@ final class LocalCluster implements AutoCloseable {
           out.println(server.name + " is the leader of term " + server.leaderTerm);
         }
       }
+      case "voters" -> noteVoters(Integer.parseInt(words[1]), List.of(words[2].split(",")));
+      case "snapshot" -> server.snapshotIndex = Integer.parseInt(words[1]);
+      case "installed" ->
+          out.println(server.name + " has caught up from a snapshot up to index " + words[1]);
       default -> out.println(server.name + ": " + line); // a warning of the JVM
     }
     notifyAll();
   }
 
+  private void noteVoters(int index, List<String> voters) {
+    try {
+      if (data.noteVoters(index, voters)) {
+        out.println(describeVoters());
+      }
+    } catch (IOException e) {
+      out.println("Cannot note the voters for the next run: " + e.getMessage());
+    }
+  }
+
   private synchronized void onExit(Server server) {
     if (running.remove(server.name, server)) {
       server.process.destroyForcibly();
+      failures++;
       out.println(server.name + " has stopped");
       notifyAll();
     }
@@ -200,15 +240,59 @@ final class LocalCluster implements AutoCloseable {
     return List.copyOf(running.keySet());
   }
 
+  synchronized int failures() {
+    return failures;
+  }
+
+  /** Returns the voters that accept requests. */
+  synchronized List<String> readyVoters() {
+    return data.voters().stream().filter(name -> url(name).isPresent()).toList();
+  }
+
+  synchronized boolean hasMajority() {
+    return Servers.isMajority(running.keySet(), data.voters());
+  }
+
+  /** Throws a {@link UsageException} unless a majority of the voters runs. */
+  void requireMajority() {
+    if (!hasMajority()) {
+      throw new UsageException(NO_MAJORITY);
+    }
+  }
+
+  /** Returns the server with the newest snapshot, if that snapshot goes beyond an index. */
+  synchronized Optional<String> withSnapshotAfter(int index) {
+    return running.values().stream()
+        .filter(server -> server.snapshotIndex > index)
+        .max(comparingInt(server -> server.snapshotIndex))
+        .map(server -> server.name);
+  }
+
+  /** Sends a line to the input of a server, if the server runs. */
+  synchronized void tell(String name, String line) {
+    Server server = running.get(name);
+    if (server != null) {
+      server.input.println(line);
+    }
+  }
+
+  /** Reads a key through a server. Returns true if the cluster has answered. */
+  boolean read(String name) {
+    return url(name)
+        .map(url -> HttpCalls.attempt("GET", url + HttpApi.PATH + "color", "").status())
+        .filter(status -> status == 200 || status == 404)
+        .isPresent();
+  }
+
   /** Returns the leader with the highest term. Waits for one while a majority runs. */
   synchronized Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
-    await(timeout, () -> leader().isPresent() || running.size() <= StoreServer.NAMES.size() / 2);
+    await(timeout, () -> leader().isPresent() || !hasMajority());
     return leader();
   }
 
   private Optional<String> leader() {
     return running.values().stream()
-        .filter(server -> server.leaderTerm != 0)
+        .filter(server -> server.leaderTerm != 0 && data.wanted().contains(server.name))
         .max(comparingInt(server -> server.leaderTerm))
         .map(server -> server.name);
   }
@@ -224,22 +308,31 @@ final class LocalCluster implements AutoCloseable {
   synchronized String describe(String name) {
     Server server = running.get(name);
     if (server == null) {
-      return name + " does not run";
+      return name + (data.isLost(name) ? " has lost its directory" : " does not run");
     }
-    return "%s runs at %s as process %d%s"
+    return "%s runs at %s as process %d%s%s"
         .formatted(
             name,
             url(name).orElse("no address yet"),
             server.process.pid(),
+            server.snapshotIndex == 0
+                ? ""
+                : ", with a snapshot up to index " + server.snapshotIndex,
             server.leaderTerm == 0 ? "" : ", and leads term " + server.leaderTerm);
   }
 
-  private synchronized void await(Duration timeout, BooleanSupplier condition)
+  String describeVoters() {
+    return "The voters are " + String.join(", ", data.voters());
+  }
+
+  /** Waits until a report makes a condition true. Returns false after the timeout. */
+  synchronized boolean await(Duration timeout, BooleanSupplier condition)
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean() && deadline - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
     }
+    return condition.getAsBoolean();
   }
 
   @Override

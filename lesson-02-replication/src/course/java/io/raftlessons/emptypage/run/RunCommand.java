@@ -1,7 +1,6 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -15,21 +14,26 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CountDownLatch;
 
 /** Runs {@code ./lab raft run}: prepares the data and the classes, and starts three servers. */
 public final class RunCommand {
-  private static final String MY_RAFT = "io.raftlessons.emptypage.MyRaft";
+  private static final List<String> COUNTS =
+      List.of("no", "one", "two", "three", "four", "five", "six", "seven");
   private static final int MAX_PORT = 65_533;
   private static final String USAGE =
       """
-      Usage: ./lab raft run [--reference] [--fresh] [--port N]
+      Usage: ./lab raft run [--reference] [--fresh] [--port N]%s
 
-      Runs MyRaft in three processes, as a key-value store over HTTP.
+      Runs %s in three processes, as a key-value store over HTTP.
         --reference   runs our solution PlainRaft instead
         --fresh       deletes the data of earlier runs
         --port N      uses the ports N to N+2 instead of 8001 to 8003. 0 chooses free ports
       """;
+  private static final String CHAOS_USAGE =
+      "  --chaos       runs the command chaos and ends. The exit code is 0 if it passes\n";
 
   /** Compiles the student's class. */
   public interface StudentCompiler {
@@ -37,7 +41,9 @@ public final class RunCommand {
     Map<String, byte[]> compile() throws IOException;
   }
 
+  private final int lesson;
   private boolean reference;
+  private boolean chaos;
   private boolean fresh;
   private boolean help;
   private int port = 8001;
@@ -45,9 +51,11 @@ public final class RunCommand {
   /**
    * Parses the arguments that follow {@code run}.
    *
+   * @param lesson the number of the lesson, from 2 to 5
    * @throws UsageException if an argument is wrong
    */
-  public RunCommand(List<String> args) {
+  public RunCommand(int lesson, List<String> args) {
+    this.lesson = lesson;
     ArrayDeque<String> left = new ArrayDeque<>(args);
     while (!left.isEmpty()) {
       String arg = left.remove();
@@ -56,9 +64,24 @@ public final class RunCommand {
         case "--fresh" -> fresh = true;
         case "--port" -> port = port(left.isEmpty() ? "" : left.remove());
         case "--help", "-h", "help" -> help = true;
-        default -> throw new UsageException("unexpected '" + arg + "'.\n" + USAGE.strip());
+        default -> {
+          if (!arg.equals("--chaos") || !program().hasStore()) {
+            throw new UsageException("unexpected '" + arg + "'.\n" + usage().strip());
+          }
+          chaos = true;
+        }
       }
     }
+  }
+
+  private Program program() {
+    return new Program(lesson, reference);
+  }
+
+  private String usage() {
+    Program mine = new Program(lesson, false);
+    return USAGE.formatted(mine.hasStore() ? " [--chaos]" : "", mine.title())
+        + (mine.hasStore() ? CHAOS_USAGE : "");
   }
 
   private static int port(String text) {
@@ -68,7 +91,9 @@ public final class RunCommand {
     return Integer.parseInt(text);
   }
 
-  /** Runs the servers in this terminal. Returns false if they could not start. */
+  /**
+   * Runs the servers in this terminal. Returns false if they could not start, or if chaos fails.
+   */
   public boolean run(StudentCompiler compiler) throws IOException, InterruptedException {
     Charset typed = Charset.forName(System.getProperty("native.encoding"));
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, typed));
@@ -77,37 +102,83 @@ public final class RunCommand {
 
   boolean run(StudentCompiler compiler, Path root, BufferedReader in, PrintStream out)
       throws IOException, InterruptedException {
+    Program program = program();
     if (help) {
-      out.print(USAGE + "\nWhile the servers run, you can type:\n" + ClusterConsole.COMMANDS);
+      out.print(
+          usage() + "\nWhile the servers run, you can type:\n" + ClusterConsole.commands(program));
       return true;
     }
-    Path data = root.resolve(reference ? "reference" : "mine");
-    Closeable lock = lock(data);
+    Path directory = root.resolve(reference ? "reference" : "mine");
+    Closeable lock = lock(directory);
     try (lock) {
       String classPath = System.getProperty("java.class.path");
       if (!reference) {
         // The fresh classes come first, because an editor may have compiled an older MyRaft.
         classPath =
-            write(compiler.compile(), data.resolve("classes")) + File.pathSeparator + classPath;
+            write(compiler.compile(), directory.resolve("classes"))
+                + File.pathSeparator
+                + classPath;
       }
-      String raftClass = reference ? PlainRaft.class.getName() : MY_RAFT;
-      try (LocalCluster cluster = new LocalCluster(raftClass, classPath, data, port, out)) {
-        cluster.requireFreePorts(StoreServer.NAMES);
-        out.println("Starting " + (reference ? "PlainRaft" : "MyRaft") + " in three processes ...");
-        out.println(prepare(data));
+      ClusterData data = new ClusterData(program, directory);
+      try (LocalCluster cluster = new LocalCluster(program, classPath, data, port, out)) {
+        if (!fresh) {
+          data.load();
+        }
+        cluster.requireFreePorts(data.wanted());
         // Ctrl-C also reaches the servers, and their end must not be reported as a failure.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
-        cluster.start(StoreServer.NAMES);
-        return runConsole(new ClusterConsole(cluster, out), in, out);
+        out.println(
+            "Starting %s in %s processes ..."
+                .formatted(program.title(), COUNTS.get(data.wanted().size())));
+        out.println(prepare(data));
+        if (!program.hasStore()) {
+          return runServers(data, cluster, Optional.empty(), in, out);
+        }
+        try (SnapshotBucket bucket = startBucket(directory);
+            Backup backup = new Backup(bucket, data, cluster, out)) {
+          if (fresh) {
+            bucket.clear();
+          }
+          backup.start();
+          out.println(backup.describe());
+          return runServers(data, cluster, Optional.of(backup), in, out);
+        }
       }
     }
   }
 
-  private static boolean runConsole(ClusterConsole console, BufferedReader in, PrintStream out)
+  /** Starts S3 beside the directory of the servers, so that the student can delete all of that. */
+  private static SnapshotBucket startBucket(Path directory) throws IOException {
+    return ServiceLoader.load(SnapshotBucket.Provider.class)
+        .findFirst()
+        .orElseThrow(() -> new UsageException("run this command in the directory of lesson 5"))
+        .start(directory.resolveSibling("bucket-" + directory.getFileName()));
+  }
+
+  private boolean runServers(
+      ClusterData data,
+      LocalCluster cluster,
+      Optional<Backup> backup,
+      BufferedReader in,
+      PrintStream out)
       throws IOException, InterruptedException {
-    if (!console.welcome()) {
+    if (program().hasMembers() && data.isEmpty()) {
+      if (backup.isPresent()) {
+        backup.get().restore();
+      } else {
+        data.create(Journal.NO_SNAPSHOT);
+      }
+    }
+    requireMostDirectories(data);
+    cluster.start(data.wanted());
+    ClusterConsole console = new ClusterConsole(program(), data, cluster, backup, out);
+    if (!console.awaitFirstLeader()) {
       return false;
     }
+    if (chaos) {
+      return console.chaos(Workloads.CHAOS_SECONDS);
+    }
+    console.welcome();
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       if (!console.run(line)) {
         return true;
@@ -116,6 +187,20 @@ public final class RunCommand {
     out.println("The input has ended. The servers run until you press Ctrl-C.");
     new CountDownLatch(1).await();
     return true;
+  }
+
+  private void requireMostDirectories(ClusterData data) {
+    List<String> intact = data.voters().stream().filter(name -> !data.isLost(name)).toList();
+    if (!Servers.isMajority(intact, data.voters())) {
+      throw new UsageException(
+          "no majority can run, because these voters have lost their directories: "
+              + String.join(", ", data.voters().stream().filter(data::isLost).toList())
+              + ". Put the directories back, or begin with an empty store with --fresh"
+              + (program().hasStore()
+                  ? ". If you move the other directories away too, the cluster comes back from S3,"
+                      + " without the writes after its snapshot"
+                  : ""));
+    }
   }
 
   private static Closeable lock(Path data) throws IOException {
@@ -130,18 +215,14 @@ public final class RunCommand {
   }
 
   /** Deletes the data if the student has asked for it. Returns a line about the data. */
-  String prepare(Path data) throws IOException {
-    boolean old = false;
-    for (String name : StoreServer.NAMES) {
-      Path journal = data.resolve(name).resolve(Journal.FILE);
-      if (fresh) {
-        Files.deleteIfExists(journal);
-      }
-      old |= Files.exists(journal) && Files.size(journal) > 0;
+  String prepare(ClusterData data) throws IOException {
+    if (fresh) {
+      data.delete();
     }
-    return old
-        ? "They continue with the data of an earlier run, in " + data + ". --fresh deletes it."
-        : "They keep their data in " + data + ".";
+    Path directory = data.directory();
+    return data.hasState()
+        ? "They continue with the data of an earlier run, in " + directory + ". --fresh deletes it."
+        : "They keep their data in " + directory + ".";
   }
 
   private static Path write(Map<String, byte[]> classes, Path directory) throws IOException {

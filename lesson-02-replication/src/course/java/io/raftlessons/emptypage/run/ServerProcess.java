@@ -5,34 +5,38 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.wire.Envelope;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The main class of one server. Its arguments are the name of the Raft class, the number of the
- * server, its directory and its HTTP port. Only the main thread calls the Raft class.
+ * The main class of one server. Its arguments are the lesson, whether it runs our solution, the
+ * number of the server, its directory and its HTTP port. Only the main thread calls the solution.
  *
- * <p>The process reports {@code ready HTTP_PORT RAFT_PORT} and {@code leads TERM} on its standard
- * output, and reads {@code NAME ADDRESS} for each peer from its standard input. The process ends
- * when that input ends, so it cannot outlive the command that started it.
+ * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code leads TERM} and the reports of
+ * its {@link StoreServer} on its standard output. It reads {@code NAME ADDRESS} for each peer,
+ * {@code add NAME} and {@code remove NAME} from its standard input. The process ends when that
+ * input ends, so it cannot outlive the command that started it.
  */
 public final class ServerProcess {
   private static final long CLUSTER = 0x656d707479L;
@@ -44,6 +48,7 @@ public final class ServerProcess {
   /** Time to connect. Without it, a restarted server would depose a leader that it cannot hear. */
   private static final long FIRST_TICK_NANOS = MILLISECONDS.toNanos(1_500);
 
+  private final Program program;
   private final Class<?> raft;
   private final PrintStream reports;
 
@@ -56,17 +61,22 @@ public final class ServerProcess {
   /** The number of rounds of the main loop. It stands still while a call does not return. */
   private final AtomicLong rounds = new AtomicLong();
 
-  private ServerProcess(Class<?> raft, PrintStream reports) {
+  /** The servers whose addresses the transport has. */
+  private final Set<String> peers = ConcurrentHashMap.newKeySet();
+
+  private ServerProcess(Program program, Class<?> raft, PrintStream reports) {
+    this.program = program;
     this.raft = raft;
     this.reports = reports;
   }
 
   public static void main(String[] args) throws ClassNotFoundException {
-    Class<?> raft = Class.forName(args[0], false, ServerProcess.class.getClassLoader());
-    ServerProcess process = new ServerProcess(raft, System.out);
+    Program program = new Program(Integer.parseInt(args[0]), Boolean.parseBoolean(args[1]));
+    Class<?> raft = program.raftClass();
+    ServerProcess process = new ServerProcess(program, raft, System.out);
     System.setOut(System.err); // keeps the student's prints apart from the reports
     try {
-      process.run(Integer.parseInt(args[1]), Path.of(args[2]), Integer.parseInt(args[3]));
+      process.run(Integer.parseInt(args[2]), Path.of(args[3]), Integer.parseInt(args[4]));
     } catch (Throwable failure) { // includes a StackOverflowError of the student's class
       stop(FailureText.thrown(failure, raft));
     }
@@ -74,42 +84,54 @@ public final class ServerProcess {
 
   private void run(int me, Path directory, int httpPort)
       throws IOException, InterruptedException, ReflectiveOperationException {
-    Journal journal = new Journal(new RealDisk(directory));
     GrpcTransport transport =
         new GrpcTransport(
-            GrpcOptions.builder(StoreServer.NAMES.get(me), CLUSTER)
+            GrpcOptions.builder(Servers.name(me), CLUSTER)
                 .bind(HttpApi.HOST, 0)
                 .maxMessageBytes(MAX_MESSAGE_BYTES)
                 .build());
     transport.handle(envelope -> inbox.offer(server -> server.receive(envelope)));
     transport.whenBroken(cause -> stop("its network has failed: " + cause));
     transport.start();
-    new Thread(() -> readPeers(transport), "peers").start();
-    HttpApi http =
-        new HttpApi(
-            httpPort,
-            REQUEST_TIMEOUT,
-            (command, answer) -> inbox.offer(server -> server.submit(command, answer)));
+    new Thread(() -> readInput(transport), "input").start();
+    HttpApi http = new HttpApi(program, httpPort, REQUEST_TIMEOUT, new InboxBackend());
+    Implementation classes = program.implementation();
     watch(Thread.currentThread());
-    StoreServer server =
-        new StoreServer(
-            factory(),
-            me,
-            journal,
-            envelope -> transport.send(envelope.setCluster(CLUSTER).build()),
-            new SplittableRandom());
+    Consumer<Envelope.Builder> network =
+        envelope -> {
+          if (peers.contains(envelope.getTo())) {
+            transport.send(envelope.setCluster(CLUSTER).build());
+          }
+        };
+    StoreServer.Environment environment =
+        new StoreServer.Environment(
+            new RealDisk(directory),
+            network,
+            reports::println,
+            new SplittableRandom(),
+            System::currentTimeMillis);
+    StoreServer server = new StoreServer(program, classes, me, environment);
     reports.println("ready " + http.port() + " " + transport.port());
     serve(server);
   }
 
-  private RaftServer.Factory factory() throws ReflectiveOperationException {
-    MethodType constructor =
-        MethodType.methodType(
-            void.class, int.class, int.class, RaftServer.Saved.class, RaftServer.Outside.class);
-    return MethodHandleProxies.asInterfaceInstance(
-        RaftServer.Factory.class,
-        MethodHandles.privateLookupIn(raft, MethodHandles.lookup())
-            .findConstructor(raft, constructor));
+  private final class InboxBackend implements HttpApi.Backend {
+    @Override
+    public void submit(Request request, CompletableFuture<Answer> answer) {
+      inbox.offer(server -> server.submit(request, answer));
+    }
+
+    @Override
+    public void snapshot(boolean take, CompletableFuture<Answer> answer) {
+      inbox.offer(
+          server -> {
+            if (take) {
+              server.compact();
+            }
+            Snapshot saved = server.journal().snapshot();
+            answer.completeAsync(() -> new Answer(200, Journal.format(saved)));
+          });
+    }
   }
 
   private void serve(StoreServer server) throws InterruptedException {
@@ -134,11 +156,17 @@ public final class ServerProcess {
     }
   }
 
-  private static void readPeers(GrpcTransport transport) {
+  private void readInput(GrpcTransport transport) {
     try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        String[] peer = line.split(" ", 2);
-        transport.addPeer(peer[0], peer[1]);
+        String[] words = line.split(" ", 2);
+        if (words[0].equals("add") || words[0].equals("remove")) {
+          inbox.offer(
+              server -> server.changeVoter(Servers.number(words[1]), words[0].equals("add")));
+        } else {
+          transport.addPeer(words[0], words[1]);
+          peers.add(words[0]);
+        }
       }
       Runtime.getRuntime().halt(0);
     } catch (IOException e) {

@@ -1,61 +1,78 @@
 package io.raftlessons.emptypage.run;
 
-import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.members.MemberServer;
+import io.raftlessons.emptypage.members.Voters;
+import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import io.raftlessons.emptypage.store.Store.Request;
+import io.raftlessons.runtime.Disk;
 import io.raftlessons.wire.Envelope;
-import io.raftlessons.wire.Forward;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a {@link RaftServer} to the network, the journal and the key-value store. One thread
- * calls all methods.
- *
- * <p>The interface does not say which server leads. So a follower offers a client's command to all
- * servers, until it has applied the command itself. Reads are commands too, so they are never
- * stale.
+ * Connects a {@link RaftServer} to the network, the journal and a {@link Service}. One thread calls
+ * all methods.
  */
 final class StoreServer {
-  static final List<String> NAMES = List.of("s0", "s1", "s2");
-
-  /** The log has no snapshots, and all of it must fit into one message. */
-  static final int MAX_ENTRIES = 5_000;
+  /** The number of applied entries between two snapshots. */
+  static final int SNAPSHOT_ENTRIES = 100;
 
   private static final int RETRY_TICKS = 10;
-  private static final Answer FULL =
-      new Answer(
-          507,
-          "the log has reached its limit of "
-              + MAX_ENTRIES
-              + " entries. Lesson 4 adds snapshots. To begin with an empty store, quit and run the"
-              + " command again with --fresh");
 
-  private final int me;
-  private final Journal journal;
-  private final Consumer<Envelope.Builder> network;
-  private final RandomGenerator random;
-  private final KeyValueStore store = new KeyValueStore();
-  private final RaftServer raft;
-
-  /** The answers that clients of this server wait for, by command. */
-  private final Map<String, CompletableFuture<Answer>> waiting = new LinkedHashMap<>();
+  /** The delay of {@code compact}. Without it, a follower one entry behind needs the snapshot. */
+  private static final int COMPACT_TICKS = 20;
 
   /**
-   * The ids that this server has proposed in {@link #term}, so that retries do not fill the log.
+   * The surroundings of a server.
+   *
+   * @param reports takes {@code voters INDEX NAMES} for an applied configuration, {@code snapshot
+   *     INDEX} for a saved snapshot, and {@code installed INDEX} for a leader's snapshot
+   * @param millis the time of day, which orders the ids of commands
    */
-  private final Set<String> proposed = new HashSet<>();
+  record Environment(
+      Disk disk,
+      Consumer<Envelope.Builder> network,
+      Consumer<String> reports,
+      RandomGenerator random,
+      LongSupplier millis) {}
+
+  /** The state after an index, which Raft receives at a later tick. */
+  private record Compaction(int index, String state, long tick) {}
+
+  private final Program program;
+  private final int me;
+  private final List<String> names;
+  private final Environment environment;
+  private final Journal journal;
+  private final RaftServer raft;
+  private final Service service;
+
+  /** The calls that wait until Raft or the service has returned, so that calls never overlap. */
+  private final Queue<Runnable> calls = new ArrayDeque<>();
+
+  /** The next call of {@code compact}; null if none is planned. */
+  private @Nullable Compaction compaction;
+
+  /** The index of the last state that was taken for a snapshot, or restored from one. */
+  private int lastSnapshot;
 
   /** The term of the last message that this server has sent; 0 before the first one. */
   private int term;
@@ -63,17 +80,33 @@ final class StoreServer {
   private int lastApplied;
   private long ticks;
 
-  StoreServer(
-      RaftServer.Factory factory,
-      int me,
-      Journal journal,
-      Consumer<Envelope.Builder> network,
-      RandomGenerator random) {
+  StoreServer(Program program, Implementation classes, int me, Environment environment)
+      throws IOException {
+    this.program = program;
     this.me = me;
-    this.journal = journal;
-    this.network = network;
-    this.random = random;
-    raft = factory.start(me, NAMES.size(), journal.saved(), new RealOutside());
+    this.environment = environment;
+    names = program.serverNames();
+    journal = new Journal(environment.disk());
+    RealOutside outside = new RealOutside();
+    Snapshot snapshot = journal.snapshot();
+    if (snapshot.index() > 0) {
+      outside.restore(snapshot);
+      environment.reports().accept("snapshot " + snapshot.index());
+    }
+    raft = classes.raft().start(me, Servers.FIRST.size(), journal.saved(), snapshot, outside);
+    if (classes.store().isPresent()) {
+      ClientPool pool = new ClientPool(environment.disk(), environment.random());
+      service = new StoreService(new RealHost(), pool, classes.store().get());
+    } else {
+      service =
+          new KeyValueService(new RealHost(), program.hasSnapshots(), () -> newId(environment));
+    }
+    runCalls();
+  }
+
+  private static String newId(Environment environment) {
+    return "%012x-%016x"
+        .formatted(environment.millis().getAsLong(), environment.random().nextLong());
   }
 
   /** Returns the term in which this server leads, or 0 if it does not lead. */
@@ -81,74 +114,176 @@ final class StoreServer {
     return raft.isLeader() ? term : 0;
   }
 
+  Journal journal() {
+    return journal;
+  }
+
   void tick() {
     raft.tick();
+    runCalls();
     if (++ticks % RETRY_TICKS == 0) {
-      waiting.values().removeIf(CompletableFuture::isDone);
-      List.copyOf(waiting.keySet()).forEach(this::offer);
+      service.retry();
+      runCalls();
     }
+    if (compaction != null) {
+      if (ticks >= compaction.tick()) {
+        compact(compaction.index(), compaction.state());
+      }
+    } else if (program.hasSnapshots() && lastApplied - lastSnapshot >= SNAPSHOT_ENTRIES) {
+      compaction = new Compaction(lastApplied, service.snapshot(), ticks + COMPACT_TICKS);
+    }
+  }
+
+  /** Replaces all applied entries by a snapshot at once. */
+  void compact() {
+    if (lastApplied > journal.snapshot().index()) {
+      compact(lastApplied, service.snapshot());
+    }
+  }
+
+  private void compact(int index, String state) {
+    compaction = null;
+    lastSnapshot = Math.max(lastSnapshot, index);
+    raftAs(SnapshotServer.class).compact(index, state);
+    runCalls();
   }
 
   void receive(Envelope envelope) {
-    if (envelope.hasForward()) {
-      proposeIfLeader(envelope.getForward().getCommand().toStringUtf8());
+    int from = Servers.number(envelope.getFrom());
+    int appliedBefore = lastApplied;
+    if (envelope.hasForward() || envelope.hasForwardReply()) {
+      service.receive(envelope);
+    } else if (Envelopes.isProbe(envelope)) {
+      raftAs(ReadServer.class).receive(from, Envelopes.unwrapProbe(envelope));
+    } else if (Envelopes.isSnapshot(envelope)) {
+      raftAs(SnapshotServer.class).receive(from, Envelopes.unwrapSnapshot(envelope));
+      if (lastSnapshot > appliedBefore) {
+        environment.reports().accept("installed " + lastSnapshot);
+      }
     } else {
-      raft.receive(NAMES.indexOf(envelope.getFrom()), Envelopes.unwrap(envelope));
+      raft.receive(from, Envelopes.unwrap(envelope));
+    }
+    runCalls();
+  }
+
+  /** Completes the answer when the request is done. Retries until the answer is complete. */
+  void submit(Request request, CompletableFuture<Answer> answer) {
+    service.submit(request, answer);
+    runCalls();
+  }
+
+  /** Asks a leader to add or remove a voter, unless its log already has that change. */
+  void changeVoter(int server, boolean add) {
+    Set<Integer> voters = journal.voters();
+    if (!raft.isLeader() || voters.contains(server) == add) {
+      return;
+    }
+    if (add) {
+      raftAs(MemberServer.class).addVoter(server);
+    } else if (voters.size() > 2) {
+      raftAs(MemberServer.class).removeServer(server);
+    }
+    runCalls();
+  }
+
+  private void runCalls() {
+    while (!calls.isEmpty()) {
+      calls.remove().run();
     }
   }
 
-  /** Completes the answer when this server applies the command. Retries until it is complete. */
-  void submit(String command, CompletableFuture<Answer> answer) {
-    if (Math.max(lastApplied, journal.saved().log().size()) >= MAX_ENTRIES) {
-      answer.complete(FULL);
-      return;
+  private <T> T raftAs(Class<T> type) {
+    if (!type.isInstance(raft)) {
+      throw new IllegalStateException(
+          raft.getClass().getSimpleName() + " does not implement " + type.getSimpleName());
     }
-    waiting.put(command, answer);
-    offer(command);
+    return type.cast(raft);
   }
 
-  private void offer(String command) {
-    if (raft.isLeader()) {
-      proposeIfLeader(command);
-      return;
+  private void sendEnvelope(String to, Envelope.Builder envelope) {
+    environment.network().accept(envelope.setFrom(names.get(me)).setTo(to));
+  }
+
+  private final class RealHost implements Service.Host {
+    @Override
+    public int leaderTerm() {
+      return StoreServer.this.leaderTerm();
     }
-    Forward forward = Forward.newBuilder().setCommand(ByteString.copyFromUtf8(command)).build();
-    for (int peer = 0; peer < NAMES.size(); peer++) {
-      if (peer != me) {
-        sendEnvelope(peer, Envelope.newBuilder().setForward(forward));
+
+    @Override
+    public int lastIndex() {
+      return Math.max(lastApplied, journal.snapshot().index() + journal.saved().log().size());
+    }
+
+    @Override
+    public void propose(String command) {
+      ifLeader(() -> raft.propose(command));
+    }
+
+    @Override
+    public void read(int id) {
+      ifLeader(() -> raftAs(ReadServer.class).read(id));
+    }
+
+    private void ifLeader(Runnable call) {
+      calls.add(
+          () -> {
+            if (raft.isLeader()) {
+              call.run();
+            }
+          });
+    }
+
+    @Override
+    public void broadcast(Envelope.Builder envelope) {
+      for (String peer : names) {
+        if (!peer.equals(names.get(me))) {
+          sendEnvelope(peer, envelope.clone());
+        }
       }
     }
   }
 
-  private void proposeIfLeader(String command) {
-    if (raft.isLeader() && !store.hasApplied(command) && proposed.add(KeyValueStore.id(command))) {
-      raft.propose(command);
-    }
-  }
-
-  private void sendEnvelope(int to, Envelope.Builder envelope) {
-    network.accept(envelope.setFrom(NAMES.get(me)).setTo(NAMES.get(to)));
-  }
-
-  private final class RealOutside implements RaftServer.Outside {
+  private final class RealOutside implements ReadServer.ReadOutside {
     @Override
     public void send(int to, Message message) {
-      if (to < 0 || to >= NAMES.size()) {
-        throw new IllegalArgumentException("send to server " + to + ": the servers are 0, 1 and 2");
+      sendWrapped(to, Envelopes.wrap(message));
+    }
+
+    @Override
+    public void send(int to, InstallSnapshot message) {
+      sendWrapped(to, Envelopes.wrap(message));
+    }
+
+    @Override
+    public void send(int to, Probe message) {
+      sendWrapped(to, Envelopes.wrap(message));
+    }
+
+    private void sendWrapped(int to, Envelope.Builder envelope) {
+      if (to < 0 || to >= names.size()) {
+        throw new IllegalArgumentException(
+            "send to server " + to + ": the servers are 0 to " + (names.size() - 1));
       }
-      if (message.term() > term) {
-        term = message.term();
-        proposed.clear(); // another leader may have overwritten these commands
-      }
-      sendEnvelope(to, Envelopes.wrap(message));
+      term = Math.max(term, (int) envelope.getTerm());
+      sendEnvelope(names.get(to), envelope);
     }
 
     @Override
     public void save(Saved state) {
+      save(state, journal.snapshot());
+    }
+
+    @Override
+    public void save(Saved state, Snapshot snapshot) {
+      boolean isNew = snapshot.index() != journal.snapshot().index();
       try {
-        journal.save(state);
+        journal.save(state, snapshot);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
+      }
+      if (isNew) {
+        environment.reports().accept("snapshot " + snapshot.index());
       }
     }
 
@@ -159,16 +294,33 @@ final class StoreServer {
             "apply of entry " + index + ", but the next entry to apply is " + (lastApplied + 1));
       }
       lastApplied = index;
-      Optional<Answer> answer = store.apply(entry.command());
-      CompletableFuture<Answer> client = waiting.remove(entry.command());
-      if (client != null) {
-        answer.ifPresent(client::complete);
+      reportVoters(Voters.in(entry.command()));
+      calls.add(() -> service.apply(entry.command()));
+    }
+
+    @Override
+    public void restore(Snapshot snapshot) {
+      lastApplied = snapshot.index();
+      lastSnapshot = snapshot.index();
+      reportVoters(snapshot.voters());
+      calls.add(() -> service.restore(snapshot.state()));
+    }
+
+    private void reportVoters(Set<Integer> voters) {
+      if (!voters.isEmpty()) {
+        String list = String.join(",", Servers.names(voters));
+        environment.reports().accept("voters " + lastApplied + " " + list);
       }
     }
 
     @Override
+    public void readable(int id) {
+      calls.add(() -> service.readable(id));
+    }
+
+    @Override
     public int random(int bound) {
-      return random.nextInt(bound);
+      return environment.random().nextInt(bound);
     }
   }
 }

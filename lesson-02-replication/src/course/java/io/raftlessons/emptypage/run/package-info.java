@@ -1,7 +1,8 @@
 /**
- * The command {@code ./lab raft run}: a key-value store of three processes around a {@link
- * io.raftlessons.emptypage.RaftServer}. {@code RunCommand} reads what the student types, {@code
- * LocalCluster} starts and kills the processes, and {@code ServerProcess} is their main class.
+ * The command {@code ./lab raft run}: a key-value store of several processes around a {@link
+ * io.raftlessons.emptypage.RaftServer}. {@code ClusterConsole} runs what the student types, {@code
+ * LocalCluster} starts and kills the processes, and {@code ServerProcess} is their main class. In
+ * each process, {@code StoreServer} connects Raft to the network, the disk and a {@code Service}.
  */
 @NullMarked
 package io.raftlessons.emptypage.run;

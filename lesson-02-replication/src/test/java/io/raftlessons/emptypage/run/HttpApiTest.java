@@ -3,32 +3,41 @@ package io.raftlessons.emptypage.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.emptypage.store.Store.Request;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class HttpApiTest {
-  private final List<String> commands = new CopyOnWriteArrayList<>();
+  private final List<Request> commands = new CopyOnWriteArrayList<>();
+  private HttpApi api = start(2);
 
-  /** Its store applies only writes, so reads time out. */
-  private final HttpApi api;
+  HttpApiTest() throws IOException {}
 
-  HttpApiTest() throws IOException {
-    api =
-        new HttpApi(
-            0,
-            Duration.ofMillis(20),
-            (command, answer) -> {
-              commands.add(command);
-              if (command.contains(" PUT ")) {
-                answer.complete(Answer.OK);
-              }
-            });
+  /** Starts an API whose store applies only writes, so reads time out. */
+  private HttpApi start(int lesson) throws IOException {
+    HttpApi.Backend backend =
+        new HttpApi.Backend() {
+          @Override
+          public void submit(Request request, CompletableFuture<Answer> answer) {
+            commands.add(request);
+            if (!request.method().equals("GET")) {
+              answer.complete(Answer.OK);
+            }
+          }
+
+          @Override
+          public void snapshot(boolean take, CompletableFuture<Answer> answer) {
+            answer.complete(Answer.OK);
+          }
+        };
+    return new HttpApi(new Program(lesson, true), 0, Duration.ofMillis(20), backend);
   }
 
   @AfterEach
@@ -37,13 +46,28 @@ class HttpApiTest {
   }
 
   private Answer call(String method, String path, byte... body) throws IOException {
-    return ClusterConsole.call(method, "http://127.0.0.1:" + api.port() + path, body);
+    return HttpCalls.call(method, "http://127.0.0.1:" + api.port() + path, body);
   }
 
   @Test
   void requestBecomesACommand() throws IOException {
     assertThat(call("PUT", "/kv/color", "light grün".getBytes(UTF_8))).isEqualTo(Answer.OK);
-    assertThat(commands).singleElement().asString().matches("\\S+ PUT color light grün");
+    assertThat(commands).containsExactly(new Request(0, 0, "PUT", "color", "light grün"));
+  }
+
+  @Test
+  void studentsStoreReceivesOnlyRequestsOfItsContract() throws IOException {
+    api.close();
+    api = start(5);
+    byte x = 'x';
+    assertThat(call("DELETE", "/kv/color").status()).isEqualTo(405);
+    assertThat(call("PUT", "/kv/a.b", x).status()).isEqualTo(400);
+    assertThat(call("PUT", "/kv/color", (byte) ';').status()).isEqualTo(400);
+    assertThat(call("PUT", "/kv/color?client=7", x).status()).isEqualTo(400);
+    assertThat(call("PUT", "/kv/color?client=7&number=0", x).status()).isEqualTo(400);
+    assertThat(call("PUT", "/kv/color?client=1000000000&number=1", x).status()).isEqualTo(400);
+    assertThat(call("POST", "/kv/color?client=7&number=2", x)).isEqualTo(Answer.OK);
+    assertThat(commands).containsExactly(new Request(7, 2, "APPEND", "color", "x"));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.sim.SimDisk;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +68,32 @@ class JournalTest {
       disk.crash(Long.MAX_VALUE / 2, SimDisk.CrashMode.DROP_ALL);
       assertThat(new Journal(disk).saved()).isEqualTo(state);
     }
+  }
+
+  @Test
+  void crashAfterASnapshotKeepsItAndTheLaterSaves() throws IOException {
+    SimDisk disk = simulatedDisk(1);
+    Snapshot snapshot = new Snapshot(7, 2, Set.of(0, 3), FIRST.command());
+    for (Saved state : STATES) {
+      new Journal(disk).save(state, snapshot);
+      disk.crash(Long.MAX_VALUE / 2, SimDisk.CrashMode.DROP_ALL);
+      Journal journal = new Journal(disk);
+      assertThat(journal.saved()).isEqualTo(state);
+      assertThat(journal.snapshot()).isEqualTo(snapshot);
+    }
+  }
+
+  @Test
+  void snapshotReplacesTheFileAndItsDamageIsRefused(@TempDir Path directory) throws IOException {
+    RealDisk disk = new RealDisk(directory, false);
+    try (Journal journal = new Journal(disk)) {
+      journal.save(STATES.get(1));
+      journal.save(STATES.get(3), new Snapshot(7, 2, Set.of(0, 3), "state"));
+    }
+    Path file = directory.resolve(Journal.FILE);
+    assertThat(Files.size(file)).isLessThan(200);
+    Files.writeString(file, Files.readString(file).replace("votedFor=0", "votedFor=1"));
+    assertThatThrownBy(() -> load(disk)).hasMessageContaining("damaged");
   }
 
   @Test

@@ -21,7 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,14 +30,17 @@ import org.junit.jupiter.api.io.TempDir;
 class RunCommandTest {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final PrintStream out = new PrintStream(printed, true, UTF_8);
+  private final Program program = new Program(2, true);
   private final Path root;
+  private final ClusterData data;
 
   RunCommandTest(@TempDir Path root) {
     this.root = root;
+    data = new ClusterData(program, root);
   }
 
   private boolean run(String typed, String... args) throws IOException, InterruptedException {
-    return new RunCommand(List.of(args))
+    return new RunCommand(2, List.of(args))
         .run(Map::of, root, new BufferedReader(new StringReader(typed)), out);
   }
 
@@ -89,45 +92,45 @@ class RunCommandTest {
   void oldDataIsAnnouncedAndDeletedOnlyWithFresh() throws IOException {
     Path journal = Files.createDirectories(root.resolve("s1")).resolve(Journal.FILE);
     Files.writeString(journal, "old");
-    assertThat(new RunCommand(List.of()).prepare(root)).contains("earlier run", "--fresh");
+    assertThat(new RunCommand(2, List.of()).prepare(data)).contains("earlier run", "--fresh");
     assertThat(journal).exists();
-    assertThat(new RunCommand(List.of("--fresh")).prepare(root)).doesNotContain("earlier run");
+    assertThat(new RunCommand(2, List.of("--fresh")).prepare(data)).doesNotContain("earlier run");
     assertThat(journal).doesNotExist();
   }
 
   @Test
   void wrongArgumentsAreExplained() {
     assertThatThrownBy(() -> run("", "--mine")).hasMessageContainingAll("'--mine'", "Usage:");
+    assertThatThrownBy(() -> run("", "--chaos")).hasMessageContaining("unexpected '--chaos'");
     assertThatThrownBy(() -> run("", "--port")).hasMessageContaining("from 0 to 65533");
     assertThatThrownBy(() -> run("", "--port", "65534")).hasMessageContaining("from 0 to 65533");
   }
 
   @Test
   void wrongTypedCommandsAreExplained() throws Exception {
-    try (LocalCluster cluster = new LocalCluster("", "", root, 0, out)) {
-      ClusterConsole console = new ClusterConsole(cluster, out);
-      for (String line : List.of("crash", "kill d", "kill", "put color", "get a/b", "get color")) {
+    try (LocalCluster cluster = new LocalCluster(program, "", data, 0, out)) {
+      ClusterConsole console = new ClusterConsole(program, data, cluster, Optional.empty(), out);
+      for (String line :
+          List.of("crash", "add", "kill d", "kill", "put color", "get a/b", "get color")) {
         assertThat(console.run(line)).isTrue();
       }
     }
     assertThat(printed.toString(UTF_8))
         .containsSubsequence(
             "There is no command 'crash'",
+            "There is no command 'add'",
             "There is no server 'd'",
             "There is no leader",
             "like this: put color blue",
-            HttpApi.KEY_RULE,
+            "a key has 1 to 64 letters, digits or the signs _ . -",
             "No server runs");
   }
 
   @Test
-  void exceptionNamesOnlyTheLinesOfTheRaftClass() throws IOException {
+  void exceptionNamesOnlyTheLinesOfTheRaftClass() {
     RaftServer.Factory withoutServers =
         (me, servers, saved, outside) -> new PlainRaft(me, -1, saved, outside);
-    Journal journal = new Journal(JournalTest.simulatedDisk(1));
-    Throwable failure =
-        catchThrowable(
-            () -> new StoreServer(withoutServers, 0, journal, sent -> {}, new Random(1)));
+    Throwable failure = catchThrowable(() -> StoreServerTest.start(withoutServers));
     assertThat(FailureText.thrown(failure, PlainRaft.class))
         .matches("(?s)java.lang.\\w+: -1\n  at PlainRaft.java:\\d+, in <init>\nRun ./lab raft .*");
   }

@@ -12,67 +12,27 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
-import io.raftlessons.wire.Envelope;
+import io.raftlessons.emptypage.check.Implementation;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs three servers with {@link PlainRaft} on one thread. */
 class StoreServerTest {
-  private final List<StoreServer> servers = new ArrayList<>();
-  private final List<Journal> journals = new ArrayList<>();
-  private final ArrayDeque<Envelope> network = new ArrayDeque<>();
+  private final OneThreadCluster cluster = start(PlainRaft::new);
+  private final int leader = cluster.leader();
+  private final int follower = cluster.follower();
 
-  /** The name of the server that neither sends nor receives; "" if all are connected. */
-  private String isolated = "";
+  StoreServerTest() throws IOException {}
 
-  private int leader;
-  private int follower;
-  private int requests;
-
-  @BeforeEach
-  void electALeader() throws IOException {
-    for (int me = 0; me < 3; me++) {
-      journals.add(new Journal(JournalTest.simulatedDisk(me)));
-      servers.add(start(PlainRaft::new, me));
-    }
-    tick(200);
-    while (servers.get(leader).leaderTerm() == 0) {
-      leader++;
-    }
-    follower = (leader + 1) % 3;
-  }
-
-  private StoreServer start(RaftServer.Factory factory, int me) {
-    return new StoreServer(
-        factory, me, journals.get(me), sent -> network.add(sent.build()), new Random(me));
-  }
-
-  private void tick(int ticks) {
-    for (int i = 0; i < ticks; i++) {
-      servers.forEach(StoreServer::tick);
-      while (!network.isEmpty()) {
-        Envelope next = network.remove();
-        if (!next.getFrom().equals(isolated) && !next.getTo().equals(isolated)) {
-          servers.get(StoreServer.NAMES.indexOf(next.getTo())).receive(next);
-        }
-      }
-    }
+  static OneThreadCluster start(RaftServer.Factory factory) throws IOException {
+    return new OneThreadCluster(new Program(2, true), Implementation.of(factory));
   }
 
   private CompletableFuture<Answer> request(int server, String method, String value) {
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
-    servers
-        .get(server)
-        .submit(KeyValueStore.command("id" + ++requests, method, "k", value), answer);
-    tick(200);
-    return answer;
+    return cluster.request(server, method, "k", value);
   }
 
   @Test
@@ -86,22 +46,22 @@ class StoreServerTest {
   @Test
   void isolatedLeaderAnswersAReadOnlyAfterItHasRejoined() {
     assertThat(request(leader, "PUT", "old")).isCompletedWithValue(Answer.OK);
-    isolated = StoreServer.NAMES.get(leader);
+    cluster.isolated = leader;
     assertThat(request(follower, "PUT", "new")).isCompletedWithValue(Answer.OK);
     CompletableFuture<Answer> read = request(leader, "GET", "");
     assertThat(read).isNotDone();
-    assertThat(journals.get(leader).saved().log())
+    assertThat(cluster.server(leader).journal().saved().log())
         .filteredOn(entry -> entry.command().contains("GET"))
         .as("retries are not appended")
         .hasSize(1);
-    isolated = "";
-    tick(200);
+    cluster.isolated = -1;
+    cluster.tick(200);
     assertThat(read).isCompletedWithValue(new Answer(200, "new"));
   }
 
   @Test
   void secondCopyOfACommandHasNoEffect() {
-    KeyValueStore store = new KeyValueStore();
+    KeyValueStore store = new KeyValueStore(false);
     assertThat(store.apply("1 PUT k old")).contains(Answer.OK);
     assertThat(store.apply("2 PUT k new")).contains(Answer.OK);
     assertThat(store.apply("1 PUT k old")).isEmpty();
@@ -111,12 +71,10 @@ class StoreServerTest {
 
   @Test
   void fullLogRefusesCommandsAndSaysWhatToDo() throws IOException {
-    List<Entry> log = Collections.nCopies(StoreServer.MAX_ENTRIES, new Entry(1, ""));
-    journals.get(0).save(new Saved(1, 0, log));
-    servers.set(0, start(PlainRaft::new, 0));
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
-    servers.get(0).submit("1 PUT k v", answer);
-    assertThat(answer)
+    List<Entry> log = Collections.nCopies(KeyValueService.MAX_ENTRIES, new Entry(1, ""));
+    cluster.server(0).journal().save(new Saved(1, 0, log));
+    cluster.start(0);
+    assertThat(request(0, "PUT", "v"))
         .isCompletedWithValueMatching(
             full -> full.status() == 507 && full.text().contains("--fresh"));
   }
@@ -128,7 +86,7 @@ class StoreServerTest {
           outside.apply(2, new Entry(1, ""));
           return new PlainRaft(me, count, saved, outside);
         };
-    Throwable failure = catchThrowable(() -> start(skipsAnEntry, 0));
+    Throwable failure = catchThrowable(() -> start(skipsAnEntry));
     assertThat(FailureText.thrown(failure, StoreServerTest.class))
         .contains("apply of entry 2, but the next entry to apply is 1")
         .containsPattern("at StoreServerTest.java:\\d+");

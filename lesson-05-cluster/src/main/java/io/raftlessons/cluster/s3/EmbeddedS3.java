@@ -134,6 +134,18 @@ public final class EmbeddedS3 implements Closeable {
     return credentials;
   }
 
+  /** Returns a client for one of this server's buckets. The caller closes it. */
+  public ObjectStore connect(String bucket) {
+    return new S3ObjectStore(
+        new S3Config(
+            endpoint(),
+            "us-east-1",
+            bucket,
+            Optional.of(credentials),
+            true,
+            S3Config.STALL_TIMEOUT));
+  }
+
   /** Stops the server. Requests in progress have 100 ms to finish. Idempotent. */
   @Override
   public void close() throws IOException {

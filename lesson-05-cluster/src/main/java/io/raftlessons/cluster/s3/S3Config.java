@@ -42,6 +42,8 @@ record S3Config(
     Optional<AwsBasicCredentials> credentials,
     boolean embedded,
     Duration stallTimeout) {
+  static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
   private static final int CONNECTIONS = 8;
 
   /**
@@ -56,7 +58,7 @@ record S3Config(
         config.snapshotDestination().orElseThrow().bucket(),
         config.embedsS3() ? EmbeddedS3.credentials(config) : config.s3Keys(),
         config.embedsS3(),
-        Duration.ofSeconds(30));
+        STALL_TIMEOUT);
   }
 
   String location() {

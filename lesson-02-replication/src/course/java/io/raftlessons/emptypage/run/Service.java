@@ -1,0 +1,55 @@
+package io.raftlessons.emptypage.run;
+
+import io.raftlessons.emptypage.store.Store.Request;
+import io.raftlessons.wire.Envelope;
+import java.util.concurrent.CompletableFuture;
+
+/** The state machine of one server, and its waiting clients. One thread calls all methods. */
+interface Service {
+  /** The size of the state above which writes are refused, because a snapshot is one message. */
+  int MAX_STATE_CHARS = 1_000_000;
+
+  Answer STATE_FULL =
+      new Answer(
+          507,
+          "the store has reached its limit of "
+              + MAX_STATE_CHARS
+              + " characters, because a snapshot must fit into one message. To begin with an empty"
+              + " store, quit and run the command again with --fresh");
+
+  /** Completes the answer when the request is done. Retries until the answer is complete. */
+  void submit(Request request, CompletableFuture<Answer> answer);
+
+  /** Repeats the open requests. The server calls this method every 100 ms. */
+  void retry();
+
+  /** Handles a forwarded request, or the reply to one. */
+  void receive(Envelope envelope);
+
+  /** Applies the command of any committed entry, also of a no-op or a configuration. */
+  void apply(String command);
+
+  void readable(int id);
+
+  String snapshot();
+
+  void restore(String snapshot);
+
+  /** The server around a service. */
+  interface Host {
+    /** Returns the term in which this server leads, or 0 if it does not lead. */
+    int leaderTerm();
+
+    /** Returns the index of the last entry that this server has saved or applied. */
+    int lastIndex();
+
+    /** Proposes a command after the current call has returned, if this server leads then. */
+    void propose(String command);
+
+    /** Starts a read, like {@link #propose}. */
+    void read(int id);
+
+    /** Sends a message to all other servers, because Raft does not say which one leads. */
+    void broadcast(Envelope.Builder envelope);
+  }
+}

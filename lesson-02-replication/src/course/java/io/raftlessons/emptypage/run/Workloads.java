@@ -1,0 +1,196 @@
+package io.raftlessons.emptypage.run;
+
+import io.raftlessons.emptypage.run.TestClient.RequestFailed;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Runs the commands {@code fill} and {@code chaos}, in which several clients write at once. */
+final class Workloads {
+  static final int CHAOS_SECONDS = 20;
+
+  private static final int CLIENTS = 4;
+
+  /** A test client repeats each write whose number is a multiple of this one. */
+  private static final int LOST_ANSWERS = 5;
+
+  private static final int UP_MILLIS = 1_500;
+  private static final int DOWN_MILLIS = 1_000;
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+
+  private interface Writer {
+    void run(int client) throws RequestFailed, InterruptedException;
+  }
+
+  private final LocalCluster cluster;
+  private final PrintStream out;
+
+  Workloads(LocalCluster cluster, PrintStream out) {
+    this.cluster = cluster;
+    this.out = out;
+  }
+
+  /** Writes value1 to key1, value2 to key2, and so on. */
+  void fill(int count) throws InterruptedException {
+    AtomicInteger next = new AtomicInteger();
+    AtomicInteger written = new AtomicInteger();
+    Writer writer =
+        client -> {
+          for (int i = next.incrementAndGet(); i <= count; i = next.incrementAndGet()) {
+            String path = HttpApi.PATH + "key" + i;
+            String value = "value" + i;
+            Answer answer = TestClient.untilAnswered(() -> send("PUT", path, value), () -> {});
+            if (answer.status() != 200) {
+              throw new RequestFailed("A write was refused: " + answer.text());
+            }
+            if (written.incrementAndGet() % 1_000 == 0 && i < count - CLIENTS) {
+              out.println("Writing key" + i + " ...");
+            }
+          }
+        };
+    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    try {
+      await(start(threads, writer));
+      out.println("Wrote " + count + " values, from key1 to key" + count + ".");
+    } catch (RequestFailed e) {
+      out.println("Wrote only " + written + " values. " + e.getMessage());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** Kills servers while clients write. Returns true if each confirmed write is there once. */
+  boolean chaos(int seconds) throws IOException, InterruptedException {
+    out.printf("Clients append with retries for %d seconds, while servers are killed.%n", seconds);
+    int firstId = ThreadLocalRandom.current().nextInt(1_000_000, ClientPool.FIRST_ID - CLIENTS);
+    List<TestClient> clients = new ArrayList<>();
+    for (int i = 0; i <= CLIENTS; i++) {
+      clients.add(new TestClient(firstId + i, this::send));
+    }
+    AtomicBoolean ended = new AtomicBoolean();
+    Writer writer =
+        number -> {
+          TestClient client = clients.get(number);
+          while (!ended.get()) {
+            client.write();
+            if (client.writes() % LOST_ANSWERS == 0) {
+              client.repeat();
+            }
+          }
+        };
+    int failuresBefore = cluster.failures();
+    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    try {
+      // This client retries only at the end, when its session has to come from a snapshot.
+      TestClient late = clients.get(CLIENTS);
+      late.write();
+      List<Future<?>> writers = start(threads, writer);
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+      int kills = 0;
+      do {
+        killAndRestart(kills++);
+      } while (System.nanoTime() - end < 0 && cluster.failures() == failuresBefore);
+      ended.set(true);
+      if (cluster.failures() != failuresBefore) {
+        return failed("A server has stopped by itself. Its message is above.");
+      }
+      await(writers);
+      late.repeat();
+      return judge(clients, kills);
+    } catch (RequestFailed e) {
+      return failed(e.getMessage());
+    } finally {
+      ended.set(true);
+      threads.shutdownNow();
+    }
+  }
+
+  /** Kills the leader, and in every third round a follower instead. */
+  private void killAndRestart(int round) throws IOException, InterruptedException, RequestFailed {
+    TimeUnit.MILLISECONDS.sleep(UP_MILLIS);
+    String leader =
+        cluster
+            .awaitLeader(ELECTION_TIMEOUT)
+            .orElseThrow(() -> new RequestFailed("No leader was elected."));
+    String victim =
+        cluster.readyVoters().stream()
+            .filter(name -> round % 3 == 2 && !name.equals(leader))
+            .findFirst()
+            .orElse(leader);
+    cluster.kill(victim);
+    out.println(victim + " was killed");
+    TimeUnit.MILLISECONDS.sleep(DOWN_MILLIS);
+    cluster.start(List.of(victim));
+  }
+
+  private boolean judge(List<TestClient> clients, int kills)
+      throws RequestFailed, InterruptedException {
+    out.printf(
+        "Confirmed writes: %d. Retries: %d. Kills: %d.%n",
+        clients.stream().mapToInt(TestClient::writes).sum(),
+        clients.stream().mapToInt(TestClient::retries).sum(),
+        kills);
+    for (TestClient client : clients) {
+      Optional<String> mistake = client.check();
+      if (mistake.isPresent()) {
+        return failed(mistake.get());
+      }
+    }
+    out.println("PASSED: every confirmed write is there exactly once.");
+    return true;
+  }
+
+  private boolean failed(String reason) {
+    out.println("FAILED: " + reason + "\nRun ./lab raft to find the mistake.");
+    return false;
+  }
+
+  /** Sends a request to a random voter. */
+  private Answer send(String method, String path, String body) {
+    List<String> voters = cluster.readyVoters();
+    return voters.stream()
+        .skip(ThreadLocalRandom.current().nextInt(Math.max(1, voters.size())))
+        .findFirst()
+        .flatMap(cluster::url)
+        .map(url -> HttpCalls.attempt(method, url + path, body))
+        .orElse(new Answer(HttpCalls.NO_ANSWER, "no server runs"));
+  }
+
+  private static List<Future<?>> start(ExecutorService threads, Writer writer) {
+    List<Future<?>> writers = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      int client = i;
+      writers.add(
+          threads.submit(
+              () -> {
+                writer.run(client);
+                return client;
+              }));
+    }
+    return writers;
+  }
+
+  private static void await(List<Future<?>> writers) throws RequestFailed, InterruptedException {
+    for (Future<?> writer : writers) {
+      try {
+        writer.get();
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof RequestFailed failed) {
+          throw failed;
+        }
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+}

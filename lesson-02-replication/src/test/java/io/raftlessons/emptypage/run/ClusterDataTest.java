@@ -1,0 +1,45 @@
+package io.raftlessons.emptypage.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterDataTest {
+  private final Path directory;
+  private final ClusterData data;
+
+  ClusterDataTest(@TempDir Path directory) throws IOException {
+    this.directory = directory;
+    data = nextRun();
+    data.create(Journal.NO_SNAPSHOT);
+  }
+
+  private ClusterData nextRun() throws IOException {
+    ClusterData loaded = new ClusterData(new Program(3, true), directory);
+    loaded.load();
+    return loaded;
+  }
+
+  @Test
+  void laterRunStartsTheVotersAndAServerThatIsBeingAdded() throws IOException {
+    data.join("s3");
+    assertThat(nextRun().wanted()).containsExactly("s0", "s1", "s2", "s3");
+    data.noteVoters(5, List.of("s0", "s1", "s2", "s3"));
+    data.noteVoters(6, List.of("s0", "s2", "s3"));
+    ClusterData later = nextRun();
+    assertThat(later.noteVoters(5, List.of("s0", "s1", "s2", "s3"))).as("a replay").isFalse();
+    assertThat(later.wanted()).containsExactly("s0", "s2", "s3");
+  }
+
+  @Test
+  void serverWithoutItsJournalIsLostButANewOneIsNot() throws IOException {
+    Files.delete(directory.resolve("s1").resolve(Journal.FILE));
+    ClusterData later = nextRun();
+    assertThat(List.of("s0", "s1", "s2", "s3")).filteredOn(later::isLost).containsExactly("s1");
+  }
+}
