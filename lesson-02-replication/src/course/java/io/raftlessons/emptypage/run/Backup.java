@@ -108,9 +108,7 @@ final class Backup implements Closeable {
       }
     }
     if (download().index() == 0) {
-      throw new UsageException(
-          "No server has saved a snapshot, so nothing was deleted. Put a value first, and check"
-              + " that ./lab raft passes.");
+      throw new UsageException("S3 has no snapshot, so nothing was deleted. Put a value first.");
     }
     out.println(describe());
     running.forEach(cluster::kill);

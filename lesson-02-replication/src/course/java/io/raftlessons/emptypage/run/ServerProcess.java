@@ -125,8 +125,9 @@ public final class ServerProcess {
     public void snapshot(boolean take, CompletableFuture<Answer> answer) {
       inbox.offer(
           server -> {
-            if (take) {
-              server.compact();
+            if (take && !server.compact()) {
+              answer.complete(new Answer(500, "compact has not saved the snapshot"));
+              return;
             }
             Snapshot saved = server.journal().snapshot();
             answer.completeAsync(() -> new Answer(200, Journal.format(saved)));

@@ -134,11 +134,12 @@ final class StoreServer {
     }
   }
 
-  /** Replaces all applied entries by a snapshot at once. */
-  void compact() {
+  /** Replaces all applied entries by a snapshot at once. Returns false if Raft saves none. */
+  boolean compact() {
     if (lastApplied > journal.snapshot().index()) {
       compact(lastApplied, service.snapshot());
     }
+    return journal.snapshot().index() >= lastApplied;
   }
 
   private void compact(int index, String state) {

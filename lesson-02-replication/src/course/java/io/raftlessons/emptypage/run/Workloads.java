@@ -54,8 +54,9 @@ final class Workloads {
             if (answer.status() != 200) {
               throw new RequestFailed("A write was refused: " + answer.text());
             }
-            if (written.incrementAndGet() % 1_000 == 0 && i < count - CLIENTS) {
-              out.println("Writing key" + i + " ...");
+            int done = written.incrementAndGet();
+            if (done % 1_000 == 0 && done < count) {
+              out.println(done + " values so far ...");
             }
           }
         };

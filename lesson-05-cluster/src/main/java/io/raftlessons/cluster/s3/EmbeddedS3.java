@@ -62,7 +62,8 @@ public final class EmbeddedS3 implements Closeable {
       if (credentials == null) {
         credentials = CredentialsFile.readOrMake(directory);
       }
-      DurableFiles files = DurableFiles.open(directory, buckets);
+      // Below a relative path, s3proxy stores objects but does not list them.
+      DurableFiles files = DurableFiles.open(directory.toAbsolutePath().normalize(), buckets);
       return new EmbeddedS3(lock, serve(files, port, credentials), credentials);
     } catch (IOException | RuntimeException e) {
       lock.close();

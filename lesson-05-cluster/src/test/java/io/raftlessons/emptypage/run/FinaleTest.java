@@ -67,7 +67,8 @@ class FinaleTest {
 
   @Test
   void olderSnapshotDoesNotReplaceANewerOne() throws Exception {
-    try (SnapshotBucket bucket = new S3Bucket.Starter().start(root)) {
+    Path relative = Path.of("").toAbsolutePath().relativize(root); // as in ./lab raft run
+    try (SnapshotBucket bucket = new S3Bucket.Starter().start(relative)) {
       bucket.put(1_000, "newer");
       bucket.put(999, "older");
       assertThat(bucket.newest()).contains("newer");
