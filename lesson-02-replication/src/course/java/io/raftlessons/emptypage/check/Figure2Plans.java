@@ -134,10 +134,11 @@ final class Figure2Plans {
    * entries of s1 stay in its log as a stale tail. The refusal of a late request can move nextIndex
    * back too far, so that a short message ends before that tail begins.
    */
-  private void staleTail() {
+  void staleTail() {
     walk.elect(0, walk.all());
     walk.propose(0, 1 + random.nextInt(3));
     walk.replicate(0, walk.oneIn(2) ? walk.all() : walk.someServers(size / 2 + 1) | 0b10);
+    walk.compact(0);
     walk.heartbeat(0);
     int firstTerm = group.sent.size();
     walk.elect(1, walk.all());

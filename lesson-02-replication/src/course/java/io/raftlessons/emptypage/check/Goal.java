@@ -8,9 +8,9 @@ public enum Goal {
   ELECTION("a leader is elected", 30, 500),
   REPLICATION("commands are replicated", 40, 2_400),
   CRASHES("crashes lose nothing", 30, 1_200),
-  MEMBERS("the voters change", 70, 4_000),
-  SNAPSHOTS("the log stays short", 60, 4_000),
-  STORE("clients see one store", 50, 2_800);
+  MEMBERS("the voters change", 70, 1_400),
+  SNAPSHOTS("the log stays short", 60, 1_400),
+  STORE("clients see one store", 50, 1_100);
 
   private final String title;
   private final int points;

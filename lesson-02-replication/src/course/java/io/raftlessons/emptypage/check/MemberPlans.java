@@ -132,12 +132,48 @@ final class MemberPlans {
     }
   }
 
+  /**
+   * Removes s2 while it lags behind, so that its refusals fetch entries for which it is no voter.
+   */
+  void removedFollower() {
+    int others = walk.all() & ~0b100;
+    walk.elect(0, others);
+    walk.proposeCommand(0);
+    walk.copy(0, others);
+    walk.elect(1, others);
+    walk.proposeCommand(1);
+    walk.copy(1, others);
+    removeDuringHeartbeat(1, 2);
+    walk.copy(1, walk.majority(1, others) & ~0b1);
+  }
+
+  /**
+   * Adds a voter without the knowledge of s1, or of the new voter itself. Then the group depends on
+   * a vote or on entries that pass between strangers.
+   */
+  void newcomer() {
+    boolean newcomerKnows = !walk.oneIn(3);
+    int informed = walk.all() & ~(newcomerKnows ? 0b10 : 1 << firstSpare);
+    walk.elect(0, walk.all());
+    walk.copy(0, walk.all());
+    walk.add(0, firstSpare);
+    walk.replicate(0, informed);
+    if (newcomerKnows && walk.oneIn(2)) {
+      walk.elect(firstSpare, informed);
+      walk.settle(0);
+      return;
+    }
+    walk.proposeCommand(0);
+    walk.copy(0, informed & (1 << firstSpare));
+    walk.settle(firstSpare > 3 ? 0b101 : 0b001);
+  }
+
   /** Stops servers while a change has reached only some, so that the others must ask strangers. */
   void interruptedChange() {
     walk.elect(0, walk.all());
     walk.copy(0, walk.all());
     int leader = 0;
-    if (walk.oneIn(4)) { // a newcomer leads, and some servers have never heard of it
+    if (walk.oneIn(6)) { // a newcomer leads, and some servers have never heard of it
       leader = firstSpare;
       walk.add(0, leader);
       walk.replicate(0, walk.all() & ~(walk.oneIn(2) ? 0b10 : 0));

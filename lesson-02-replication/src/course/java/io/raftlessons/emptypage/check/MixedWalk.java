@@ -142,10 +142,15 @@ final class MixedWalk extends Walk {
       group.play(
           new Move(group.moves.size(), Kind.AWAIT_CHANGE, stopped, new Move.Member(anyServer())));
     }
-    if (goal == Goal.SNAPSHOTS && oneIn(2)) {
+    move(Kind.CALM, stopped);
+    if (goal == Goal.SNAPSHOTS) {
       move(Kind.AWAIT_SNAPSHOTS, stopped);
     }
-    move(Kind.CALM, stopped);
+  }
+
+  /** Returns whether this walk has checked the progress. Only long moves may follow that check. */
+  boolean hasSettled() {
+    return group.endsInLongMove();
   }
 
   /** Adds or removes some server. Now and then, the call asks for what is already the case. */
@@ -168,6 +173,7 @@ final class MixedWalk extends Walk {
     call(Kind.REMOVE, leader, new Move.Member(member));
   }
 
+  @Override
   void compact(int server) {
     if (goal.hasSnapshots()) {
       call(Kind.COMPACT, server, new Move.Compaction(oneIn(2) ? 0 : 1 + random.nextInt(2), 0));

@@ -107,11 +107,11 @@ record Move(int id, Kind kind, int server, @Nullable Detail detail) {
 
   /** Returns whether this move stands for many ticks of all servers. */
   boolean isLong() {
-    return kind == Kind.CALM || kind == Kind.SHORT_CALM || kind == Kind.DISTURB || isAwait();
-  }
-
-  /** Returns whether this move repeats a call until the call has its effect. */
-  boolean isAwait() {
-    return kind == Kind.AWAIT_CHANGE || kind == Kind.AWAIT_SNAPSHOTS || kind == Kind.AWAIT_ANSWERS;
+    return kind == Kind.CALM
+        || kind == Kind.SHORT_CALM
+        || kind == Kind.DISTURB
+        || kind == Kind.AWAIT_CHANGE
+        || kind == Kind.AWAIT_SNAPSHOTS
+        || kind == Kind.AWAIT_ANSWERS;
   }
 }

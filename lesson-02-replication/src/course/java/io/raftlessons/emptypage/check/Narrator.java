@@ -1,10 +1,13 @@
 package io.raftlessons.emptypage.check;
 
+import io.raftlessons.emptypage.RaftServer.RequestVote;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Describes the moves of a group, one text for each. */
 final class Narrator {
@@ -22,13 +25,19 @@ final class Narrator {
   /** The messages that the current move has sent, with their receivers as bits. */
   private final Map<Object, Integer> sent = new LinkedHashMap<>();
 
-  private int milestones;
+  /** The milestones of the current move. A repeated call is told once. */
+  private final Set<String> milestones = new HashSet<>();
+
+  /** Whether the stage expects leaders that step down when they hear no majority. */
+  private boolean leadersMayResign;
+
   private boolean inLongMove;
 
   void begins(Move move, Referee referee) {
     delivered.clear();
     sent.clear();
-    milestones = 0;
+    milestones.clear();
+    leadersMayResign = referee.goal.hasChanges();
     inLongMove = move.isLong();
     lines.add(describe(move, referee));
   }
@@ -54,10 +63,10 @@ final class Narrator {
       case AWAIT_CHANGE ->
           timePasses(
               move,
-              "; each leader is asked to "
+              "; each leader is asked again and again to "
                   + (Group.contains(referee.appliedVoters(), move.member()) ? "remove " : "add ")
                   + Words.server(move.member()));
-      case AWAIT_SNAPSHOTS -> timePasses(move, "; each server is asked to compact");
+      case AWAIT_SNAPSHOTS -> timePasses(move, "; each server is asked again and again to compact");
       case AWAIT_ANSWERS ->
           timePasses(move, "; each client repeats its request at the leader, or sends a GET");
     };
@@ -86,9 +95,12 @@ final class Narrator {
 
   /** Adds an election, a call or an answer of a long move on a line of its own. */
   void milestone(String event) {
-    if (++milestones <= MAX_MILESTONES) {
+    if (!milestones.add(event)) {
+      return;
+    }
+    if (milestones.size() <= MAX_MILESTONES) {
       append("\n" + event);
-    } else if (milestones == MAX_MILESTONES + 1) {
+    } else if (milestones.size() == MAX_MILESTONES + 1) {
       append("\nand so on");
     }
   }
@@ -100,6 +112,8 @@ final class Narrator {
     int last = lines.size() - 1;
     if (sent.isEmpty() && one.carriesLog()) {
       lines.set(last, lines.get(last).replace(ELECTION_TIMEOUT, HEARTBEAT));
+    } else if (sent.isEmpty() && leadersMayResign && one.message() instanceof RequestVote) {
+      lines.set(last, lines.get(last).replace(HEARTBEAT, ": ticks until it campaigns"));
     }
     sent.put(one.message(), sent.getOrDefault(one.message(), 0) | (1 << one.to()));
   }

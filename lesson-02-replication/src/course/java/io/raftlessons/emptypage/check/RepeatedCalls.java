@@ -1,6 +1,8 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.store.Store.Request;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -64,7 +66,12 @@ final class RepeatedCalls {
 
   void request() {
     Clients clients = referee.clients();
+    // The clients that already wait come first, because a story tells only the first calls.
+    List<Integer> order = new ArrayList<>();
     for (int client = 0; client < Clients.COUNT; client++) {
+      order.add(clients.isWaiting(client) ? 0 : order.size(), client);
+    }
+    for (int client : order) {
       Request request = clients.next(client, "GET", client % 2 == 0 ? "a" : "b", "");
       clients.send(request, false);
       if (!repeat(

@@ -20,6 +20,11 @@ final class Shrinker {
     return calls > MAX_CALLS;
   }
 
+  /** Returns whether a stage from 4 on has spent about as much on shrinking as on all its walks. */
+  boolean hasDoneEnough(Goal goal) {
+    return goal.hasChanges() && calls > MAX_CALLS / 4;
+  }
+
   Group shrink(Group failed) {
     if (!failed.endsInLongMove()) {
       return withFewerMoves(failed);
@@ -46,7 +51,8 @@ final class Shrinker {
     List<Move> moves = new ArrayList<>(best.moves);
     int last = moves.size() - 1;
     // A script cannot select the messages that an earlier long move has left in flight.
-    if (!best.endsInLongMove() || moves.subList(0, last).stream().anyMatch(Move::isAwait)) {
+    if (!best.endsInLongMove()
+        || (best.referee.goal.hasChanges() && moves.stream().filter(Move::isLong).count() > 1)) {
       return best;
     }
     moves.addAll(

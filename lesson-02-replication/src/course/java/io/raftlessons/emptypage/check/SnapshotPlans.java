@@ -69,4 +69,65 @@ final class SnapshotPlans {
           .ifPresent(walk::repeat);
     }
   }
+
+  /**
+   * Lets a server miss a change of the voters, and perhaps an election. It then campaigns, before
+   * or after it has received a snapshot, while the logs of others consist only of a snapshot.
+   */
+  void missedChange() {
+    int spare = Integer.bitCount(walk.referee.firstVoters);
+    int slow = walk.oneIn(2) ? spare : 2;
+    int others = walk.all() & ~(1 << slow);
+    walk.elect(0, walk.all());
+    walk.copy(0, walk.all());
+    int leader = random.nextInt(2);
+    walk.elect(leader, others);
+    walk.copy(leader, others);
+    if (slow == spare || walk.oneIn(2)) {
+      walk.add(leader, spare);
+    } else {
+      walk.change(leader);
+    }
+    walk.replicate(leader, others);
+    walk.compact(0);
+    walk.compact(1);
+    if (walk.oneIn(6)) {
+      walk.settle(walk.anySubset(others) & ~(1 << leader));
+      return;
+    }
+    if (!walk.oneIn(3)) {
+      walk.copy(leader, 1 << slow);
+    }
+    if (walk.oneIn(4)) {
+      walk.restart(slow);
+    }
+    walk.elect(slow, walk.all());
+  }
+
+  /**
+   * Loses the replies of s1, so that s1 and the leader compact beyond what the leader knows of s1.
+   * The leader then repeats snapshots and entries that s1 already has.
+   */
+  void lostReplies() {
+    walk.elect(0, walk.all());
+    walk.proposeCommand(0);
+    walk.copy(0, walk.all());
+    boolean leaderCompacts = !walk.oneIn(3);
+    for (int i = 1 + random.nextInt(3); i > 0; i--) {
+      walk.propose(0, 1 + random.nextInt(2));
+      walk.copy(0, walk.all() & ~0b10);
+      if (leaderCompacts) {
+        walk.compact(0);
+      }
+      walk.heartbeat(0);
+      walk.exchange(0, 1, 1);
+      if (!leaderCompacts) {
+        walk.compact(1);
+      }
+    }
+    walk.deliverOld(0b11, random.nextInt(4));
+    if (walk.oneIn(4)) {
+      walk.settle(0);
+    }
+  }
 }

@@ -11,18 +11,22 @@ final class StorePlans {
   private final Group group;
   private final SplittableRandom random;
 
+  /** The one key that a walk uses, so that all its requests conflict. */
+  private final String key;
+
   StorePlans(MixedWalk walk) {
     this.walk = walk;
     group = walk.group;
     random = walk.random;
+    key = walk.oneIn(3) ? "b" : "a";
   }
 
   /** Repeats writes at other leaders, after snapshots and restarts, and after newer writes. */
   void retries() {
     int leader = 0;
     walk.elect(0, walk.all());
-    if (walk.oneIn(
-        3)) { // s1 knows an older request of the client, and gets the newer one in a snapshot
+    // s1 knows an older request of the client, and gets the newer one in a snapshot.
+    if (walk.oneIn(3)) {
       walk.request(0, onKey(0, "APPEND"), Move.Choice.CURRENT, false);
       walk.replicate(0, walk.all());
       walk.request(0, onKey(0, "APPEND"), Move.Choice.CURRENT, true);
@@ -105,7 +109,7 @@ final class StorePlans {
           .forEach(walk::deliver);
     }
     walk.replicate(1, walk.all());
-    if (walk.oneIn(12)) { // its proposals are overwritten, and the clients repeat them
+    if (walk.oneIn(10)) { // its proposals are overwritten, and the clients repeat them
       walk.elect(0, walk.all());
       walk.settle(0);
     }
@@ -135,8 +139,7 @@ final class StorePlans {
     return client;
   }
 
-  /** Returns a request for the one key that these plans use, so that all requests conflict. */
-  private static Request onKey(int client, String method) {
-    return new Request(client, 0, method, "a", "");
+  private Request onKey(int client, String method) {
+    return new Request(client, 0, method, key, "");
   }
 }

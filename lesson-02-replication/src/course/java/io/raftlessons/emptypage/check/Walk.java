@@ -111,6 +111,9 @@ class Walk {
     }
   }
 
+  /** Lets a server compact its log. A walk of the stages 1 to 3 does nothing. */
+  void compact(int server) {}
+
   void restart(int server) {
     if (goal.hasCrashes()) {
       move(Kind.RESTART, server);

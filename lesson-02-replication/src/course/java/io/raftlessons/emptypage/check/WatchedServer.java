@@ -142,6 +142,11 @@ public final class WatchedServer {
           "%s has started no election for %s ticks, in which it has only received messages such as %s. A request that it refuses or a reply must not restart its timer.",
           this, PATIENCE, Words.message(lastReceived));
     }
+    if (quietTicks > PATIENCE && referee.goal.hasChanges()) {
+      throw Rule.ELECTION_TIMEOUT.broken(
+          "%s has sent no RequestVote for %s ticks, although it is a voter. Its saved log has the voters %s.",
+          this, PATIENCE, Words.servers(referee.voters(id)));
+    }
     if (quietTicks > PATIENCE) {
       throw Rule.ELECTION_TIMEOUT.broken(
           "%s has sent no RequestVote for %s ticks. Its timeout should be 15 to 60 ticks.",

@@ -1,0 +1,149 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.play.PlayAnswers;
+import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.TickDrivenRaft;
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Rule;
+import io.raftlessons.emptypage.check.Story;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests that the stages 4 to 6 pass every right design, and tell a short story for every bug. With
+ * {@code -Demptypage.gradings=N}, a right design gets N times the seeds of one grading.
+ */
+@Tag("slow")
+class LaterVariantsTest {
+  private static final int GRADINGS = Integer.getInteger("emptypage.gradings", 1);
+
+  private static final List<Variant> variants = new ArrayList<>();
+  private static Map<String, byte[]> classes = Map.of();
+
+  @BeforeAll
+  static void compileAllAtOnce() throws IOException {
+    variants.clear();
+    for (int lesson = 3; lesson <= 5; lesson++) {
+      variants.addAll(Variant.of(RaftLesson.numbered(lesson)));
+    }
+    classes = Variant.compile(variants);
+  }
+
+  static Stream<Variant> right() {
+    return variants.stream().filter(variant -> variant.failedStage() == 0);
+  }
+
+  static Stream<Variant> wrong() {
+    return variants.stream().filter(variant -> variant.failedStage() > 0);
+  }
+
+  private static Implementation load(int lesson, String name) {
+    return variants.stream()
+        .filter(variant -> variant.lesson().number() == lesson && variant.name().equals(name))
+        .findAny()
+        .orElseThrow()
+        .load(classes);
+  }
+
+  private static void assertPasses(Implementation implementation, Goal goal, int gradings) {
+    for (long seed = 0; seed < (long) gradings * goal.walks(); seed += goal.walks()) {
+      Optional<Story> story = Checker.check(implementation, goal, seed).story();
+      assertThat(story.map(told -> String.join("\n", told.lines())))
+          .as("stage %s from seed %s", goal.number(), seed)
+          .isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("right")
+  void rightVariantPassesTheStageOfItsLesson(Variant variant) {
+    assertPasses(variant.load(classes), variant.lesson().goals().get(0), GRADINGS);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MEMBERS", "SNAPSHOTS", "STORE"})
+  void rightDesignThatActsOnlyAtTicksPasses(Goal goal) {
+    Implementation raft = Implementation.of(TickDrivenRaft::new);
+    assertPasses(raft.withStore(load(5, "plain").store().orElseThrow()), goal, GRADINGS);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MEMBERS", "SNAPSHOTS", "STORE"})
+  void ourSolutionPassesTheEarlierStages(RaftLesson lesson) {
+    Implementation ours = load(lesson.number(), "plain");
+    lesson.goals().stream().skip(1).forEach(earlier -> assertPasses(ours, earlier, 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("wrong")
+  void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {
+    Implementation implementation = variant.load(classes);
+    Goal goal = Goal.values()[variant.failedStage() - 1];
+
+    Optional<Story> told = Checker.check(implementation, goal).story();
+
+    assertThat(told).as("a story").isPresent();
+    Story story = told.orElseThrow();
+    assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
+    StoryPlay play = new StoryPlay(implementation, goal);
+    String answer =
+        new PlayAnswers((lesson, bug) -> Optional.of(play))
+            .answer(play.lesson() + " free\n" + String.join("\n", story.script()));
+    String seen = story.seen().replaceFirst(" in \\w+ \\(.*", "").replace("\"", "\\\"");
+    assertThat(answer).contains(story.rule().sentence(), seen);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, changeBeforeOwnCommit, APPLIED_IS_SAFE, lacks it and can be elected by",
+    "3, heartbeatClearsVote, ONE_VOTE_PER_TERM, s2 votes for s0 and for s1",
+    "4, votersMissingInSnapshot, EXACT_SNAPSHOT, but the voters at index",
+    "5, readsAtDeposedLeader, LINEARIZABLE, the answer must be \"v1\"."
+  })
+  void storyEndsWithTheHarm(int lesson, String name, Rule rule, String seen) {
+    Goal goal = RaftLesson.numbered(lesson).goals().get(0);
+
+    Story story = Checker.check(load(lesson, name), goal).story().orElseThrow();
+
+    assertThat(story.rule()).isEqualTo(rule);
+    assertThat(story.seen()).contains(seen);
+  }
+
+  @Test
+  void solutionOfTheLessonBeforeGetsAVerdictWithoutMoves() {
+    assertLacks(Implementation.of(PlainRaft::new), Goal.MEMBERS, "MemberServer");
+    assertLacks(load(3, "plain"), Goal.SNAPSHOTS, "SnapshotServer");
+    assertLacks(load(4, "plain"), Goal.STORE, "MyStore");
+  }
+
+  @Test
+  void storeThatCallsReadNeedsAReadServer() {
+    Implementation mixed = load(4, "plain").withStore(load(5, "plain").store().orElseThrow());
+
+    Story story = Checker.check(mixed, Goal.STORE).story().orElseThrow();
+
+    assertThat(story.seen()).contains("calls read, but your Raft does not implement ReadServer");
+  }
+
+  private static void assertLacks(Implementation implementation, Goal goal, String type) {
+    Story story = Checker.check(implementation, goal).story().orElseThrow();
+    assertThat(story.rule()).isEqualTo(Rule.HAS_INTERFACE);
+    assertThat(story.moves()).isEmpty();
+    assertThat(story.seen()).contains(type);
+  }
+}
