@@ -37,6 +37,15 @@ class SubmittedStoreTest {
         text.replace("Plain" + kind, "My" + kind));
   }
 
+  /** Grades all submissions, and returns the rows of the table. */
+  private List<String> grade() throws IOException, InterruptedException {
+    Lesson lesson = Lesson.current();
+    PrintStream out = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
+    new GradeFolder(lesson, root.resolve("out"), Roster.none(), new EqualCode(lesson), out)
+        .grade(root.resolve("in"));
+    return Files.readAllLines(root.resolve("out/grades.csv"));
+  }
+
   @Test
   @Tag("slow")
   void onlyTheRaftAndTheStoreOfThisLessonAreGraded() throws Exception {
@@ -50,15 +59,21 @@ class SubmittedStoreTest {
         submit("c-ours", RaftLesson.STORE, "Store"),
         "package io.raftlessons.emptypage.lesson5;\n"
             + "class MyStore { Object ours = new PlainStore(null); }");
-    Lesson lesson = Lesson.current();
-    PrintStream out = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
-    new GradeFolder(lesson, root.resolve("out"), Roster.none(), new EqualCode(lesson), out)
-        .grade(root.resolve("in"));
 
-    List<String> rows = Files.readAllLines(root.resolve("out/grades.csv"));
+    List<String> rows = grade();
     assertThat(rows.get(0)).endsWith(",note,equal_code,own_raft,own_raft_note");
     assertThat(rows.get(1)).endsWith(",100,\"\"");
     assertThat(rows.get(2)).endsWith(",\"\",\"\"");
     assertThat(rows.get(3)).contains(",0,\"MyStore uses io.raftlessons.emptypage.lesson5.Plain");
+  }
+
+  @Test
+  @Tag("slow")
+  void studentsWhoStartFromOurSolutionAreNotSuspectedOfCopying() throws Exception {
+    for (String student : List.of("ann", "bob")) {
+      Path file = submit(student, RaftLesson.SNAPSHOTS, "Raft");
+      Files.writeString(file, Files.readString(file).replace("lesson4", "lesson5"));
+    }
+    assertThat(grade().get(1)).startsWith("\"ann\"").doesNotContain("bob");
   }
 }

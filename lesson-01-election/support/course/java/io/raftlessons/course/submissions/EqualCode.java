@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +38,9 @@ public final class EqualCode {
   /** The methods of the reference, as sequences of tokens. */
   private final Set<String> reference;
 
+  /** The methods from which any student may start, as sequences of tokens. They do not count. */
+  private final Set<String> given;
+
   /** The methods of each student, as sequences of tokens. */
   private final Map<String, Set<String>> students = new TreeMap<>();
 
@@ -46,6 +50,8 @@ public final class EqualCode {
       solutions.add(TextFile.readString(part.reference()));
     }
     reference = written(solutions);
+    Optional<SeparateExercise> separate = SeparateExercise.of(lesson);
+    given = separate.isPresent() ? written(separate.get().givenCode(lesson)) : Set.of();
   }
 
   /**
@@ -54,7 +60,9 @@ public final class EqualCode {
    * @param files the texts of the student's files
    */
   void add(String student, Collection<String> files) throws IOException {
-    students.put(student, written(files));
+    Set<String> own = written(files);
+    own.removeAll(given);
+    students.put(student, own);
   }
 
   /**

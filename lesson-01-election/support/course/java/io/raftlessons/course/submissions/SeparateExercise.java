@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -21,6 +22,11 @@ public interface SeparateExercise {
 
   /** Returns the name of the file that a student hands in. */
   String file();
+
+  /** Returns the texts of the source files from which any student may start in a lesson. */
+  default List<String> givenCode(Lesson lesson) throws IOException {
+    return List.of();
+  }
 
   /**
    * Grades the files below {@link StudentImplementation#root}. The grader calls this method only in

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * ./lab raft diff}. Each method returns the lines to print.
  */
 record LessonStep(RaftLesson lesson) {
-  private static final String PLAIN_RAFT = "PlainRaft.java";
+  static final String PLAIN_RAFT = "PlainRaft.java";
 
   /** A line of lesson 2's starter. No Raft works with that line. */
   private static final String EMPTY_TICK = "public void tick() {}";

@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.submissions.SeparateExercise;
 import io.raftlessons.course.submissions.SeparateScore;
@@ -32,6 +33,18 @@ public final class SubmittedRaft implements SeparateExercise {
   @Override
   public String file() {
     return "MyRaft.java";
+  }
+
+  /** Returns our solutions of the earlier lessons, which {@code ./lab raft start} hands out. */
+  @Override
+  public List<String> givenCode(Lesson lesson) throws IOException {
+    List<String> texts = new ArrayList<>();
+    for (RaftLesson earlier : RaftLesson.values()) {
+      if (earlier.directory().compareTo(lesson.name()) < 0) {
+        texts.add(TextFile.readString(LessonStep.ours(earlier, LessonStep.PLAIN_RAFT)));
+      }
+    }
+    return texts;
   }
 
   @Override

@@ -124,7 +124,8 @@ class LaterLessonsTest {
   @Tag("slow")
   @CsvSource({
     "3, 'implements MemberServer', 'removeServer(int server)'",
-    "4, 'implements SnapshotServer', 'Snapshot snapshot, SnapshotOutside outside)'"
+    "4, 'implements SnapshotServer', 'Snapshot snapshot, SnapshotOutside outside)'",
+    "5, 'Stage 6', ' 0 of 100'"
   })
   void freshCopyCompilesAndIsToldWhatIsMissing(int lesson, String first, String second) {
     lab(lesson, "start", "--reference");
