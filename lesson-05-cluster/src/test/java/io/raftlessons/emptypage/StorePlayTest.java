@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.lesson5;
+package io.raftlessons.emptypage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,8 @@ import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lab.StoryPlay;
+import io.raftlessons.emptypage.lesson5.PlainRaft;
+import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.script.CommandRun;
 import io.raftlessons.script.ScriptException;
 import io.raftlessons.script.Situation.ServerState;
