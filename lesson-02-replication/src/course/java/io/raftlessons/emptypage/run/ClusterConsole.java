@@ -34,6 +34,10 @@ final class ClusterConsole {
       "  quit             stops all servers, like Ctrl-C. The data stays\n";
 
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+
+  /** With check-quorum, leaders step down until the new processes answer quickly. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
   private static final int MAX_FILL = 100_000;
   private static final int MAX_CHAOS_SECONDS = 600;
 
@@ -42,7 +46,6 @@ final class ClusterConsole {
   private final LocalCluster cluster;
   private final PrintStream out;
   private final VoterChanges changes;
-  private final Workloads workloads;
 
   /** Empty before lesson 5. */
   private final Optional<Backup> backup;
@@ -59,7 +62,6 @@ final class ClusterConsole {
     this.backup = backup;
     this.out = out;
     changes = new VoterChanges(program, data, cluster, out);
-    workloads = new Workloads(cluster, out);
   }
 
   /** Returns the commands of a lesson, one on each line. */
@@ -73,7 +75,7 @@ final class ClusterConsole {
 
   /** Waits for the first leader. Returns false if none is elected. */
   boolean awaitFirstLeader() throws InterruptedException {
-    if (cluster.awaitLeader(ELECTION_TIMEOUT).isEmpty()) {
+    if (cluster.awaitLeader(program.hasMembers() ? START_TIMEOUT : ELECTION_TIMEOUT).isEmpty()) {
       out.println("No leader was elected. Run ./lab raft 1 to find the reason.");
       return false;
     }
@@ -217,18 +219,19 @@ final class ClusterConsole {
 
   private void remove(Optional<String> named) throws InterruptedException {
     changes.remove(named.isPresent() ? named.get() : leader("remove"));
+    cluster.awaitLeader(ELECTION_TIMEOUT);
   }
 
   private void fill(int count) throws InterruptedException {
     cluster.requireMajority();
-    workloads.fill(count);
+    new Workloads(cluster, out).fill(count);
   }
 
   /** Returns true if each confirmed write is there exactly once. */
   boolean chaos(int seconds) throws IOException, InterruptedException {
     cluster.start(data.wanted());
     cluster.requireMajority();
-    return workloads.chaos(seconds);
+    return new Workloads(cluster, out).chaos(seconds);
   }
 
   private Optional<String> anyServer() {

@@ -36,7 +36,12 @@ final class Workloads {
   private final LocalCluster cluster;
   private final PrintStream out;
 
+  /** The number of servers that had stopped by themselves before the command began. */
+  private final int failuresBefore;
+
+  /** Prepares one command. */
   Workloads(LocalCluster cluster, PrintStream out) {
+    failuresBefore = cluster.failures();
     this.cluster = cluster;
     this.out = out;
   }
@@ -52,7 +57,7 @@ final class Workloads {
             String value = "value" + i;
             Answer answer = TestClient.untilAnswered(() -> send("PUT", path, value), () -> {});
             if (answer.status() != 200) {
-              throw new RequestFailed("A write was refused: " + answer.text());
+              throw new RequestFailed("A write failed: " + answer.text());
             }
             int done = written.incrementAndGet();
             if (done % 1_000 == 0 && done < count) {
@@ -90,7 +95,6 @@ final class Workloads {
             }
           }
         };
-    int failuresBefore = cluster.failures();
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
     try {
       // This client retries only at the end, when its session has to come from a snapshot.
@@ -103,12 +107,13 @@ final class Workloads {
         killAndRestart(kills++);
       } while (System.nanoTime() - end < 0 && cluster.failures() == failuresBefore);
       ended.set(true);
-      if (cluster.failures() != failuresBefore) {
-        return failed("A server has stopped by itself. Its message is above.");
-      }
       await(writers);
+      List<String> all = cluster.readyVoters();
+      all.forEach(cluster::kill);
+      out.println("All servers were killed at once");
+      cluster.start(all);
       late.repeat();
-      return judge(clients, kills);
+      return judge(clients, kills + all.size());
     } catch (RequestFailed e) {
       return failed(e.getMessage());
     } finally {
@@ -157,8 +162,11 @@ final class Workloads {
     return false;
   }
 
-  /** Sends a request to a random voter. */
+  /** Sends a request to a random voter. Fails if the solution has crashed a server. */
   private Answer send(String method, String path, String body) {
+    if (cluster.failures() != failuresBefore) {
+      return new Answer(500, "a server has stopped by itself. Its message is above.");
+    }
     List<String> voters = cluster.readyVoters();
     return voters.stream()
         .skip(ThreadLocalRandom.current().nextInt(Math.max(1, voters.size())))

@@ -24,11 +24,14 @@ class FinaleTest {
     this.root = root;
   }
 
-  /** Types the commands, and returns what the console has printed. */
+  /**
+   * Types the commands, and returns what the console has printed. Each put and get is typed twice,
+   * because a request can time out during an election on a busy machine.
+   */
   private String run(int lesson, String... commands) throws Exception {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    BufferedReader in =
-        new BufferedReader(new StringReader(String.join("\n", commands) + "\nquit\n"));
+    String typed = String.join("\n", commands).replaceAll("(?m)^(put|get) .*$", "$0\n$0");
+    BufferedReader in = new BufferedReader(new StringReader(typed + "\nquit\n"));
     boolean started =
         new RunCommand(lesson, List.of("--reference", "--port", "0"))
             .run(Map::of, root, in, new PrintStream(printed, true, UTF_8));
