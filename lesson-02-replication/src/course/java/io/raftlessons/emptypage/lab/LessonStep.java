@@ -17,11 +17,11 @@ import java.util.TreeMap;
  * The step from the lesson before to a lesson from 3 to 5: {@code ./lab raft start} and {@code
  * ./lab raft diff}. Each method returns the lines to print.
  */
-record LessonStep(RaftLesson lesson) {
+public record LessonStep(RaftLesson lesson) {
   static final String PLAIN_RAFT = "PlainRaft.java";
 
   /** A line of lesson 2's starter. No Raft works with that line. */
-  private static final String EMPTY_TICK = "public void tick() {}";
+  public static final String EMPTY_TICK = "public void tick() {}";
 
   /**
    * Copies the student's files of the lesson before.
@@ -57,7 +57,7 @@ record LessonStep(RaftLesson lesson) {
   }
 
   /** Compares our solution with our solution of the lesson before. */
-  List<String> diff() throws IOException {
+  public List<String> diff() throws IOException {
     List<String> lines = new ArrayList<>();
     for (String name : List.of(PLAIN_RAFT, "PlainStore.java")) {
       Path after = ours(lesson, name);
@@ -111,7 +111,7 @@ record LessonStep(RaftLesson lesson) {
   }
 
   /** Returns the path of a file of our solution. */
-  static Path ours(RaftLesson lesson, String name) {
+  public static Path ours(RaftLesson lesson, String name) {
     Path sources = RaftFiles.module(lesson).directory().resolve("src/main/java");
     return sources.resolve(lesson.packagePath()).resolve(name);
   }

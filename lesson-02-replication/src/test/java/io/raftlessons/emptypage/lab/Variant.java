@@ -44,7 +44,7 @@ public record Variant(
   }
 
   /** Returns our solution of a later lesson, named "plain", and then its variants. */
-  static List<Variant> of(RaftLesson lesson) throws IOException {
+  public static List<Variant> of(RaftLesson lesson) throws IOException {
     List<Variant> variants = new ArrayList<>();
     variants.add(new Variant(lesson, "plain", 0, false, List.of()));
     variants.addAll(read(lesson, all(), lesson.name().toLowerCase(Locale.ROOT) + ".txt"));
@@ -107,6 +107,17 @@ public record Variant(
   /** Returns the source code of the server, in which the class has another name. */
   public String source(String className) throws IOException {
     return editedLines().get(0).replace("PlainRaft", className);
+  }
+
+  /** Returns the variant as a student's files, by their paths below the source root. */
+  public Map<String, String> studentFiles() throws IOException {
+    Map<String, String> files = new TreeMap<>();
+    files.put(lesson.packagePath() + "/MyRaft.java", source("MyRaft"));
+    if (lesson.hasStore()) {
+      String store = editedLines().get(1).replace("PlainStore", "MyStore");
+      files.put(lesson.packagePath() + "/MyStore.java", store);
+    }
+    return files;
   }
 
   /** Returns the edited server, and in lesson 5 also the edited store, each as one line. */

@@ -8,6 +8,12 @@ import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.members.MemberServer;
+import io.raftlessons.emptypage.members.Voters;
+import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.emptypage.store.ReadServer;
+import io.raftlessons.emptypage.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -20,6 +26,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
@@ -46,6 +54,7 @@ public final class StudentApi {
   private static final Pattern OF_LESSONS =
       Pattern.compile(
           "io/raftlessons/(core|election|replication|emptypage|membership|snapshots|wire)/[^/]+"
+              + "|io/raftlessons/emptypage/(members|snapshots|store)/[^/]+"
               + "|com/google/protobuf/ByteString");
 
   /** Matches the factories of the reference classes, and the helpers of generated code. */
@@ -113,9 +122,18 @@ public final class StudentApi {
     return source.toUri().getPath().replaceFirst(".*/java/(io/raftlessons/.*)\\.java", "$1");
   }
 
-  /** Returns the API that a student's server for the empty page may use. */
+  /** Returns the API that a student's classes for the empty page may use, in every lesson. */
   public static StudentApi ofEmptyPage() {
-    return new StudentApi(List.of("io/raftlessons/emptypage/RaftServer"), List.of(), List.of());
+    List<String> bases =
+        Stream.of(
+                RaftServer.class,
+                MemberServer.class,
+                SnapshotServer.class,
+                ReadServer.class,
+                Store.class)
+            .map(Type::getInternalName)
+            .toList();
+    return new StudentApi(bases, List.of(Type.getInternalName(Voters.class)), List.of());
   }
 
   /** Returns the offered classes of the JDK, without any class of the course. */

@@ -158,10 +158,17 @@ final class LanguageCorrections {
     return String.join(delimiter, texts);
   }
 
+  /** Spells out the usual separator of lines, which TeaVM's regular expressions lack. */
+  @Replaces(String.class)
+  static String[] split(String text, String separator, int limit) {
+    String lineBreak = "\\r\\n|[\\n\\x0B\\f\\r\\x85\\u2028\\u2029]";
+    return text.split(separator.equals("\\R") ? lineBreak : separator, limit);
+  }
+
   /** Splits into single characters without the empty first part that TeaVM adds. */
   @Replaces(String.class)
   static String[] split(String text, String separator) {
-    String[] parts = text.split(separator, 0);
+    String[] parts = split(text, separator, 0);
     return separator.isEmpty() && !text.isEmpty()
         ? Arrays.copyOfRange(parts, 1, parts.length)
         : parts;

@@ -1,5 +1,6 @@
 package io.raftlessons.site.pages;
 
+import io.raftlessons.emptypage.lab.RaftLesson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -19,10 +20,10 @@ import java.util.regex.Pattern;
  */
 final class Addresses {
   /**
-   * The chapter "Your own Raft". It has its own page, because its editor has another file and
-   * another grader than lesson 2.
+   * The end of the path of each chapter "Your own Raft". Such a chapter has its own page, because
+   * its editor has other files and another grader than its lesson.
    */
-  static final String EMPTY_PAGE = "lesson-02-replication/chapters/2.9-your-own-raft.md";
+  private static final String EMPTY_PAGE = ".9-your-own-raft.md";
 
   private static final Pattern LESSON_TEXT =
       Pattern.compile("(lesson-[^/]+)/(?:README|chapters/([^/]+))\\.md");
@@ -58,7 +59,17 @@ final class Addresses {
   }
 
   static boolean isInLessonPage(String path) {
-    return LESSON_TEXT.matcher(path).matches() && !path.equals(EMPTY_PAGE);
+    return isLessonText(path) && !path.endsWith(EMPTY_PAGE);
+  }
+
+  /** Returns whether a file is the introduction or a chapter of a lesson. */
+  static boolean isLessonText(String path) {
+    return LESSON_TEXT.matcher(path).matches();
+  }
+
+  /** Returns the path of the chapter "Your own Raft" of a lesson. */
+  static String emptyPage(RaftLesson lesson) {
+    return lesson.directory() + "/chapters/" + lesson.number() + EMPTY_PAGE;
   }
 
   /** Returns the id of a text in its page, such as {@code 2.1-log}. */

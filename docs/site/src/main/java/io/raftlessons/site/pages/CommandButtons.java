@@ -22,6 +22,11 @@ final class CommandButtons {
     if (workbench.program().equals(Workbench.EMPTY_PAGE)) {
       labels.put("./lab raft", "Run all stages");
       labels.put("./lab play raft", "Play the last story");
+      if (!workbench.origin().isEmpty()) {
+        labels.put("./lab raft start", "Start from your file");
+        labels.put("./lab raft start --reference", "Start from our solution");
+        labels.put("./lab raft diff", "Show the difference");
+      }
       for (Task stage : workbench.tasks()) {
         labels.put("./lab raft " + stage.id(), "Run stage " + stage.id());
         labels.put("./lab hint raft " + stage.id(), "Show a hint");

@@ -44,7 +44,7 @@ final class Diagrams {
   /** Adds the page in which the servers of a workbench are played by hand. */
   void addPlay(Workbench workbench) throws IOException {
     folder.add(
-        "frames/" + workbench.program() + ".html",
+        "frames/" + workbench.name() + ".html",
         PlayPage.html(workbench.play(), Html.resource("embedded/play-servers.js")));
   }
 

@@ -28,8 +28,8 @@ final class Layout {
    * @param kind the class of the body, by which the style sheet sets the width
    */
   String page(String address, String title, String kind, String main) {
-    boolean hasJava = main.contains("language-java");
-    return page(address, title, kind, main, "", hasJava ? CODE_SCRIPTS : List.of());
+    boolean hasCode = main.contains("language-java") || main.contains("language-diff");
+    return page(address, title, kind, main, "", hasCode ? CODE_SCRIPTS : List.of());
   }
 
   /**

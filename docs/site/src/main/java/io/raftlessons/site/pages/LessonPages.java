@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Writes the page of a lesson. Lesson 2 has a second page for the chapter "Your own Raft". */
+/** Writes the page of a lesson. The chapter "Your own Raft" has a page of its own. */
 final class LessonPages {
   private static final String NEEDS_A_CLONE =
       """
       <p class="note">This lesson starts real processes, so its exercises and commands need a clone
       of the repository and a JDK (<a href="../docs/setup.html">setup</a>). You can read all
-      chapters here.</p>
+      chapters here, and write your own Raft in the last one.</p>
       """;
   private static final String WITH_EDITOR =
       """

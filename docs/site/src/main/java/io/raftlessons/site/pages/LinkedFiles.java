@@ -45,7 +45,7 @@ final class LinkedFiles {
 
   /** Adds a file, unless it is the text of a lesson. */
   void add(String path) throws IOException {
-    if (Addresses.isInLessonPage(path) || path.equals(Addresses.EMPTY_PAGE)) {
+    if (Addresses.isLessonText(path)) {
       return;
     }
     Path file = root.resolve(path);

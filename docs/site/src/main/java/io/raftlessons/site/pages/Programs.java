@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -23,6 +25,7 @@ final class Programs {
   private final Path built;
 
   private final SiteFolder folder;
+  private final Set<String> added = new HashSet<>();
 
   Programs(Path built, SiteFolder folder) {
     this.built = built;
@@ -40,8 +43,12 @@ final class Programs {
     addWorker(COMPILER);
   }
 
+  /** Adds the program of a workbench, unless another workbench has added the same program. */
   void add(Workbench workbench) throws IOException {
     String program = workbench.program();
+    if (!added.add(program)) {
+      return;
+    }
     addWorker(program);
     pack(program + "-signatures", Files.readAllBytes(signatures(program)));
     pack(program + "-completion", Completions.of(workbench.api()).getBytes(UTF_8));

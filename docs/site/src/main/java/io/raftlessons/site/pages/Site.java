@@ -21,6 +21,7 @@ public final class Site {
           "README.md",
           "docs/README.md",
           "docs/setup.md",
+          "docs/plain-raft-steps.md",
           "docs/play.html",
           MANUAL_PAGE,
           "docs/play.svg");
@@ -82,22 +83,24 @@ public final class Site {
   }
 
   /**
-   * Returns the workbenches of lessons 1 to 4 and of the empty page. Lesson 5 has none, because its
-   * exercises start processes.
+   * Returns the workbenches of lessons 1 to 4, and of the empty page in lessons 2 to 5. The
+   * exercises of lesson 5 have none, because they start processes.
    */
-  private static List<Workbench> workbenches(List<Lesson> lessons) throws IOException {
+  static List<Workbench> workbenches(List<Lesson> lessons) throws IOException {
     List<Workbench> workbenches = new ArrayList<>();
     for (Lesson lesson : lessons.subList(0, 4)) {
       workbenches.add(Workbench.of(lesson));
     }
-    workbenches.add(Workbench.ofEmptyPage(lessons.get(1)));
+    for (Lesson lesson : lessons.subList(1, 5)) {
+      workbenches.add(Workbench.ofEmptyPage(lesson));
+    }
     return workbenches;
   }
 
   private static String frontPage(Layout layout, List<Workbench> workbenches) {
     Map<String, String> tasks = new TreeMap<>();
     for (Workbench workbench : workbenches) {
-      String placeholder = workbench.program().toUpperCase(Locale.ROOT).replace('-', '_');
+      String placeholder = workbench.name().toUpperCase(Locale.ROOT).replace('-', '_');
       tasks.put(placeholder, workbench.taskLinks(FRONT_PAGE));
     }
     return layout.page(

@@ -5,7 +5,9 @@ import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.LessonStep;
 import io.raftlessons.emptypage.lab.RaftCommand;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
  * @param text the path of the Markdown file that describes the task
  * @param heading the beginning of the task's heading in that file, if the file has such a heading
  * @param given the paths of the source files that the student needs to read
- * @param details the hints, and the methods and other data that only an exercise has
+ * @param details the hints, the methods, and the data that only an exercise or only a stage has
  */
 record Task(
     String id,
@@ -37,8 +39,8 @@ record Task(
     List<String> given,
     Map<String, Object> details) {
   private static final String STEP = "README, step ";
-  private static final String RAFT_SERVER =
-      "lesson-02-replication/src/main/java/io/raftlessons/emptypage/RaftServer.java";
+  private static final String INTERFACES =
+      "lesson-02-replication/src/main/java/io/raftlessons/emptypage/";
 
   static Task of(Lesson lesson, Assignment exercise) throws IOException {
     List<Object> methods = new ArrayList<>();
@@ -85,16 +87,45 @@ record Task(
         .toList();
   }
 
-  static Task of(Lesson lesson, Goal goal) throws IOException {
+  /**
+   * Returns a stage, as a lesson of the empty page grades it.
+   *
+   * @param root the root of the repository
+   */
+  static Task of(Path root, RaftLesson graded, Goal goal) throws IOException {
+    RaftLesson home = RaftLesson.numbered(goal.lesson());
+    Lesson module = new Lesson(root.resolve(home.directory()));
+    Map<String, Object> details = new TreeMap<>();
+    details.put("methods", List.of());
+    details.put("hints", Hints.of(module, RaftCommand.hintsName(goal)));
+    if (home == graded && home != RaftLesson.FIGURE_2) {
+      details.put("difference", new LessonStep(home).diff());
+    }
     String name = "Stage " + goal.number();
     return new Task(
         String.valueOf(goal.number()),
         name,
         goal.title().substring(0, 1).toUpperCase(Locale.ROOT) + goal.title().substring(1),
-        Addresses.EMPTY_PAGE,
+        Addresses.emptyPage(home),
         name + ":",
-        List.of(RAFT_SERVER),
-        Map.of("methods", List.of(), "hints", Hints.of(lesson, RaftCommand.hintsName(goal))));
+        interfaces(home).stream().map(type -> INTERFACES + type + ".java").toList(),
+        details);
+  }
+
+  /** Returns the given classes of a lesson of the empty page, the newest first. */
+  private static List<String> interfaces(RaftLesson lesson) {
+    List<String> types =
+        new ArrayList<>(
+            switch (lesson) {
+              case FIGURE_2 -> List.of("RaftServer");
+              case MEMBERS -> List.of("members/MemberServer", "members/Voters");
+              case SNAPSHOTS -> List.of("snapshots/SnapshotServer");
+              case STORE -> List.of("store/Store", "store/ReadServer");
+            });
+    if (lesson != RaftLesson.FIGURE_2) {
+      types.addAll(interfaces(lesson.previous()));
+    }
+    return types;
   }
 
   /** Returns the anchor that leads to the task's text and selects the task. */
@@ -102,18 +133,24 @@ record Task(
     return "task-" + id;
   }
 
+  /** Returns whether the page with an address describes the task. */
+  boolean isIn(String page) {
+    return Addresses.of(text).equals(page);
+  }
+
   /** Returns the name on a button: "1.2" or "Stage 2". */
   String label() {
     return name.replace("Exercise ", "");
   }
 
-  /** Returns the task as the scripts of the page need it. */
-  Map<String, Object> data(Addresses addresses) {
+  /** Returns the task as the scripts of the page with the given address need it. */
+  Map<String, Object> data(Addresses addresses, String page) {
     Map<String, Object> data = new TreeMap<>(details);
     data.putAll(Map.of("id", id, "name", name, "label", label(), "title", title));
     data.putAll(Map.of("anchor", anchor(), "article", Addresses.articleId(text)));
-    data.put(
-        "given", given.stream().map(path -> addresses.href(Addresses.of(text), path, "")).toList());
+    String elsewhere = isIn(page) ? "" : Addresses.up(page) + Addresses.of(text);
+    data.put("place", elsewhere + "#" + anchor());
+    data.put("given", given.stream().map(path -> addresses.href(page, path, "")).toList());
     return data;
   }
 }

@@ -4,17 +4,21 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlayCommand;
-import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
-import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lab.LessonStep;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StoryPlay;
 import io.raftlessons.site.api.StudentApi;
+import io.raftlessons.site.raft.OurSolutions;
+import io.raftlessons.site.raft.StagePlays;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,14 +31,19 @@ import org.commonmark.node.Heading;
 /**
  * The editor beside a text, with the files and the tasks of one program.
  *
+ * @param name the name under which the browser stores the verdicts
  * @param program the program that grades the files, such as {@code lesson-1} or {@code raft}
  * @param starters the text with which each file begins, by its path below the source root
+ * @param origin the lesson before, from which empty starters are filled, as {@code start-bar.js}
+ *     describes it; empty if the starters have a text
  * @param play the servers that the student can steer by hand
  */
 record Workbench(
+    String name,
     String program,
     Lesson lesson,
     Map<String, String> starters,
+    Map<String, Object> origin,
     List<Task> tasks,
     LessonPlay play) {
   static final String EMPTY_PAGE = "raft";
@@ -60,6 +69,7 @@ record Workbench(
                   "results.js",
                   "runner.js",
                   "viewer.js",
+                  "start-bar.js",
                   "workbench.js"))
           .toList();
 
@@ -77,22 +87,42 @@ record Workbench(
     for (Assignment exercise : Assignment.of(lesson)) {
       tasks.add(Task.of(lesson, exercise));
     }
+    String name = "lesson-" + lesson.number();
     return new Workbench(
-        "lesson-" + lesson.number(), lesson, starters, tasks, PlayCommand.lesson(lesson.name()));
+        name, name, lesson, starters, Map.of(), tasks, PlayCommand.lesson(lesson.name()));
   }
 
-  /** Returns the workbench of the empty page, which is a chapter of the given lesson. */
+  /** Returns the workbench of the empty page in a lesson from 2 to 5. */
   static Workbench ofEmptyPage(Lesson lesson) throws IOException {
+    RaftLesson raft = RaftLesson.numbered(Integer.parseInt(lesson.number()));
+    Path root = lesson.directory().resolveSibling("");
     List<Task> stages = new ArrayList<>();
-    for (Goal goal : Goal.named("")) {
-      stages.add(Task.of(lesson, goal));
+    for (Goal goal : raft.goals()) {
+      stages.add(Task.of(root, raft, goal));
     }
-    return new Workbench(
-        EMPTY_PAGE,
-        lesson,
-        Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt")),
-        stages,
-        new StoryPlay(Implementation.of(PlainRaft::new), Goal.REPLICATION));
+    Goal played = StagePlays.freeStage(raft);
+    LessonPlay play = new StoryPlay(OurSolutions.of(played), played);
+    if (raft == RaftLesson.FIGURE_2) {
+      Map<String, String> starters = Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt"));
+      return new Workbench(EMPTY_PAGE, EMPTY_PAGE, lesson, starters, Map.of(), stages, play);
+    }
+    Map<String, String> starters = new TreeMap<>(Map.of(raft.packagePath() + "/MyRaft.java", ""));
+    if (raft.hasStore()) {
+      starters.put(raft.packagePath() + "/MyStore.java", "");
+    }
+    RaftLesson before = raft.previous();
+    Map<String, Object> origin =
+        Map.of(
+            "lesson",
+            before.number(),
+            "file",
+            before.packagePath() + "/MyRaft.java",
+            "ours",
+            TextFile.readString(LessonStep.ours(before, "PlainRaft.java")),
+            "unwritten",
+            LessonStep.EMPTY_TICK);
+    String name = EMPTY_PAGE + "-lesson-" + raft.number();
+    return new Workbench(name, EMPTY_PAGE, lesson, starters, origin, stages, play);
   }
 
   /** Returns the starting text of a student's file, if this workbench has a file with this path. */
@@ -130,35 +160,42 @@ record Workbench(
           Html.filled(
               "task.html",
               Map.of(
-                  "PROGRAM", program,
+                  "BENCH", name,
                   "ID", task.id(),
                   "NAME", task.name(),
                   "TITLE", Html.escape(task.title()))));
     }
   }
 
-  /** Returns a link to each task, for the page with the given address. */
+  /**
+   * Returns a link to each task, for the page with the given address. Only the page of this
+   * workbench also has links to the stages of earlier lessons.
+   */
   String taskLinks(String page) {
-    String target = page.equals(address()) ? "" : Addresses.up(page) + address();
+    boolean here = page.equals(address());
+    String target = here ? "" : Addresses.up(page) + address();
     return tasks.stream()
+        .filter(task -> here || task.isIn(address()))
         .map(
             task ->
-                "<a class=\"chip\" href=\"%s#%s\" title=\"%s\" data-program=\"%s\" data-task=\"%s\">%s</a>"
+                "<a class=\"chip\"%s href=\"%s#%s\" title=\"%s\" data-bench=\"%s\" data-task=\"%s\">%s</a>"
                     .formatted(
+                        // The text has no anchor for an earlier stage.
+                        task.isIn(address()) ? "" : " id=\"" + task.anchor() + "\"",
                         target,
                         task.anchor(),
                         Html.escape(task.title()),
-                        program,
+                        name,
                         task.id(),
                         task.label()))
         .collect(joining("\n"));
   }
 
-  /** Returns the program, the name and the path in a clone of each file. */
+  /** Returns the workbench, the name and the path in a clone of each file. */
   private Stream<Map<String, String>> fileLocations() {
     String root = lesson.name() + "/" + SOURCES;
     return starters.keySet().stream()
-        .map(name -> new TreeMap<>(Map.of("program", program, "name", name, "path", root + name)));
+        .map(file -> new TreeMap<>(Map.of("bench", name, "name", file, "path", root + file)));
   }
 
   /**
@@ -170,26 +207,34 @@ record Workbench(
   String html(Addresses addresses, Map<String, Object> scenarios, List<Workbench> course) {
     List<Object> files = new ArrayList<>();
     starters.forEach(
-        (name, text) -> files.add(new TreeMap<>(Map.of("name", name, "starter", text))));
+        (file, text) -> files.add(new TreeMap<>(Map.of("name", file, "starter", text))));
     Map<String, Object> data =
-        Map.of(
-            "program",
-            program,
-            "sources",
-            lesson.name() + "/" + SOURCES,
-            "files",
-            files,
-            "courseFiles",
-            course.stream().flatMap(Workbench::fileLocations).toList(),
-            "tasks",
-            tasks.stream().map(task -> task.data(addresses)).toList(),
-            "scenarios",
-            scenarios);
+        new TreeMap<>(
+            Map.of(
+                "name",
+                name,
+                "lesson",
+                Integer.parseInt(lesson.number()),
+                "program",
+                program,
+                "sources",
+                lesson.name() + "/" + SOURCES,
+                "files",
+                files,
+                "courseFiles",
+                course.stream().flatMap(Workbench::fileLocations).toList(),
+                "tasks",
+                tasks.stream().map(task -> task.data(addresses, address())).toList(),
+                "scenarios",
+                scenarios));
+    if (!origin.isEmpty()) {
+      data.put("origin", new TreeMap<>(origin));
+    }
     return Html.filled(
         "workbench.html",
         Map.of(
-            "PROGRAM",
-            program,
+            "NAME",
+            name,
             "TASKS",
             taskLinks(address()),
             "ALL",
@@ -197,6 +242,6 @@ record Workbench(
             "UP",
             Addresses.up(address()),
             "DATA",
-            Json.text(new TreeMap<>(data))));
+            Json.text(data)));
   }
 }

@@ -36,7 +36,7 @@ final class BrowserGrading implements Grading.Solution {
     this.goals = goals;
     this.prints = prints;
     implementation = solution.implementation();
-    grading = new Grading(goals, report::add);
+    grading = new Grading(solution.lesson(), goals, report::add);
   }
 
   /** Grades the stages, and returns the result in the format of the page. */
@@ -59,7 +59,8 @@ final class BrowserGrading implements Grading.Solution {
     int before = walks(goals.subList(0, goals.indexOf(goal)));
     if (before > 0) {
       Map<String, Object> passed = progress(goal, before);
-      passed.put("first", result("Stage " + (goal.number() - 1) + " has passed."));
+      Goal last = goals.get(goals.indexOf(goal) - 1);
+      passed.put("first", result("Stage " + last.number() + " has passed."));
       Page.progress(passed);
     }
     Implementation reporting = implementation.guardedBy(this::runAndReport);
@@ -107,12 +108,12 @@ final class BrowserGrading implements Grading.Solution {
             "printed", List.of()));
   }
 
-  private static Map<String, Object> row(Goal goal, Optional<Verdict> verdict) {
+  private Map<String, Object> row(Goal goal, Optional<Verdict> verdict) {
     return Map.of(
         "id", Integer.toString(goal.number()),
         "title", goal.title(),
-        "points", verdict.map(Verdict::points).orElse(0),
-        "max", goal.points(),
+        "points", verdict.map(grading::points).orElse(0),
+        "max", solution.lesson().points(goal),
         "state", verdict.map(found -> found.passed() ? "passed" : "failed").orElse("not run"));
   }
 
@@ -122,7 +123,7 @@ final class BrowserGrading implements Grading.Solution {
     if (story.moves().isEmpty()) {
       return Map.of("lines", story.lines());
     }
-    StagePlays plays = new StagePlays(implementation);
+    StagePlays plays = new StagePlays(goal -> implementation);
     if (hasPrinted()) {
       prints.take();
       plays.play(verdict.goal(), story.script());

@@ -2,13 +2,16 @@ package io.raftlessons.site.raft;
 
 import io.raftlessons.course.Json;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.StartingFiles;
 import io.raftlessons.site.interpreter.Programs;
 import io.raftlessons.site.worker.Page;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.teavm.jso.JSExport;
 
 /** The program that runs in a Web Worker: {@code ./lab raft} and {@code ./lab play raft}. */
@@ -18,7 +21,10 @@ public final class BrowserRaft {
   /** The student's class files by their names; empty until a {@link #load} has succeeded. */
   private static Map<String, byte[]> classes = Map.of();
 
-  private static StagePlays plays = new StagePlays(Implementation.of(PlainRaft::new));
+  /** The lesson of the loaded classes. */
+  private static RaftLesson lesson = RaftLesson.FIGURE_2;
+
+  private static StagePlays plays = new StagePlays(OurSolutions::of);
 
   static {
     PRINTS.capture();
@@ -26,20 +32,44 @@ public final class BrowserRaft {
 
   private BrowserRaft() {}
 
-  /** Takes the student's compiled files. Returns their errors as JSON. */
+  /**
+   * Returns the files with which a lesson starts, by their paths, as JSON.
+   *
+   * @param fileName MyRaft.java or PlainRaft.java
+   * @param before the text of that file in the lesson before
+   */
+  @JSExport
+  public static String start(int number, String fileName, String before) {
+    RaftLesson started = RaftLesson.numbered(number);
+    Map<String, String> files = new TreeMap<>();
+    StartingFiles.of(started, Map.of(fileName, before))
+        .forEach((name, text) -> files.put(started.packagePath() + "/" + name, text));
+    return Json.text(files);
+  }
+
+  /** Takes the student's compiled files, whose paths name the lesson. Returns errors as JSON. */
   @JSExport
   public static String load(String[] names, String[] texts, String[] types, String[] base64) {
     Map<String, byte[]> compiled = Page.classes(types, base64);
-    InterpretedSolution solution = new InterpretedSolution(compiled);
+    InterpretedSolution solution = new InterpretedSolution(lessonOf(names), compiled);
     List<Map<String, Object>> errors =
         solution.problems().stream()
             .map(problem -> Page.error(problem.file(), problem.line(), problem.message(), names))
             .toList();
     if (errors.isEmpty()) {
       classes = compiled;
-      plays = new StagePlays(solution.implementation());
+      lesson = solution.lesson();
+      Implementation servers = solution.implementation();
+      plays = new StagePlays(goal -> servers);
     }
     return Json.text(Map.of("errors", errors, "open", List.of(), "warnings", List.of()));
+  }
+
+  private static RaftLesson lessonOf(String[] paths) {
+    return Stream.of(RaftLesson.values())
+        .filter(each -> List.of(paths).contains(each.packagePath() + "/MyRaft.java"))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no MyRaft.java in " + List.of(paths)));
   }
 
   /**
@@ -54,11 +84,12 @@ public final class BrowserRaft {
       if (classes.isEmpty()) {
         throw new UsageException("there is no compiled MyRaft.java");
       }
-      List<Goal> goals = Goal.named(stage.strip());
+      List<Goal> goals = lesson.goals(stage.strip());
       if (goals.isEmpty()) {
         throw new UsageException("there is no stage '" + stage + "'");
       }
-      return Json.text(new BrowserGrading(new InterpretedSolution(classes), goals, PRINTS).run());
+      InterpretedSolution solution = new InterpretedSolution(lesson, classes);
+      return Json.text(new BrowserGrading(solution, goals, PRINTS).run());
     } catch (UsageException e) {
       return Json.text(refusal(String.valueOf(e.getMessage())));
     }
@@ -95,9 +126,9 @@ public final class BrowserRaft {
     }
   }
 
-  /** Returns the start of a play without a story, as JSON. */
+  /** Returns the start of a play without a story in a lesson, as JSON. */
   @JSExport
-  public static String free() {
-    return Json.text(plays.free());
+  public static String free(int number) {
+    return Json.text(plays.free(RaftLesson.numbered(number)));
   }
 }

@@ -1,12 +1,17 @@
 package io.raftlessons.site.raft;
 
-import static io.raftlessons.emptypage.lab.SolutionRules.MY_RAFT;
-
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lab.LoopLimit;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.SolutionRules;
+import io.raftlessons.emptypage.members.MemberServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.store.ReadServer;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.site.interpreter.Interpreter;
 import io.raftlessons.site.interpreter.Problem;
 import java.util.ArrayList;
@@ -16,42 +21,85 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.ClassNode;
 
 /** The student's classes in an interpreter, with static fields of their own. */
 final class InterpretedSolution {
-  private static final String CONSTRUCTOR =
-      "(IILio/raftlessons/emptypage/RaftServer$Saved;Lio/raftlessons/emptypage/RaftServer$Outside;)V";
+  /** The interfaces that the student's classes implement. */
+  private static final List<Class<?>> GIVEN =
+      List.of(
+          RaftServer.class,
+          MemberServer.class,
+          SnapshotServer.class,
+          ReadServer.class,
+          Store.class);
 
+  private static final String STORE_CONSTRUCTOR = descriptor(List.of(StoreOutside.class));
+
+  private final RaftLesson lesson;
+  private final String raft;
+  private final String store;
   private final Map<String, byte[]> classes;
   private final Interpreter interpreter;
 
-  InterpretedSolution(Map<String, byte[]> classes) {
+  InterpretedSolution(RaftLesson lesson, Map<String, byte[]> classes) {
+    this.lesson = lesson;
     this.classes = classes;
+    raft = SolutionRules.raftClass(lesson);
+    store = SolutionRules.storeClass(lesson);
     interpreter = new Interpreter(classes, LoopLimit::turn);
   }
 
-  /** Returns what the browser cannot run in these classes, and a missing constructor. */
+  RaftLesson lesson() {
+    return lesson;
+  }
+
+  /** Returns what the browser cannot run in these classes, and each missing part of a class. */
   List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(interpreter.problems());
-    if (!hasConstructor() || !isRaftServer(MY_RAFT)) {
-      String message = String.valueOf(SolutionRules.missingConstructor(MY_RAFT).getMessage());
-      problems.add(new Problem("MyRaft.java", 1, message));
+    boolean hasInterface = isSubtype(raft, SolutionRules.raftInterface(lesson));
+    boolean hasConstructor = raftParameters().isPresent();
+    if (!hasInterface || !hasConstructor) {
+      problems.add(
+          problem(
+              "MyRaft.java", SolutionRules.incompleteRaft(lesson, hasInterface, hasConstructor)));
+    }
+    if (lesson.hasStore()
+        && !(isSubtype(store, Store.class) && hasConstructor(store, STORE_CONSTRUCTOR))) {
+      problems.add(problem("MyStore.java", SolutionRules.incompleteStore()));
     }
     return problems;
   }
 
-  private boolean hasConstructor() {
-    return read(MY_RAFT).stream()
-        .flatMap(type -> type.methods.stream())
-        .anyMatch(method -> method.name.equals("<init>") && method.desc.equals(CONSTRUCTOR));
+  private static Problem problem(String file, UsageException error) {
+    return new Problem(file, 1, String.valueOf(error.getMessage()));
   }
 
-  private boolean isRaftServer(String name) {
-    return name.equals(RaftServer.class.getName())
+  /** Returns the parameters of the first allowed constructor that {@code MyRaft} has. */
+  private Optional<List<Class<?>>> raftParameters() {
+    return SolutionRules.constructors(lesson).stream()
+        .filter(parameters -> hasConstructor(raft, descriptor(parameters)))
+        .findFirst();
+  }
+
+  private static String descriptor(List<Class<?>> parameters) {
+    return Type.getMethodDescriptor(
+        Type.VOID_TYPE, parameters.stream().map(Type::getType).toArray(Type[]::new));
+  }
+
+  private boolean hasConstructor(String name, String descriptor) {
+    return read(name).stream()
+        .flatMap(type -> type.methods.stream())
+        .anyMatch(method -> method.name.equals("<init>") && method.desc.equals(descriptor));
+  }
+
+  private boolean isSubtype(String name, Class<?> wanted) {
+    return GIVEN.stream()
+            .anyMatch(given -> given.getName().equals(name) && wanted.isAssignableFrom(given))
         || read(name).stream()
             .flatMap(type -> Stream.concat(Stream.of(type.superName), type.interfaces.stream()))
-            .anyMatch(parent -> isRaftServer(parent.replace('/', '.')));
+            .anyMatch(parent -> isSubtype(parent.replace('/', '.'), wanted));
   }
 
   /** Returns a class without its code; empty if it is not one of the student's. */
@@ -65,20 +113,32 @@ final class InterpretedSolution {
             });
   }
 
-  /** Returns the constructor of {@code MyRaft}. There must be no {@link #problems}. */
+  /** Returns the constructors of the student's classes. There must be no {@link #problems}. */
   Implementation implementation() {
-    return Implementation.of(
-            (me, servers, saved, outside) -> {
-              try {
-                return (RaftServer)
-                    interpreter.create(MY_RAFT, CONSTRUCTOR, me, servers, saved, outside);
-              } catch (RuntimeException | Error unchecked) {
-                throw unchecked;
-              } catch (Throwable checked) {
-                throw new IllegalStateException(checked);
-              }
-            })
-        .guardedBy(LoopLimit::run);
+    List<Class<?>> parameters = raftParameters().orElseThrow();
+    String constructor = descriptor(parameters);
+    boolean takesSnapshot = parameters.contains(Snapshot.class);
+    Implementation servers =
+        Implementation.of(
+                (me, size, saved, snapshot, outside) ->
+                    (RaftServer)
+                        (takesSnapshot
+                            ? create(raft, constructor, me, size, saved, snapshot, outside)
+                            : create(raft, constructor, me, size, saved, outside)))
+            .guardedBy(LoopLimit::run);
+    return lesson.hasStore()
+        ? servers.withStore(outside -> (Store) create(store, STORE_CONSTRUCTOR, outside))
+        : servers;
+  }
+
+  private Object create(String name, String constructor, Object... arguments) {
+    try {
+      return interpreter.create(name, constructor, arguments);
+    } catch (RuntimeException | Error unchecked) {
+      throw unchecked;
+    } catch (Throwable checked) {
+      throw new IllegalStateException(checked);
+    }
   }
 
   /**

@@ -5,23 +5,31 @@ import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.course.play.PlayStart;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StoryPlay;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The plays with the student's servers. Each stage has other rules, so the page names the stage as
- * if it were a lesson, such as {@code raft-2}.
+ * The plays with the student's servers or with ours. Each stage has other rules, so the page names
+ * the stage as if it were a lesson, such as {@code raft-2}.
  */
-final class StagePlays {
-  private final Implementation implementation;
+public final class StagePlays {
+  private final Function<Goal, Implementation> servers;
   private final PlayAnswers answers = new PlayAnswers((name, bug) -> named(name));
 
-  StagePlays(Implementation implementation) {
-    this.implementation = implementation;
+  /** Creates the plays, given the servers of each stage. */
+  StagePlays(Function<Goal, Implementation> servers) {
+    this.servers = servers;
+  }
+
+  /** Returns the stage whose rules a play without a story has. */
+  public static Goal freeStage(RaftLesson lesson) {
+    return lesson == RaftLesson.FIGURE_2 ? Goal.REPLICATION : lesson.goals().get(0);
   }
 
   String answer(String request) {
@@ -39,12 +47,13 @@ final class StagePlays {
   }
 
   /** Returns the data with which the page opens a new group of servers, without a story. */
-  Map<String, Object> free() {
-    return data(Goal.REPLICATION, PlayStart.free(new StoryPlay(implementation, Goal.REPLICATION)));
+  Map<String, Object> free(RaftLesson lesson) {
+    Goal goal = freeStage(lesson);
+    return data(goal, PlayStart.free(playOf(goal)));
   }
 
   private Map<String, Object> data(Goal goal, PlayStart start) {
-    Map<String, Object> data = new LinkedHashMap<>(start.data(new StoryPlay(implementation, goal)));
+    Map<String, Object> data = new LinkedHashMap<>(start.data(playOf(goal)));
     data.put("lesson", name(goal));
     return data;
   }
@@ -53,7 +62,11 @@ final class StagePlays {
     return Stream.of(Goal.values())
         .filter(goal -> name(goal).equals(name))
         .findFirst()
-        .map(goal -> new StoryPlay(implementation, goal));
+        .map(this::playOf);
+  }
+
+  private LessonPlay playOf(Goal goal) {
+    return new StoryPlay(servers.apply(goal), goal);
   }
 
   private static String name(Goal goal) {

@@ -1,18 +1,22 @@
 package io.raftlessons.site.agreement;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.raftlessons.browser.Chromium;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -44,23 +48,38 @@ class AgreementTest {
     return names.stream();
   }
 
+  static Stream<Arguments> programsWithTheirLessons() {
+    return programs()
+        .flatMap(name -> lessonsOf(name).mapToObj(lesson -> Arguments.of(name, lesson)));
+  }
+
+  private static IntStream lessonsOf(String program) {
+    return program.equals(EMPTY_PAGE)
+        ? Stream.of(RaftLesson.values()).mapToInt(RaftLesson::number)
+        : IntStream.of(Integer.parseInt(program.substring("lesson-".length())));
+  }
+
   @ParameterizedTest
-  @MethodSource("programs")
-  void browserAndJvmGiveTheSameVerdicts(String program, @TempDir Path directory)
+  @MethodSource("programsWithTheirLessons")
+  void browserAndJvmGiveTheSameVerdicts(String program, int number, @TempDir Path directory)
       throws IOException, InterruptedException {
     boolean emptyPage = program.equals(EMPTY_PAGE);
-    Lesson lesson = Lesson.all().get(emptyPage ? 1 : Integer.parseInt(program.substring(7)) - 1);
+    Lesson lesson = Lesson.all().get(number - 1);
     Submissions choice = new Submissions(Boolean.getBoolean("agreement.all"));
     List<Submission> submissions =
-        (emptyPage ? choice.ofEmptyPage() : choice.ofLesson(lesson))
+        (emptyPage ? choice.ofEmptyPage(RaftLesson.numbered(number)) : choice.ofLesson(lesson))
             .stream()
                 .filter(each -> each.name().matches(System.getProperty("agreement.only", ".*")))
                 .toList();
+    if (System.getProperty("agreement.only") != null) {
+      assumeFalse(submissions.isEmpty(), "agreement.only selects no submission of this lesson");
+    }
     assertThat(submissions).as("the selected submissions").isNotEmpty();
     SoftAssertions softly = new SoftAssertions();
     try (JvmGrader jvm = new JvmGrader(program, lesson, submissions, directory)) {
       List<Timed> results = gradeInBrowser(program, submissions);
-      System.out.printf(ROW, program, "grades", "JVM", "Chromium", "time", "reports");
+      System.out.printf(
+          ROW, program + " in lesson " + number, "grades", "JVM", "Chromium", "time", "reports");
       for (int i = 0; i < submissions.size(); i++) {
         Submission submission = submissions.get(i);
         Verdict expected = Verdict.parse(jvm.result(i), !emptyPage);

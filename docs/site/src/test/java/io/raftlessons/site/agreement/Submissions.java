@@ -4,6 +4,8 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.StartingFiles;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,8 +74,46 @@ public final class Submissions {
     return chosen;
   }
 
+  /** Returns submissions for the empty page in a lesson. */
+  public List<Submission> ofEmptyPage(RaftLesson lesson) throws IOException {
+    return lesson == RaftLesson.FIGURE_2 ? ofFigure2() : ofLaterLesson(lesson);
+  }
+
+  /** Returns the lesson's variants, and in lesson 5 also the starter and the written stores. */
+  private List<Submission> ofLaterLesson(RaftLesson lesson) throws IOException {
+    List<Submission> chosen = new ArrayList<>();
+    List<Variant> variants = Variant.of(lesson);
+    List<Variant> wrong = variants.stream().filter(each -> each.failedStage() != 0).toList();
+    // Equal stories show that both have made the same moves, and a right design takes longer.
+    for (Variant variant : all ? variants : List.of(wrong.get(0), wrong.get(wrong.size() / 2))) {
+      boolean right = variant.failedStage() == 0;
+      String stage = right ? "" : Integer.toString(variant.failedStage());
+      chosen.add(new Submission(variant.name(), variant.studentFiles(), stage, right));
+    }
+    if (lesson.hasStore()) {
+      Map<String, String> started = new TreeMap<>();
+      Map<String, String> before = Map.of("MyRaft.java", ours(lesson.previous(), "Raft"));
+      StartingFiles.of(lesson, before)
+          .forEach((name, text) -> started.put(lesson.packagePath() + "/" + name, text));
+      chosen.add(new Submission("starter", started, "", false));
+      for (Path directory : list(WRITTEN.resolve("raft-lesson-5"))) {
+        Map<String, String> texts = new TreeMap<>(started);
+        texts.putAll(read(directory));
+        chosen.add(written(directory, texts, all ? "" : "6"));
+      }
+    }
+    return chosen;
+  }
+
+  /** Returns our class PlainRaft or PlainStore under the name of the student's class. */
+  public static String ours(RaftLesson lesson, String kind) throws IOException {
+    Path sources = Path.of("..", lesson.directory(), "src/main/java", lesson.packagePath());
+    return TextFile.readString(sources.resolve("Plain" + kind + ".java"))
+        .replace("Plain" + kind, "My" + kind);
+  }
+
   /** Returns the starter, the written submissions, and the designs that lesson 2 tests. */
-  public List<Submission> ofEmptyPage() throws IOException {
+  private List<Submission> ofFigure2() throws IOException {
     Path lesson = Lesson.all().get(1).directory();
     List<Submission> chosen = new ArrayList<>();
     String starter = TextFile.readString(lesson.resolve("src/exercise/java").resolve(MY_RAFT));

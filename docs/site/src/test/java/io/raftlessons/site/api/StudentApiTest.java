@@ -58,10 +58,15 @@ class StudentApiTest {
   }
 
   @Test
-  void emptyPageOffersTheInterfaceWithoutOurSolution() {
+  void emptyPageOffersTheInterfacesWithoutOurSolutions() {
     assertThat(StudentApi.ofEmptyPage().classes())
         .filteredOn(name -> !name.startsWith("java/"))
-        .contains("io/raftlessons/emptypage/RaftServer$Saved")
-        .allMatch(name -> name.startsWith("io/raftlessons/emptypage/RaftServer"));
+        .contains(
+            "io/raftlessons/emptypage/RaftServer$Saved",
+            "io/raftlessons/emptypage/members/Voters",
+            "io/raftlessons/emptypage/snapshots/SnapshotServer$Snapshot",
+            "io/raftlessons/emptypage/store/ReadServer$Probe",
+            "io/raftlessons/emptypage/store/Store$Request")
+        .allMatch(name -> name.matches(".*/emptypage/(RaftServer|members/|snapshots/|store/).*"));
   }
 }

@@ -3,6 +3,7 @@ package io.raftlessons.site.compiler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.site.agreement.Submission;
 import io.raftlessons.site.agreement.Submissions;
 import io.raftlessons.site.api.StudentApi;
@@ -14,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the compiler of the page on a JVM. */
@@ -79,9 +81,10 @@ class StudentCompilerTest {
         compilerOf(lesson), new Submissions(true).ofLesson(Lesson.all().get(lesson - 1)));
   }
 
-  @Test
-  void designsForTheEmptyPageCompile() throws IOException {
-    assertAllCompile(EMPTY_PAGE, new Submissions(true).ofEmptyPage());
+  @ParameterizedTest
+  @EnumSource
+  void designsForTheEmptyPageCompile(RaftLesson lesson) throws IOException {
+    assertAllCompile(EMPTY_PAGE, new Submissions(true).ofEmptyPage(lesson));
   }
 
   @ParameterizedTest

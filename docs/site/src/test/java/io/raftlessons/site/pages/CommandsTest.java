@@ -18,15 +18,15 @@ class CommandsTest {
 
   @Test
   void noTextBesideAWorkbenchShowsACommandOutsideItsFolds() throws IOException {
-    List<Lesson> lessons = Lesson.all().subList(0, 4);
-    Path root = lessons.get(0).directory().resolveSibling("");
+    Path root = Lesson.all().get(0).directory().resolveSibling("");
     List<String> left = new ArrayList<>();
     int buttons = 0;
-    for (Lesson lesson : lessons) {
-      Workbench exercises = Workbench.of(lesson);
-      for (Markdown text : LessonPages.texts(root, lesson)) {
-        boolean isEmptyPage = text.path().equals(Addresses.EMPTY_PAGE);
-        new Commands(isEmptyPage ? Workbench.ofEmptyPage(lesson) : exercises).rewrite(text);
+    for (Workbench workbench : Site.workbenches(Lesson.all())) {
+      for (Markdown text : LessonPages.texts(root, workbench.lesson())) {
+        if (!Addresses.of(text.path()).equals(workbench.address())) {
+          continue;
+        }
+        new Commands(workbench).rewrite(text);
         String html = text.article(new Addresses(root), "");
         buttons += html.split("data-command=", -1).length - 1;
         visible(html)

@@ -20,11 +20,12 @@ import io.raftlessons.browser.Chromium;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.site.SiteFiles;
+import io.raftlessons.site.agreement.Submissions;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Test;
  */
 class SiteBrowserTest {
   private static final String LESSON = "lesson-01-election/index.html";
-  private static final String EMPTY_PAGE = Addresses.of(Addresses.EMPTY_PAGE);
+  private static final String EMPTY_PAGE = emptyPage(RaftLesson.FIGURE_2);
   private static final double TIMEOUT_MILLIS = 90_000;
 
   private static Chromium chromium;
@@ -210,6 +211,55 @@ class SiteBrowserTest {
   }
 
   @Test
+  void workOfLesson2StartsLesson3AndGetsAVerdictThere() throws IOException {
+    open(page, EMPTY_PAGE);
+    write(plainRaft() + "// my work");
+    open(page, emptyPage(RaftLesson.MEMBERS));
+    click("Run Stage 4");
+    assertThat(verdict()).hasText("MyRaft.java is empty.");
+    click("Start from your lesson 2");
+    assertThat(page.locator("#start")).isHidden();
+    String started = editorText();
+    assertThat(started).startsWith("package io.raftlessons.emptypage.lesson3;").contains("my work");
+    click("Start from our solution");
+    assertThat(page.locator("#notice")).containsText("your code is unchanged");
+    assertThat(editorText()).isEqualTo(started);
+    click("Run Stage 4");
+    assertThat(page.locator("#panel-result")).containsText("implements MemberServer");
+
+    String methods = "public void addVoter(int server) {} public void removeServer(int server) {}";
+    write(replaced(started, "implements RaftServer {", "implements MemberServer {" + methods));
+    click("Run all stages");
+    assertThat(verdict()).hasText("Your own Raft: 0 of 100 points");
+    assertThat(page.locator("#panel-result tr.failed")).containsText("Stage 4");
+    click("Show the difference");
+    assertThat(page.locator(".difference")).hasCount(0);
+    click("Show it anyway");
+    assertThat(page.locator(".difference")).containsText("+  public void addVoter");
+
+    open(page, "index.html");
+    assertThat(page.locator("[data-score=raft-lesson-3]")).hasText("0 of 100 points");
+    assertThat(page.locator("[data-score=raft]")).isEmpty();
+    open(page, EMPTY_PAGE);
+    assertThat(editorText()).isEqualTo(plainRaft() + "// my work");
+  }
+
+  @Test
+  void lesson5StartsFromOurRaftAndShowsTheStoryOfAWrongStore() throws IOException {
+    open(page, emptyPage(RaftLesson.STORE));
+    assertThat(page.locator("#start-mine")).isHidden();
+    click("Start from our lesson 4");
+    assertThat(page.locator("#start")).isHidden();
+    click("MyStore.java");
+    String store = Submissions.ours(RaftLesson.STORE, "Store");
+    write(replaced(store, "outside.read(lastRead)", "readable(lastRead)"));
+    click("Run Stage 6");
+    assertThat(verdict()).hasText("Your own Raft: 0 of 50 points");
+    click("Open it in the diagram");
+    assertThat(diagram().locator("#alarm")).not().isEmpty();
+  }
+
+  @Test
   void stallWithPrintsHasAStoryItsOutputAndADiagramWithMoveNumbers() throws IOException {
     Variant stalls =
         Variant.all().stream()
@@ -288,7 +338,7 @@ class SiteBrowserTest {
 
   @Test
   void everyButtonOfATextHasAnActionAndPlayReplacesTheRunOfAClone() {
-    for (String address : List.of(LESSON, EMPTY_PAGE)) {
+    for (String address : List.of(LESSON, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
       open(page, address);
       Object withoutAction =
           page.evaluate(
@@ -434,14 +484,16 @@ class SiteBrowserTest {
     assertThat(page.locator("#editor")).isHidden();
   }
 
+  private static String emptyPage(RaftLesson lesson) {
+    return Addresses.of(Addresses.emptyPage(lesson));
+  }
+
   private static StudentPart part() throws IOException {
     return StudentPart.of(Lesson.all().get(0)).get(0);
   }
 
   private static String plainRaft() throws IOException {
-    Path lesson = Lesson.all().get(1).directory();
-    return Files.readString(lesson.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java"))
-        .replace("PlainRaft", "MyRaft");
+    return Submissions.ours(RaftLesson.FIGURE_2, "Raft");
   }
 
   private static String solved() throws IOException {
@@ -478,6 +530,10 @@ class SiteBrowserTest {
     page.click("#editor");
     page.keyboard().press("Control+End");
     page.keyboard().insertText(text);
+  }
+
+  private String editorText() {
+    return (String) page.evaluate("workbench.editor.view.getValue()");
   }
 
   private Locator verdict() {

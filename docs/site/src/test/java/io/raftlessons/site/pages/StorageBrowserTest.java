@@ -12,6 +12,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.raftlessons.browser.Chromium;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.site.SiteFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class StorageBrowserTest {
   private static final String SPRING = "https://course.test/spring/";
   private static final String AUTUMN = "https://course.test/autumn/";
   private static final String LESSON = "lesson-01-election/index.html";
-  private static final String EMPTY_PAGE = Addresses.of(Addresses.EMPTY_PAGE);
+  private static final String EMPTY_PAGE = Addresses.of(Addresses.emptyPage(RaftLesson.FIGURE_2));
   private static final String MY_ELECTION = "io/raftlessons/election/MyElection.java";
   private static final double TIMEOUT_MILLIS = 90_000;
 
@@ -210,6 +211,33 @@ class StorageBrowserTest {
     assertThat(text()).isEqualTo("// Größe 课");
     restore("before the upload");
     assertThat(text()).isEqualTo("// begun again");
+  }
+
+  @Test
+  void filesWithTheSameNameKeepTheirLessonsInADownloadAndAnUpload() throws IOException {
+    String lesson3 = SPRING + Addresses.of(Addresses.emptyPage(RaftLesson.MEMBERS));
+    write(SPRING + EMPTY_PAGE, "// two");
+    write(lesson3, "// three");
+    Path download = downloadAll();
+    try (ZipFile zip = new ZipFile(download.toFile())) {
+      String path =
+          "lesson-03-membership/src/exercise/java/io/raftlessons/emptypage/lesson3/MyRaft.java";
+      assertThat(zip.getInputStream(zip.getEntry(path))).hasContent("// three");
+    }
+    page.navigate(SPRING + "index.html");
+    page.evaluate("localStorage.clear()");
+
+    page.navigate(lesson3);
+    page.click("#open-files");
+    upload(Files.readAllBytes(download), "MyRaft.java, MyRaft.java of lesson 3.");
+    assertThat(text()).isEqualTo("// three");
+    String ofLesson2 = "package io.raftlessons.emptypage; class MyRaft {}";
+    upload(ofLesson2.getBytes(UTF_8), "has the package of lesson 2");
+    assertThat(text()).isEqualTo("// three");
+    page.navigate(SPRING + EMPTY_PAGE);
+    assertThat(text()).isEqualTo(ofLesson2);
+    restore("before the upload");
+    assertThat(text()).isEqualTo("// two");
   }
 
   @Test

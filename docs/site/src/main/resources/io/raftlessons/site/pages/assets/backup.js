@@ -2,12 +2,12 @@
 // seven days without a visit. Asks for persistent storage, and downloads and uploads all files as one zip file.
 'use strict';
 
-/** @typedef {{program: string, name: string, path: string}} CourseFile a student's file, with its path in a clone */
+/** @typedef {{bench: string, name: string, path: string}} CourseFile a student's file, with its workbench and its path in a clone */
 
 class Backup {
   static ZIP_NAME = 'my-raft-lessons.zip';
 
-  /** The entry of the zip file that holds the verdicts, by program. */
+  /** The entry of the zip file that holds the verdicts, by workbench. */
   static PROGRESS = 'progress.json';
 
   /** The browser's answer to the request for persistent storage, or undefined before the request. */
@@ -29,7 +29,7 @@ class Backup {
   downloadAll() {
     const work = this.#work();
     if (!work.length) return 'You have not changed any file yet.';
-    const verdicts = Object.fromEntries(work.map(({program}) => [program, progress.of(program)]));
+    const verdicts = Object.fromEntries(work.map(({bench}) => [bench, progress.of(bench)]));
     const entries = [...work.map(({path, text}) => [path, text]), [Backup.PROGRESS, JSON.stringify(verdicts)]];
     this.#download(Backup.ZIP_NAME, zip.write(entries, new Date()), work);
     return `${Backup.ZIP_NAME} contains ${namesOf(work)}, and your progress.`;
@@ -47,16 +47,14 @@ class Backup {
    */
   async upload(bytes) {
     const entries = zip.entries(bytes);
+    const read = async entry => entry && decode(await entry.read(FilesDialog.MAX_FILE_BYTES));
     // Safari unpacks a download. If the student packs the folder again, the paths have another beginning.
-    const read = async name => {
-      const entry = entries.find(({path}) => baseName(path) === name);
-      return entry && decode(await entry.read(FilesDialog.MAX_FILE_BYTES));
-    };
-    const verdicts = JSON.parse(await read(Backup.PROGRESS) ?? '{}');
+    const verdicts = JSON.parse(await read(entries.find(({path}) => baseName(path) === Backup.PROGRESS)) ?? '{}');
     const found = [];
-    for (const file of this.courseFiles) {
-      const text = await read(baseName(file.name));
-      if (text !== undefined) found.push({...file, text});
+    for (const entry of entries.filter(({path}) => this.courseFiles.some(({name}) => baseName(name) === baseName(path)))) {
+      const text = await read(entry);
+      const file = this.fileFor(entry.path, text);
+      if (!found.some(({name}) => name === file.name)) found.push({...file, text});
     }
     if (!found.length) return 'The zip file contains no file of this course, so your code is unchanged.';
 
@@ -66,16 +64,42 @@ class Backup {
       if (open) open.replace(text, 'the upload');
       else WorkFile.replaceStored(name, text, 'the upload');
     }
-    for (const program of new Set(changed.map(file => file.program))) progress.restore(program, verdicts?.[program]);
+    for (const bench of new Set(changed.map(file => file.bench))) progress.restore(bench, verdicts?.[bench]);
     this.#show();
     const refused = found.filter(({name}) => WorkFile.isUnsaved(name));
     if (refused.length) return `The storage of this browser is full or turned off, so it has not saved ${namesOf(refused)}. Keep the zip file.`;
     return `Restored from the zip file: ${namesOf(found)}.`;
   }
 
-  /** Returns the files that the student has worked on, with their texts. */
+  /** Stores an uploaded file of another lesson, and returns a sentence about the result. @param {CourseFile} file */
+  uploadElsewhere(uploadName, file, text) {
+    if (text !== store.get(`file:${file.name}`)) {
+      WorkFile.replaceStored(file.name, text, 'the upload');
+      progress.forget(file.bench);
+    }
+    if (WorkFile.isUnsaved(file.name)) return `The storage of this browser is full or turned off, so it has not saved ${uploadName}. Keep the file.`;
+    return `${uploadName} has the package of lesson ${Number(/\d+/.exec(file.path))}, so it is saved as your file of that lesson. The editor is unchanged.`;
+  }
+
+  /**
+   * Returns the file of the course that an uploaded file stands for. Four files are called MyRaft.java,
+   * so the folders of the path decide, or else the declared package.
+   * @param {string} path ends with the name of a file of the course
+   * @param {string} text
+   * @returns {CourseFile}
+   */
+  fileFor(path, text) {
+    const declared = /\bpackage\s+([\w.]+)/.exec(withoutCommentsAndStrings(text))?.[1].replaceAll('.', '/');
+    const namesakes = this.courseFiles.filter(({name}) => baseName(name) === baseName(path));
+    return namesakes.find(({name}) => path.endsWith(name))
+      ?? namesakes.find(({name}) => name === `${declared}/${baseName(path)}`)
+      ?? namesakes.find(({name}) => this.files.some(open => open.name === name))
+      ?? namesakes[0];
+  }
+
+  /** Returns the files that the student has worked on, with their texts. An empty file would keep ./lab raft start from copying. */
   #work() {
-    return this.courseFiles.map(file => ({...file, text: store.get(`file:${file.name}`)})).filter(({text}) => text !== undefined);
+    return this.courseFiles.map(file => ({...file, text: store.get(`file:${file.name}`)})).filter(({text}) => text);
   }
 
   #download(name, content, files) {
@@ -108,4 +132,4 @@ class Backup {
 }
 
 /** Returns the names of some files as a list for a sentence. @param {{name: string}[]} files */
-const namesOf = files => files.map(({name}) => baseName(name)).join(', ');
+const namesOf = files => files.map(({name}) => baseName(name.replace(/lesson(\d)\/(.*)/, '$2 of lesson $1'))).join(', ');

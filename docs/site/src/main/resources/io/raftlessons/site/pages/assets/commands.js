@@ -11,7 +11,7 @@
 /** Matches a command of ./lab in a sentence. A capital letter distinguishes the name of a test from the next word. */
 const LAB_COMMAND = new RegExp(`(\\./lab(?: (?:${[
   '(?:start|hint|solution|watch) \\d\\.\\d',
-  'raft(?: run| [123])?',
+  'raft(?: run| diff| start(?: --reference)?| \\d)?',
   'play(?: raft| \\S+(?= --mine))?(?: --mine)?',
   '(?:bug|trace) [\\w-]+',
   'hunt',
@@ -37,6 +37,11 @@ function offerFor(command, bench) {
   if (bench.program === 'raft') {
     if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
     if (first !== 'raft' || second === 'run') return undefined;
+    if (second === 'diff') return bench.startBar && {label: 'Show the difference', action: () => bench.solution(bench.tasks[0].id)};
+    if (second === 'start') {
+      const mine = words[2] !== '--reference';
+      return bench.startBar && {label: `Start from ${mine ? 'your file' : 'our solution'}`, action: () => bench.startBar.start(mine)};
+    }
     return {label: second ? `Run stage ${second}` : 'Run all stages', action: () => bench.run(second)};
   }
   if (!first) return {label: 'Run the lesson', action: () => bench.run('')};

@@ -86,6 +86,8 @@ class FilesDialog {
     const candidates = this.files.filter(declares);
     const file = candidates.find(candidate => candidate.title === upload.name) ?? candidates[0];
     if (!file) return `${upload.name} does not declare the class ${this.files.map(className).join(' or ')}, so your code is unchanged.`;
+    const meant = this.backup.fileFor(file.title, text);
+    if (meant.name !== file.name) return this.backup.uploadElsewhere(upload.name, meant, text);
     this.#replace(file, text, 'the upload');
     return `${upload.name} is in the editor as ${file.title}.`;
   }

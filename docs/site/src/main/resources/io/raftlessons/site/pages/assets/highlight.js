@@ -1,4 +1,4 @@
-// Colours Java code outside the editor, with the editor's tokenizer.
+// Colours differences, and Java code outside the editor with the editor's tokenizer.
 'use strict';
 
 const JAVA_MODE = 'text/x-java';
@@ -15,6 +15,14 @@ function colouredLines(text) {
 
 /** @param {string} text */
 const javaBlock = text => el('pre', {}, el('code', {}, colouredLines(text).map(line => [line, '\n'])));
+
+/** Returns the lines of a difference, coloured by their first character. @param {string[]} lines */
+function differenceBlock(lines) {
+  const kind = line => ({'+': 'added', '-': 'removed'})[line[0]] ?? '';
+  return el('pre', {className: 'difference'}, lines.map(line => el('span', {className: kind(line)}, line || ' ')));
+}
+
+for (const code of all('code.language-diff')) code.parentElement.replaceWith(differenceBlock(code.textContent.trimEnd().split('\n')));
 
 for (const code of all('code.language-java')) {
   const lines = colouredLines(code.textContent.trimEnd());

@@ -16,7 +16,7 @@
 
 const progress = {
   /** @returns {Progress} */
-  of: program => store.get(`progress:${program}`, {tasks: {}}),
+  of: bench => store.get(`progress:${bench}`, {tasks: {}}),
 
   /** Returns the present code of some files. @param {string[]} files @returns {Code} */
   codeOf: files => ({files, checksum: crc32(utf8(JSON.stringify(files.map(name => store.get(`file:${name}`)))))}),
@@ -27,40 +27,40 @@ const progress = {
   },
 
   /**
-   * @param {string} program
+   * @param {string} bench the name of a workbench
    * @param {Code} code the code that was graded
    * @param {Record<string, TaskState | undefined>} tasks the new verdicts, by the ids of their tasks. Undefined deletes a verdict.
    * @param {string} [score] the score, if all tasks were graded together
    */
-  record(program, code, tasks, score) {
-    const old = this.of(program);
+  record(bench, code, tasks, score) {
+    const old = this.of(bench);
     const tested = {...old.tested};
     for (const id of Object.keys(tasks)) tested[id] = code;
     if (score) tested.score = code;
-    this.save(program, {tasks: {...old.tasks, ...tasks}, score: score ?? old.score, tested});
+    this.save(bench, {tasks: {...old.tasks, ...tasks}, score: score ?? old.score, tested});
   },
 
-  /** Deletes the verdicts of a program. They are invalid after one of its files is replaced. */
-  forget(program) {
-    this.save(program, {tasks: {}});
+  /** Deletes the verdicts of a workbench. They are invalid after one of its files is replaced. */
+  forget(bench) {
+    this.save(bench, {tasks: {}});
   },
 
-  /** Replaces the verdicts of a program by uploaded ones. Ignores every verdict or score that is malformed. */
-  restore(program, uploaded) {
+  /** Replaces the verdicts of a workbench by uploaded ones. Ignores every verdict or score that is malformed. */
+  restore(bench, uploaded) {
     const tasks = Object.entries(uploaded?.tasks ?? {}).filter(([, state]) => ['passed', 'failed', 'not started'].includes(state));
     const score = typeof uploaded?.score === 'string' ? uploaded.score : undefined;
-    this.save(program, {tasks: Object.fromEntries(tasks), score, tested: uploaded?.tested});
+    this.save(bench, {tasks: Object.fromEntries(tasks), score, tested: uploaded?.tested});
   },
 
-  /** @param {string} program @param {Progress} value */
-  save(program, value) {
-    store.set(`progress:${program}`, value);
+  /** @param {string} bench @param {Progress} value */
+  save(bench, value) {
+    store.set(`progress:${bench}`, value);
     this.show();
   },
 
   show() {
     for (const element of all('[data-task]')) {
-      const {tasks, tested} = this.of(element.dataset.program);
+      const {tasks, tested} = this.of(element.dataset.bench);
       const state = tasks[element.dataset.task] ?? '';
       const old = ['passed', 'failed'].includes(state) && !this.isCurrent(tested?.[element.dataset.task]);
       element.dataset.state = state;
@@ -77,7 +77,9 @@ const progress = {
       element.classList.toggle('old', element.textContent !== '' && !this.isCurrent(tested?.score));
     }
     const last = store.get('last-task');
-    const link = last && $('begin') && all('a[data-task]').find(a => a.dataset.program === last.program && a.dataset.task === last.id);
+    const links = last && $('begin') ? all('a[data-task]').filter(a => a.dataset.bench === last.program) : [];
+    // The front page has no link to a stage that a lesson grades again.
+    const link = links.find(a => a.dataset.task === last.id) ?? links[0];
     if (link) Object.assign($('begin'), {href: link.href, textContent: `Continue: ${link.textContent} ${link.title}`});
   },
 };

@@ -71,22 +71,20 @@ class Results {
     this.say(result.red?.length ? 'bad' : '', result.headline, this.#failures(result), this.#rows(result), this.#printed(result));
   }
 
-  /** @param {Result} result @param {Task} [next] the task to which the student can go on */
-  show(result, next) {
+  /** @param {Result} result @param {HTMLElement[]} nextSteps the controls with which the student can go on */
+  show(result, nextSteps) {
     this.lastStory = result.story?.play ?? result.red?.find(test => test.play)?.play;
     // `passed` is also true if some exercises are not started, so the points decide.
     const complete = result.passed && result.points === result.max;
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The grader's note on the next exercise would repeat or contradict the buttons.
-    const notes = (result.notes ?? []).filter(note => !((next || result.red?.length) && note.startsWith('Next: exercise')));
+    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && note.startsWith('Next: exercise')));
     // Every other exercise may add a warning. The warnings must not push the first failure out of view.
     const isWarning = note => note.startsWith('warning:');
     const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));
     const [firstFailure, ...otherFailures] = this.#failures(result);
     this.say(tone, result.headline.replace(/\s+[\d.]+ s$/, ''),
-      next && el('p', {},
-        el('a', {className: 'button primary to-text', href: `#${next.anchor}`}, `Next: ${next.label} ${next.title}`), ' ',
-        this.bench.selected.methods.length > 0 && button('Compare with our solution', () => panel.show('solution'))),
+      nextSteps.length > 0 && el('p', {}, nextSteps.map(step => [step, ' '])),
       notes.filter(note => !isWarning(note)).map(paragraph),
       firstFailure,
       this.#printed(result),

@@ -8,9 +8,11 @@
  * @property {string} label such as "1.2"
  * @property {string} title
  * @property {string} anchor the id of the task's place in the text
+ * @property {string} place the address of the task's description, which an earlier lesson may contain
  * @property {string} article the id of the task's chapter
  * @property {number} [minutes]
  * @property {string[]} hints
+ * @property {string[]} [difference] the lines that ./lab raft diff prints
  * @property {string[]} given the addresses of the source files that the student needs to read
  * @property {{name: string, file: string, contract: string, solution: string}[]} methods
  */
@@ -31,14 +33,14 @@ class TaskPanels {
   update() {
     const task = this.bench.selected;
     const missing = this.bench.missingMethods(task).length;
-    const solved = progress.of(this.bench.program).tasks[task.id] === 'passed' || this.#revealed.has(task.id);
+    const solved = progress.of(this.bench.name).tasks[task.id] === 'passed' || this.#revealed.has(task.id);
     const state = [task.id, missing, solved, this.#hintsSeen(task)].join();
     if (state === this.#shown) return;
     this.#shown = state;
-    $('tab-solution').hidden = task.methods.length === 0;
+    $('tab-solution').hidden = task.methods.length === 0 && !task.difference;
     fill($('panel-task'), task.methods.length ? this.#exercise(task, missing) : this.#stage(task));
     fill($('panel-hints'), this.#hints(task));
-    fill($('panel-solution'), solved ? task.methods.map(method => javaBlock(method.solution)) : this.#locked(task));
+    fill($('panel-solution'), solved ? this.#solution(task) : this.#locked(task));
   }
 
   /** Shows the next hint, or the last one again. */
@@ -98,11 +100,18 @@ class TaskPanels {
   }
 
   #stage(task) {
+    const classes = this.bench.files.map(file => file.title.replace('.java', '')).join(' and ');
     return [
       this.#heading(task),
-      el('p', {}, el('a', {href: `#${task.anchor}`, className: 'to-text'}, 'The chapter'), ' lists the steps of this stage. Write them in MyRaft, then click Run or press Ctrl+Enter.'),
+      task.place.startsWith('#')
+        ? el('p', {}, el('a', {href: task.place, className: 'to-text'}, 'The chapter'), ` lists the steps of this stage. Write them in ${classes}, then click Run or press Ctrl+Enter.`)
+        : el('p', {}, el('a', {href: task.place}, 'An earlier chapter'), ' describes this stage. Your code of this lesson must still pass it.'),
       this.#given(task),
     ];
+  }
+
+  #solution(task) {
+    return task.difference ? differenceBlock(task.difference) : task.methods.map(method => javaBlock(method.solution));
   }
 
   #hints(task) {
@@ -124,7 +133,7 @@ class TaskPanels {
       $('panel-solution').focus();
     };
     return [
-      el('p', {}, `Our solution appears here when your code passes the tests of exercise ${task.id}.`),
+      el('p', {}, `Our solution appears here when your code passes the tests of ${task.name.toLowerCase()}.`),
       el('p', {}, button('Show it anyway', reveal)),
     ];
   }

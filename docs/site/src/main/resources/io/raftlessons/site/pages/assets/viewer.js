@@ -14,8 +14,9 @@ class Viewer {
   /** Whether the viewer was closed without Back, and the browser is still leaving the viewer's entry of the history. */
   #leaving = false;
 
-  /** @param {string} program */
-  constructor(program) {
+  /** @param {string} name the name of the workbench @param {string} program @param {number} lesson */
+  constructor(name, program, lesson) {
+    Object.assign(this, {name, lesson});
     this.servers = new Program(program, Viewer.PATIENCE_SECONDS);
     this.servers.onPrinted = text => this.#print(text);
     $('close-viewer').onclick = () => $('viewer').close();
@@ -53,8 +54,8 @@ class Viewer {
       if (errors.length) return errors;
       this.servers.setup = [['load', compiled.loadArguments]];
     }
-    if (!start && this.servers.name === 'raft') start = JSON.parse(await this.servers.call('free', []));
-    this.#open(compiled ? 'Your servers' : 'Our servers', `${this.servers.name}.html`, {open: true, start});
+    if (!start && this.servers.name === 'raft') start = JSON.parse(await this.servers.call('free', [this.lesson]));
+    this.#open(compiled ? 'Your servers' : 'Our servers', `${this.name}.html`, {open: true, start});
     return [];
   }
 

@@ -19,9 +19,12 @@ class Workbench {
   /** Whether a check is running. Checks must not pile up in the compiler while the student types. */
   #checking = false;
 
-  /** @param {{program: string, sources: string, files: object[], courseFiles: CourseFile[], tasks: Task[], scenarios: object}} data */
-  constructor({program, sources, files, courseFiles, tasks, scenarios}) {
-    Object.assign(this, {program, tasks, scenarios});
+  /**
+   * @param {{name: string, program: string, lesson: number, sources: string, files: object[], courseFiles: CourseFile[], tasks: Task[],
+   *     scenarios: object, origin?: Origin}} data The verdicts are stored under the name. Several workbenches can share a program.
+   */
+  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, origin}) {
+    Object.assign(this, {name, program, tasks, scenarios});
     this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
     this.compiler = new Compiler(program);
     this.completion = new Completion(program);
@@ -29,9 +32,10 @@ class Workbench {
     this.panels = new TaskPanels(this);
     this.results = new Results(this);
     this.runner = new Runner(this);
-    this.viewer = new Viewer(program);
+    this.viewer = new Viewer(name, program, lesson);
+    this.startBar = origin && new StartBar(this, origin);
     new FilesDialog(this.files, sources, new Backup(courseFiles, this.files), file => {
-      progress.forget(program);
+      progress.forget(name);
       this.editor.show(file);
     });
     this.#listen();
@@ -59,8 +63,19 @@ class Workbench {
     const task = this.task(args.split(' ')[0]);
     if (task) this.#select(task);
     this.#showView('code');
+    if (this.#remindsToStart()) return undefined;
     this.#beginResult();
     return this.runner.run(args);
+  }
+
+  /** Returns whether a file is not started, and if so, tells the student what to do. */
+  #remindsToStart() {
+    const [empty] = this.startBar?.emptyFiles ?? [];
+    if (empty) {
+      this.#open(this.selected.id, 'result');
+      this.results.say('', `${empty.title} is empty.`, el('p', {}, 'Start it with a button above the editor.'));
+    }
+    return empty !== undefined;
   }
 
   /** Notes that the next result describes the present code. The student may type while the tests run. */
@@ -100,9 +115,10 @@ class Workbench {
    * @param {boolean} mine whether the servers are the student's
    */
   async play(start, mine) {
+    if (mine && this.#remindsToStart()) return;
     try {
-      const compiled = mine ? await this.#waitFor('Compiling…', this.compiler.compile(textsOf(this.files))) : undefined;
-      const errors = compiled?.errors.length ? compiled.errors : await this.#waitFor('Starting the servers…', this.viewer.play(start, compiled));
+      const compiled = mine ? await this.waitFor('Compiling…', this.compiler.compile(textsOf(this.files))) : undefined;
+      const errors = compiled?.errors.length ? compiled.errors : await this.waitFor('Starting the servers…', this.viewer.play(start, compiled));
       if (errors.length) {
         this.runner.stop();
         this.#beginResult();
@@ -132,7 +148,7 @@ class Workbench {
       for (const row of result.rows ?? []) if (this.task(row.id)) states[row.id] = row.state === 'not run' ? undefined : row.state;
     }
     if (task && !(task.id in states)) states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
-    progress.record(this.program, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined);
+    progress.record(this.name, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined);
     this.panels.update();
     const unwritten = this.task(result.notStarted);
     if (unwritten) {
@@ -144,8 +160,24 @@ class Workbench {
         el('p', {}, button(missing ? 'Add its methods to your file' : 'Go to the method', () => this.write(unwritten.id), 'primary')),
         missing && this.panels.contracts(unwritten));
     } else {
-      this.results.show(result, task && result.passed ? this.tasks[this.tasks.indexOf(task) + 1] : undefined);
+      this.results.show(result, result.passed ? this.#nextSteps(task) : []);
     }
+  }
+
+  /** Returns the controls with which the student goes on after a run has passed. @param {Task} [task] undefined if all tasks ran */
+  #nextSteps(task) {
+    const next = task && this.tasks[this.tasks.indexOf(task) + 1];
+    if (this.startBar) {
+      const [own] = this.tasks;
+      return [
+        task === own && button('Next: run all stages', () => this.run(''), 'primary'),
+        (task ?? own) === own && button('Compare with our solution', () => this.solution(own.id)),
+      ].filter(Boolean);
+    }
+    return !next ? [] : [
+      el('a', {className: 'button primary to-text', href: `#${next.anchor}`}, `Next: ${next.label} ${next.title}`),
+      task.methods.length > 0 && button('Compare with our solution', () => panel.show('solution')),
+    ].filter(Boolean);
   }
 
   /** Shows a sentence above the editor until the student closes it. */
@@ -165,7 +197,7 @@ class Workbench {
     try {
       // A check must not replace the classes in the grader while a run uses them.
       const [{errors}] = await Promise.all([this.runner.load(() => !this.runner.busy), this.completion.load()]);
-      if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(errors);
+      if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(this.startBar?.emptyFiles.length ? [] : errors);
     } catch (failure) {
       if (failure instanceof Stopped) this.#checkLater();
       else fill($('errors'), el('li', {}, `Your code could not be checked. ${failure.message}`));
@@ -188,7 +220,7 @@ class Workbench {
     try {
       const before = textsOf(this.files);
       const call = this.runner.grader.call('start', [task.id, Object.keys(before), Object.values(before)]);
-      const {files = {}, message} = JSON.parse(await this.#waitFor('Adding the methods…', call));
+      const {files = {}, message} = JSON.parse(await this.waitFor('Adding the methods…', call));
       // The answer must not overwrite what the student has typed in the meantime.
       if (this.files.some(file => file.text !== before[file.name])) return await this.#addMethods(task);
       for (const file of this.files) file.edit(files[file.name] ?? file.text);
@@ -198,7 +230,8 @@ class Workbench {
     }
   }
 
-  async #waitFor(status, promise) {
+  /** Shows a status until a promise is settled, and returns the promise's result. */
+  async waitFor(status, promise) {
     $('status').textContent = status;
     try {
       return await promise;
@@ -227,7 +260,7 @@ class Workbench {
   }
 
   #remember(task) {
-    store.set('last-task', {program: this.program, id: task.id});
+    store.set('last-task', {program: this.name, id: task.id});
   }
 
   /** Selects the task that the address names, or else one of the chapter that the reader sees. */
@@ -238,8 +271,8 @@ class Workbench {
     const ofChapter = this.tasks.filter(task => task.article === article.id);
     const candidates = ofChapter.length ? ofChapter : this.tasks;
     const last = store.get('last-task');
-    const resumed = this.selected ?? (last?.program === this.program ? this.task(last.id) : undefined);
-    const unsolved = candidates.find(task => progress.of(this.program).tasks[task.id] !== 'passed');
+    const resumed = this.selected ?? (last?.program === this.name ? this.task(last.id) : undefined);
+    const unsolved = candidates.find(task => progress.of(this.name).tasks[task.id] !== 'passed');
     this.#select(named ?? (candidates.includes(resumed) ? resumed : unsolved ?? candidates[0]));
   }
 
@@ -251,7 +284,7 @@ class Workbench {
   }
 
   /** Shows a file in the editor, and moves the focus there. @param {WorkFile} file */
-  #edit(file) {
+  edit(file) {
     this.#showView('code');
     this.editor.show(file);
     this.editor.view.focus();
@@ -270,15 +303,15 @@ class Workbench {
     for (const write of all('[data-write]')) write.onclick = () => this.write(write.dataset.write);
     // A link to the student's file opens the editor, because the linked page is read-only.
     for (const link of all('article a[href$=".java.html"]')) {
-      const file = this.editor.fileNamed(link.pathname.replace(/\.html$/, ''));
-      if (file) link.replaceWith(button(link.textContent, () => this.#edit(file), 'place'));
+      const file = this.files.find(({name}) => link.pathname.endsWith(`/${name}.html`));
+      if (file) link.replaceWith(button(link.textContent, () => this.edit(file), 'place'));
     }
     $('run').onclick = () => this.run(this.selected.id);
     $('run-all').onclick = () => this.run('');
     $('play').onclick = () => this.play(undefined, true);
     $('view-text').onclick = () => this.#showView('text');
     $('view-code').onclick = () => this.#showView('code');
-    $('skip-to-editor').onclick = () => this.#edit(this.editor.file);
+    $('skip-to-editor').onclick = () => this.edit(this.editor.file);
     addEventListener('click', ({target}) => {
       if (target.closest('.to-text, .top a')) this.#showView('text');
       // A link to the present address causes no hashchange.
