@@ -175,7 +175,15 @@ public final class Calm {
     StringJoiner behind = new StringJoiner(", ");
     for (WatchedServer server : running) {
       if (rounds.takesPart(server) && !hasApplied(server, awaited)) {
-        behind.add(server + " stops at index " + server.lastApplied);
+        // A leader that ignores candidates learns of a higher term only from a reply.
+        boolean isAhead = referee.goal.hasChanges() && server.statedTerm > leader.commandTerm;
+        behind.add(
+            server
+                + " stops at index "
+                + server.lastApplied
+                + (isAhead
+                    ? " and has not told the leader that it is in term " + server.statedTerm
+                    : ""));
       }
     }
     throw Rule.COMMANDS_ARE_APPLIED.broken(

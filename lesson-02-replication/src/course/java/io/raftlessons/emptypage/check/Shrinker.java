@@ -20,7 +20,7 @@ final class Shrinker {
     return calls > MAX_CALLS;
   }
 
-  /** Returns whether a stage from 4 on has spent about as much on shrinking as on all its walks. */
+  /** Returns whether a stage from 4 on has made enough calls to settle for a short story. */
   boolean hasDoneEnough(Goal goal) {
     return goal.hasChanges() && calls > MAX_CALLS / 4;
   }
