@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,14 +71,33 @@ class StorePlayTest {
   }
 
   @Test
-  void requestWhoseAnswerIsLostWaitsUntilItsRetryIsAnswered() {
-    play("request-lost s0 c0 APPEND a v1", "deliver all");
-    assertThat(page()).contains("c0 #1 APPEND a v1: waits, because \\\"v1\\\" from s0 was lost");
+  void listOfClientsShowsALostAnswerAndTheAnswerToTheRetry() {
+    play("request-lost s0 c0 APPEND a v1", "deliver all", "retry s0 c0", "deliver all");
+    play("request s0 c1 GET a", "deliver all");
 
-    play("retry s0 c0", "deliver all", "request s0 c1 GET a", "deliver all");
-    assertThat(page())
-        .contains("c0 #1 APPEND a v1: \\\"v1\\\" from s0", "c1 #1 GET a: \\\"v1\\\" from s0")
+    assertThat(page().replace("\\\"", "'"))
+        .contains("c0 #1 APPEND a v1: sent to s0; s0 answers 'v1' (lost); sent to s0; s0 answers")
+        .contains("c1 #1 GET a: sent to s0; s0 answers 'v1'")
         .contains("Probe round", "Am I still the leader?");
+  }
+
+  @Test
+  void saveIsDescribedByWhatItChanges() {
+    play("propose s0 x1", "timeout s1", "deliver s1 > s2", "timeout s2", "drop all");
+    play("timeout s1", "deliver s1 <> s2", "deliver s1 > s0");
+
+    assertThat(page())
+        .contains("writes the entries [2:1]")
+        .contains("a log without its old entries from 2, the entries [2:3]");
+  }
+
+  @Test
+  @Tag("slow")
+  void randomPlaySkipsButtonsThatAreRefused() {
+    for (int seed = 1; seed <= 5; seed++) {
+      PlayAnswers answers = new PlayAnswers((lesson, bug) -> Optional.of(play));
+      assertThat(answers.answer(play.lesson() + " seed\n" + seed)).contains("Random play " + seed);
+    }
   }
 
   @Test

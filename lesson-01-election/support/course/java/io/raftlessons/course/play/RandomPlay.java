@@ -1,6 +1,7 @@
 package io.raftlessons.course.play;
 
 import io.raftlessons.script.CommandRun;
+import io.raftlessons.script.ScriptException;
 import io.raftlessons.script.Situation;
 import io.raftlessons.script.Situation.MessageInFlight;
 import io.raftlessons.script.Situation.ServerState;
@@ -22,14 +23,18 @@ final class RandomPlay {
 
   private final LessonPlay lesson;
   private final SplittableRandom random;
-  private final CommandRun run;
   private final List<String> lines;
+  private CommandRun run;
 
   private RandomPlay(LessonPlay lesson, long seed) {
     this.lesson = lesson;
     random = new SplittableRandom(seed);
-    run = new CommandRun(lesson.servers(), lesson.commands(), lesson.wording(), lesson.checks());
+    run = newRun(lesson);
     lines = new ArrayList<>(lesson.opening());
+  }
+
+  private static CommandRun newRun(LessonPlay lesson) {
+    return new CommandRun(lesson.servers(), lesson.commands(), lesson.wording(), lesson.checks());
   }
 
   /** Returns the play of a seed. It ends early if a step breaks a rule. */
@@ -37,15 +42,25 @@ final class RandomPlay {
     RandomPlay play = new RandomPlay(lesson, seed);
     try {
       play.lines.forEach(play.run::run);
-      while (play.lines.size() < COMMANDS) {
-        String command = play.next();
-        play.lines.add(command);
-        play.run.run(command);
+      for (int i = 0; i < 2 * COMMANDS && play.lines.size() < COMMANDS; i++) {
+        play.addIfPossible(play.next());
       }
     } catch (Violation broken) {
       // The page plays the same commands and shows the rule.
     }
     return new PlayStart("Random play " + seed, play.lines, -1);
+  }
+
+  /** Plays a command. A button can be refused, such as one that removes one of the last voters. */
+  private void addIfPossible(String command) {
+    lines.add(command);
+    try {
+      run.run(command);
+    } catch (ScriptException refused) {
+      lines.remove(lines.size() - 1);
+      run = newRun(lesson); // the refused command may have done a part of its work
+      lines.forEach(run::run);
+    }
   }
 
   private String next() {

@@ -43,7 +43,7 @@ public record Story(
                     size - failed.referee.goal.spareServers(),
                     joined(group.moves, narrator.lines),
                     lastMessages,
-                    script(group)))
+                    script(group, narrator.lines)))
         .orElseGet(Story::notRepeatable);
   }
 
@@ -107,7 +107,7 @@ public record Story(
         List.of());
   }
 
-  private static List<String> script(Group group) {
+  private static List<String> script(Group group, List<String> told) {
     List<String> lines = new ArrayList<>();
     lines.add("cluster " + Words.servers((1 << group.referee.size()) - 1));
     List<Sent> inFlight = new ArrayList<>(sentIn(group, -1));
@@ -118,6 +118,10 @@ public record Story(
       String server = Words.server(move.server());
       if (!continues(group.moves, i)) {
         lines.add("# Move " + ++number);
+      }
+      if (move.isLong() && group.referee.goal.hasChanges()) {
+        // The diagram alone does not show who is unreachable, or which calls are repeated.
+        lines.add("# " + told.get(i).split("\n", -1)[0]);
       }
       switch (move.kind()) {
         case TIMER -> lines.add("timeout " + server);

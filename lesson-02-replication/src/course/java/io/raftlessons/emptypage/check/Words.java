@@ -73,7 +73,7 @@ public final class Words {
   }
 
   /** Describes the entries that follow an index. A configuration also shows its voters. */
-  static String entries(int prevIndex, List<Entry> entries) {
+  public static String entries(int prevIndex, List<Entry> entries) {
     StringJoiner text = new StringJoiner(" ", "[", "]");
     for (int i = 0; i < entries.size(); i++) {
       int voters = Configurations.votersIn(entries.get(i));

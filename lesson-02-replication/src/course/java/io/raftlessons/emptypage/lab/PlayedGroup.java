@@ -19,8 +19,8 @@ final class PlayedGroup implements Server.Factory {
 
   private final Implementation implementation;
 
-  /** What has become of each request, in the order in which the requests were first sent. */
-  private final Map<Request, String> outcomes = new LinkedHashMap<>();
+  /** The copies and answers of each request, in the order in which the requests were first sent. */
+  private final Map<Request, List<String>> events = new LinkedHashMap<>();
 
   /** The referee; null until the first server starts. */
   private @Nullable Referee referee;
@@ -42,19 +42,27 @@ final class PlayedGroup implements Server.Factory {
     return referee;
   }
 
-  void sent(Request request) {
-    outcomes.putIfAbsent(request, "waits");
+  void sent(int server, Request request) {
+    add(request, "sent to " + Words.server(server));
   }
 
   void answered(int server, Request request, String value, boolean isLost) {
-    String answer = "\"" + value + "\" from " + Words.server(server);
-    outcomes.put(request, isLost ? "waits, because " + answer + " was lost" : answer);
+    add(request, Words.server(server) + " answers \"" + value + (isLost ? "\" (lost)" : "\""));
+  }
+
+  /** Adds an event, unless it repeats the last one. A waiting client retries many times. */
+  private void add(Request request, String event) {
+    List<String> earlier = events.computeIfAbsent(request, absent -> new ArrayList<>());
+    if (earlier.isEmpty() || !earlier.get(earlier.size() - 1).equals(event)) {
+      earlier.add(event);
+    }
   }
 
   @Override
   public List<String> clientRequests() {
     List<String> lines = new ArrayList<>();
-    outcomes.forEach((request, outcome) -> lines.add(Words.request(request) + ": " + outcome));
+    events.forEach(
+        (request, all) -> lines.add(Words.request(request) + ": " + String.join("; ", all)));
     return lines;
   }
 }

@@ -175,7 +175,7 @@ final class PlayedServer implements Server {
     }
 
     void request(Request request, boolean answerIsLost) {
-      group.sent(request);
+      group.sent(id, request);
       call(
           "gets the request " + Words.request(request),
           () -> watched().request(request, answerIsLost));
@@ -233,7 +233,7 @@ final class PlayedServer implements Server {
 
     /** Shows a step that only has a label and the present state. */
     void note(String label) {
-      step("time", () -> done.add(label));
+      step(goal.hasChanges() ? "call" : "time", () -> done.add(label));
     }
 
     private void step(Object input, Runnable call) {
@@ -315,7 +315,8 @@ final class PlayedServer implements Server {
     public void saved(Disk before, Disk disk) {
       term = Math.max(term, disk.whole().currentTerm());
       if (!disk.equals(before)) {
-        done.add("writes " + Words.disk(disk));
+        done.add(
+            "writes " + (goal.hasChanges() ? StoryWording.change(before, disk) : Words.disk(disk)));
       }
     }
 

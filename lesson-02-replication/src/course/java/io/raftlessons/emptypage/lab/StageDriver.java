@@ -41,6 +41,9 @@ final class StageDriver implements Calm.Driver {
 
   private int shown;
 
+  /** The servers that this driver has ticked, as bits. The others are down or unreachable. */
+  private int ticked;
+
   /**
    * Carries the messages of all servers until {@link #end} is called.
    *
@@ -65,11 +68,14 @@ final class StageDriver implements Calm.Driver {
     stage.hide(() -> servers.forEach(PlayedServer.Running::leaveDriver));
   }
 
-  /** Adds a step with a label to the leader, or else to the first server that is not down. */
+  /** Adds a step with a label to the leader, or else to the first server that takes part. */
   void note(String label) {
     List<PlayedServer.Running> up =
         servers.stream()
             .filter(server -> !stage.actor(command, Words.server(server.id)).isDown())
+            .filter(
+                server ->
+                    !server.goal.hasChanges() || ticked == 0 || ((ticked >> server.id) & 1) == 1)
             .toList();
     PlayedServer.Running last =
         up.stream().filter(server -> server.watched().isLeader()).findFirst().orElse(up.get(0));
@@ -124,6 +130,7 @@ final class StageDriver implements Calm.Driver {
 
   @Override
   public void tick(int server) {
+    ticked |= 1 << server;
     stage.hide(servers.get(server)::tick);
   }
 

@@ -35,7 +35,7 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
 
   @Override
   public String lesson() {
-    return "lesson-02-replication";
+    return RaftLesson.numbered(goal.lesson()).directory();
   }
 
   @Override

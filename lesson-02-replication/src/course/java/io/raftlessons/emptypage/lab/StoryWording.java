@@ -16,6 +16,7 @@ import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.replication.script.ReplicationWording;
 import io.raftlessons.script.Wording;
 import io.raftlessons.wire.Envelope;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -100,15 +101,45 @@ record StoryWording(Goal goal) implements Wording {
         voterEntries.add(Integer.toString(index));
       }
     }
-    int vote = disk.whole().votedFor();
     return String.format(
         "currentTerm=%s votedFor=%s log=%s voters=%s voterEntries=%s%s",
         term,
-        vote < 0 ? "-" : Words.server(vote),
+        vote(disk),
         log,
         Words.servers(disk.voters()),
         voterEntries,
         snapshot.index() == 0 ? "" : " snapshot=" + last);
+  }
+
+  /** Describes only what a save has changed, because the whole state would fill the diagram. */
+  static String change(Disk before, Disk disk) {
+    StringJoiner parts = new StringJoiner(", ");
+    if (disk.whole().currentTerm() != before.whole().currentTerm()) {
+      parts.add("currentTerm=" + disk.whole().currentTerm());
+    }
+    if (disk.whole().votedFor() != before.whole().votedFor()) {
+      parts.add("votedFor=" + vote(disk));
+    }
+    if (!disk.snapshot().equals(before.snapshot())) {
+      parts.add("the snapshot " + Words.snapshot(disk.snapshot()));
+    }
+    List<Entry> old = before.whole().log();
+    List<Entry> log = disk.whole().log();
+    int same = disk.snapshot().index();
+    while (same < Math.min(old.size(), log.size()) && old.get(same).equals(log.get(same))) {
+      same++;
+    }
+    if (same < old.size()) {
+      parts.add("a log without its old entries from " + (same + 1));
+    }
+    if (same < log.size()) {
+      parts.add("the entries " + Words.entries(same, log.subList(same, log.size())));
+    }
+    return parts.toString();
+  }
+
+  private static String vote(Disk disk) {
+    return disk.whole().votedFor() < 0 ? "-" : Words.server(disk.whole().votedFor());
   }
 
   private static boolean isOfFigure2(Envelope message) {
