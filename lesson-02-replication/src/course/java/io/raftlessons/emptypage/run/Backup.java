@@ -40,9 +40,16 @@ final class Backup implements Closeable {
     this.out = out;
   }
 
-  /** Reads the bucket, and starts the uploads in the background. */
+  /** Starts the uploads. Refuses a damaged snapshot only if the servers need it to start. */
   void start() throws IOException {
-    download();
+    try {
+      download();
+    } catch (UsageException damaged) {
+      if (data.isEmpty()) {
+        throw damaged;
+      }
+      out.println(damaged.getMessage());
+    }
     Future<?> unused = thread.scheduleWithFixedDelay(this::uploadNewest, 1, 1, TimeUnit.SECONDS);
   }
 
@@ -54,9 +61,12 @@ final class Backup implements Closeable {
       uploaded = snapshot.index();
       return snapshot;
     } catch (IOException e) {
+      String advice =
+          data.isEmpty()
+              ? "No server has data. To begin with an empty store, add --fresh"
+              : "The servers keep their data, and a later snapshot replaces the damaged one";
       throw new UsageException(
-          "cannot use %s: %s. --fresh deletes the snapshot and the data of all servers"
-              .formatted(bucket.location(), e.getMessage()));
+          "cannot use %s: %s. %s".formatted(bucket.location(), e.getMessage(), advice));
     }
   }
 
