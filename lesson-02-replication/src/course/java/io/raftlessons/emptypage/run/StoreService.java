@@ -72,7 +72,9 @@ final class StoreService implements Service {
 
   @Override
   public void submit(Request request, CompletableFuture<Answer> answer) {
-    if (size > MAX_STATE_CHARS && !request.method().equals("GET")) {
+    // A retry passes the limit, because its first copy may have been applied.
+    boolean isRetry = highest.getOrDefault(request.client(), -1) == request.number();
+    if (size > MAX_STATE_CHARS && !request.method().equals("GET") && !isRetry) {
       answer.complete(STATE_FULL);
     } else if (request.client() == HttpApi.NO_CLIENT) {
       unassigned.add(new Call(request, answer));

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.run;
 
+import io.raftlessons.course.UsageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,6 +76,9 @@ final class TestClient {
   private void append(int number) throws RequestFailed, InterruptedException {
     String path = key(number) + "?client=" + id + "&number=" + number;
     Answer answer = send("POST", path, word(number));
+    if (answer.status() == Service.STATE_FULL.status()) {
+      throw new UsageException("There is no verdict: " + answer.text()); // a right store fills, too
+    }
     if (answer.status() != 200) {
       throw new RequestFailed("The append to " + path + " failed: " + answer.text());
     }

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.run;
 
+import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.run.TestClient.RequestFailed;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -103,9 +104,9 @@ final class Workloads {
       List<Future<?>> writers = start(threads, writer);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       int kills = 0;
-      do {
+      do { // a writer ends early if a request has failed, or if a server has stopped by itself
         killAndRestart(kills++);
-      } while (System.nanoTime() - end < 0 && cluster.failures() == failuresBefore);
+      } while (System.nanoTime() - end < 0 && writers.stream().noneMatch(Future::isDone));
       ended.set(true);
       await(writers);
       List<String> all = cluster.readyVoters();
@@ -198,7 +199,7 @@ final class Workloads {
         if (e.getCause() instanceof RequestFailed failed) {
           throw failed;
         }
-        throw new IllegalStateException(e);
+        throw e.getCause() instanceof UsageException full ? full : new IllegalStateException(e);
       }
     }
   }

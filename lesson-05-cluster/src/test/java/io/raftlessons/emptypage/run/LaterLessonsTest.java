@@ -1,7 +1,9 @@
 package io.raftlessons.emptypage.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.store.Store;
@@ -121,6 +123,23 @@ class LaterLessonsTest {
     cluster.tick(10);
     assertThat(answer(cluster.request(leader, "PUT", "a", "b"))).isEqualTo(Service.STATE_FULL);
     assertThat(answer(cluster.request(leader, "GET", "a", "")).status()).isEqualTo(404);
+  }
+
+  @Test
+  void fullStoreConfirmsTheRetryOfAnAppliedWrite() throws Exception {
+    OneThreadCluster cluster = start(5);
+    Request write = new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2));
+    cluster.request(cluster.leader(), write);
+    cluster.tick(10);
+    assertThat(answer(cluster.request(cluster.follower(), write))).isEqualTo(Answer.OK);
+  }
+
+  @Test
+  void testClientDoesNotBlameAStoreThatIsFull() {
+    TestClient client = new TestClient(7, (method, path, body) -> Service.STATE_FULL);
+    assertThatThrownBy(client::write)
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("no verdict", "--fresh");
   }
 
   @Test
