@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./lab raft run --reference} of lessons 3 to 5 with real processes. */
+/** Runs {@code ./lab raft run --reference} of lessons 4 and 5 with real processes. */
 @Tag("slow")
 class FinaleTest {
   private final Path root;
@@ -39,22 +39,17 @@ class FinaleTest {
     return printed.toString(UTF_8);
   }
 
-  /** At the end the new server and one other voter run, so both must take part. */
+  /** At the end only the restarted and the added server can form a majority. */
   @Test
-  void addedServerHelpsToCommitAfterARemovalAndAKill() throws Exception {
-    assertThat(run(3, "put color blue", "add", "remove s0", "kill s1", "get color"))
+  void restartedAndAddedServersCatchUpFromSnapshotsAndCommit() throws Exception {
+    assertThat(run(4, "kill s0", "fill 110", "start", "add", "remove s1", "kill s2", "get key7"))
+        .contains("s0 has caught up from a snapshot", "s3 has caught up from a snapshot")
         .containsSubsequence(
+            "Wrote 110 values",
             "The voters are s0, s1, s2, s3",
-            "The voters are s1, s2, s3",
-            "s0 keeps running",
-            "s2 answers: blue");
-  }
-
-  @Test
-  void serverThatWasDownCatchesUpFromASnapshot() throws Exception {
-    assertThat(run(4, "kill s0", "fill 200", "start", "get key7"))
-        .containsSubsequence(
-            "Wrote 200 values", "s0 has caught up from a snapshot", "s0 answers: value7");
+            "The voters are s0, s2, s3",
+            "s1 keeps running",
+            "s0 answers: value7");
   }
 
   @Test
