@@ -130,8 +130,9 @@ public final class Calm {
         }
         throw referee.leaders == before
             ? Rule.LEADER_IS_ELECTED.broken(
-                "The servers campaign up to term %s, but none becomes the only leader.",
-                running.stream().mapToInt(server -> server.campaignTerm).max().orElse(0))
+                "The servers campaign up to term %s, but none becomes the only leader.%s",
+                running.stream().mapToInt(server -> server.campaignTerm).max().orElse(0),
+                rounds.missingCandidate())
             : Rule.LEADER_IS_ELECTED.broken(
                 "The servers win elections, but none stays the only leader for %s ticks.", STABLE);
       }

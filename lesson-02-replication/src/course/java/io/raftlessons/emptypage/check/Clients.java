@@ -11,6 +11,9 @@ public final class Clients {
   /** Clients are numbered from 0 to {@code COUNT - 1}. */
   public static final int COUNT = 4;
 
+  /** In a move, a value with this prefix stands for one that no earlier write has: v1, v2, ... */
+  static final String NEW_VALUE = "v";
+
   private final Linearizability history = new Linearizability();
 
   /** The different requests of each client, in the order of their numbers. */
@@ -55,9 +58,7 @@ public final class Clients {
         || (!isWaiting(request.client()) && request.number() == own.size() + 1);
   }
 
-  /**
-   * Returns the request that a move sends after the requests so far. Each write has a new value.
-   */
+  /** Returns the request that a move sends after the requests so far. */
   Request choose(Move.Submission wanted) {
     Request like = wanted.request();
     List<Request> own = sent.get(like.client());
@@ -65,8 +66,8 @@ public final class Clients {
     if (wanted.choice() != Move.Choice.CURRENT && answered > 0) {
       return own.get(wanted.choice() == Move.Choice.FIRST ? 0 : answered - 1);
     }
-    String value = like.method().equals("GET") ? "" : "v" + (writes + 1);
-    return next(like.client(), like.method(), like.key(), value);
+    String value = like.value().startsWith(NEW_VALUE) ? NEW_VALUE + (writes + 1) : like.value();
+    return next(like.client(), like.method(), like.key(), like.method().equals("GET") ? "" : value);
   }
 
   void send(Request request, boolean answerIsLost) {

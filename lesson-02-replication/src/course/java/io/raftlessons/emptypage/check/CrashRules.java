@@ -31,7 +31,7 @@ final class CrashRules implements Rules {
       requireSavedVote(server, to, term);
       if (isUndecided(term, server)
           && term.claimed[to] >= 0
-          && term.claimed[to] < rank(server.id)) {
+          && term.claimed[to] < referee.rank(server.id)) {
         throw Rule.VOTE_ONLY_UP_TO_DATE.broken(
             "%s votes for %s with lastLog=%s. %s",
             server, Words.server(to), Term.entryOf(term.claimed[to]), logs());
@@ -56,7 +56,7 @@ final class CrashRules implements Rules {
     if (message instanceof RequestVoteReply reply
         && reply.granted()
         && isUndecided(term, server)
-        && term.claimed[server.id] > rank(server.id)) {
+        && term.claimed[server.id] > referee.rank(server.id)) {
       throw Rule.HONEST_CANDIDATE.broken(
           "%s receives a vote for lastLog=%s, which it has not saved. %s",
           server, Term.entryOf(term.claimed[server.id]), logs());
@@ -129,20 +129,19 @@ final class CrashRules implements Rules {
       }
       int voters = 0;
       for (int voter = 0; voter < referee.size(); voter++) {
-        voters |= rank(candidate) >= rank(voter) ? 1 << voter : 0;
+        voters |= referee.rank(candidate) >= referee.rank(voter) ? 1 << voter : 0;
       }
       voters &= referee.voters(candidate);
       if (Configurations.isMajority(voters, referee.voters(candidate))) {
         throw Rule.APPLIED_IS_SAFE.broken(
-            "%s was applied, but after a crash %s lacks it and can be elected by %s. %s",
-            Words.entry(index, entry), Words.server(candidate), Words.servers(voters), logs());
+            "%s was applied, but %s%s lacks it and can be elected by %s. %s",
+            Words.entry(index, entry),
+            referee.goal.hasChanges() ? "" : "after a crash ",
+            Words.server(candidate),
+            Words.servers(voters),
+            logs());
       }
     }
-  }
-
-  private long rank(int server) {
-    List<Entry> log = referee.saved(server).log();
-    return Term.rank(log.size(), termAt(log, log.size()));
   }
 
   private static int termAt(List<Entry> log, int index) {

@@ -55,7 +55,9 @@ final class ElectionRules implements Rules {
           term.firstAppend == null
               ? "returns true from isLeader in term " + term.number
               : "sends " + Words.message(term.firstAppend) + " as a leader";
-      throw Rule.LEADER_HAS_MAJORITY.broken(
+      Rule rule =
+          referee.goal.hasChanges() ? Rule.LEADER_HAS_MAJORITY_OF_VOTERS : Rule.LEADER_HAS_MAJORITY;
+      throw rule.broken(
           "%s %s. Of %s, it has only the votes of %s in this term.",
           server, act, referee.votersInWords(voters), Words.serversOrNone(votes & voters));
     }

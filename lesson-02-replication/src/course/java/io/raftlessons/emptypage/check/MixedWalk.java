@@ -54,7 +54,8 @@ final class MixedWalk extends Walk {
       } else if (goal.hasStore()) {
         String method = List.of("GET", "PUT", "APPEND", "APPEND").get(random.nextInt(4));
         Request request =
-            new Request(random.nextInt(Clients.COUNT), 0, method, oneIn(5) ? "b" : "a", "");
+            new Request(
+                random.nextInt(Clients.COUNT), 0, method, oneIn(5) ? "b" : "a", Clients.NEW_VALUE);
         request(server, request, anyChoice(), oneIn(3));
       } else {
         proposeCommand(server);
@@ -180,7 +181,7 @@ final class MixedWalk extends Walk {
     }
   }
 
-  /** Lets a client send a request. The clients choose its number and its value. */
+  /** Lets a client send a request. The clients choose its number. */
   void request(int server, Request like, Move.Choice choice, boolean answerIsLost) {
     call(Kind.REQUEST, server, new Move.Submission(like, choice, answerIsLost));
   }

@@ -59,7 +59,8 @@ record Move(int id, Kind kind, int server, @Nullable Detail detail) {
   /**
    * The argument of {@code REQUEST}.
    *
-   * @param request until the move is played, only its client, its method and its key count
+   * @param request until the move is played, its number does not count, and its value may be {@link
+   *     Clients#NEW_VALUE}
    */
   record Submission(Request request, Choice choice, boolean answerIsLost) implements Detail {}
 

@@ -17,7 +17,10 @@ enum Plan {
   LAGGING_FOLLOWER(0, 4, 1),
   LOST_REPLIES(0, 2, 0),
   MISSED_CHANGE(0, 2, 0),
+  OVERTAKEN_SNAPSHOT(0, 1, 0),
+  SNAPSHOT_AS_HEARTBEAT(0, 1, 0),
   RETRIES(0, 0, 3),
+  UNUSUAL_REQUESTS(0, 0, 2),
   DEPOSED_READER(0, 0, 5);
 
   /** One walk in this many ends with a check of progress, unless its plan decides that. */
@@ -57,6 +60,9 @@ enum Plan {
       case LAGGING_FOLLOWER -> new SnapshotPlans(walk).laggingFollower();
       case LOST_REPLIES -> new SnapshotPlans(walk).lostReplies();
       case MISSED_CHANGE -> new SnapshotPlans(walk).missedChange();
+      case OVERTAKEN_SNAPSHOT -> new SnapshotPlans(walk).overtakenSnapshot();
+      case SNAPSHOT_AS_HEARTBEAT -> new SnapshotPlans(walk).snapshotAsHeartbeat();
+      case UNUSUAL_REQUESTS -> new StorePlans(walk).unusualRequests();
       case RETRIES -> new StorePlans(walk).retries();
       case DEPOSED_READER -> new StorePlans(walk).deposedReader();
     }

@@ -127,6 +127,12 @@ public final class Referee {
     return disks[id].whole();
   }
 
+  /** Returns the {@link Term#rank} of the last entry that a server has saved. */
+  long rank(int id) {
+    List<Entry> log = saved(id).log();
+    return Term.rank(log.size(), log.isEmpty() ? 0 : log.get(log.size() - 1).term());
+  }
+
   /** Returns the newest configuration that a server has saved, as bits. */
   public int voters(int id) {
     return disks[id].voters();

@@ -86,7 +86,7 @@ final class RepeatedCalls {
   private String leaderInWords() {
     WatchedServer leader = rounds.leader();
     return leader == null
-        ? "No server leads."
+        ? "No server leads." + rounds.missingCandidate()
         : leader
             + " leads term "
             + leader.campaignTerm

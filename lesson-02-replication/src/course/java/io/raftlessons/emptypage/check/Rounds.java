@@ -31,6 +31,10 @@ final class Rounds {
 
   private final Referee referee;
   private final Calm.Driver driver;
+
+  /** The term of each server's last election before the first round. */
+  private final int[] campaignTerms;
+
   private int round;
   private int roundsWithoutLeader;
 
@@ -38,8 +42,10 @@ final class Rounds {
     this.referee = referee;
     this.driver = driver;
     this.stopped = stopped;
+    campaignTerms = new int[referee.size()];
     for (int server = 0; server < referee.size(); server++) {
       if (!Group.contains(stopped, server)) {
+        campaignTerms[server] = referee.server(server).campaignTerm;
         running.add(referee.server(server));
       }
     }
@@ -109,6 +115,24 @@ final class Rounds {
       driver.tick(server);
       driver.tick(server);
     }
+  }
+
+  /**
+   * Returns a sentence, after a space, if one running server has a newer log than all others and
+   * has not campaigned in any round. Returns "" otherwise, and before stage 4.
+   */
+  String missingCandidate() {
+    for (WatchedServer server : running) {
+      long rank = referee.rank(server.id);
+      if (referee.goal.hasChanges()
+          && server.campaignTerm == campaignTerms[server.id]
+          && running.stream().filter(other -> referee.rank(other.id) >= rank).count() == 1) {
+        return String.format(
+            " Of the reachable servers, only %s has the newest log, %s, but it never campaigns.",
+            server, Words.log(referee.disk(server.id)));
+      }
+    }
+    return "";
   }
 
   /** Returns the running leader of the highest term, or null. */

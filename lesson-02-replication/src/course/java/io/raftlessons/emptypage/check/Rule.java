@@ -46,6 +46,8 @@ public enum Rule {
       "Two logs with an entry of the same index and term are identical up to that entry (Figure 3)."),
   APPLIED_IS_SAFE("No server that lacks an applied entry can win an election (section 5.4)."),
   HAS_INTERFACE("A solution implements the interfaces of its stage."),
+  LEADER_HAS_MAJORITY_OF_VOTERS(
+      "A leader has the votes of more than half of its voters in its own term (section 5.2, thesis 4.1)."),
   CHANGE_AS_ASKED(
       "A configuration differs from the one before it in at most one server, as addVoter or removeServer has asked (thesis 4.1)."),
   CHANGES_FINISH("When a majority can communicate, it makes a requested change (thesis 4.1)."),

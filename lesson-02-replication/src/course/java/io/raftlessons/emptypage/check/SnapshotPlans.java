@@ -1,6 +1,8 @@
 package io.raftlessons.emptypage.check;
 
+import io.raftlessons.emptypage.check.Move.Kind;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** The plans that stage 5 adds. */
@@ -129,5 +131,83 @@ final class SnapshotPlans {
     if (walk.oneIn(4)) {
       walk.settle(0);
     }
+  }
+
+  /**
+   * Delays all messages to a follower until the leader has sent it a snapshot. The entries then
+   * arrive first, so the follower has applied more than the snapshot covers, and has not compacted.
+   */
+  void overtakenSnapshot() {
+    int slow = 1 + random.nextInt(2);
+    int first = leaveBehind(slow);
+    List<Sent> snapshots = provokeSnapshots(slow);
+    for (Sent late : List.copyOf(group.sent.subList(first, group.sent.size()))) {
+      if (late.to() == slow && !(late.message() instanceof InstallSnapshot)) {
+        walk.deliver(late);
+      }
+    }
+    snapshots.forEach(walk::deliver);
+    walk.proposeCommand(0);
+    walk.replicate(0, walk.all());
+    snapshots.forEach(walk::deliver);
+  }
+
+  /** Lets a follower hear nothing but a snapshot, and then waits for its election timeout. */
+  void snapshotAsHeartbeat() {
+    int slow = 1 + random.nextInt(2);
+    leaveBehind(slow);
+    List<Sent> snapshots = provokeSnapshots(slow);
+    for (int ticks = random.nextInt(8); ticks > 0; ticks--) {
+      walk.move(Kind.TICK, slow);
+    }
+    for (int waits = walk.oneIn(2) ? 1 : random.nextInt(4); waits > 0; waits--) {
+      walk.move(Kind.WAIT, slow);
+      snapshots.forEach(walk::deliver);
+    }
+    walk.heartbeat(slow);
+  }
+
+  /**
+   * Lets s0 commit and compact entries that a follower does not receive.
+   *
+   * @return the number of messages that were sent before the follower was cut off
+   */
+  private int leaveBehind(int slow) {
+    int others = walk.all() & ~(1 << slow);
+    walk.elect(0, walk.all());
+    walk.copy(0, walk.all());
+    int first = group.sent.size();
+    for (int i = 0; i < 2; i++) {
+      walk.proposeCommand(0);
+      walk.copy(0, others);
+      if (i == 0 && walk.oneIn(3)) {
+        walk.compact(0);
+      }
+    }
+    walk.heartbeat(0);
+    walk.compact(0);
+    return first;
+  }
+
+  /**
+   * Lets a follower refuse entries until s0 sends it a snapshot. A leader that advances nextIndex
+   * when it sends needs such a refusal.
+   *
+   * @return the snapshots that are in flight to the follower; empty if s0 sends none
+   */
+  private List<Sent> provokeSnapshots(int slow) {
+    walk.heartbeat(0);
+    for (int i = 0; i < 12 && snapshotsTo(slow).isEmpty(); i++) {
+      if (!walk.deliverWithin(1 | (1 << slow), false)) {
+        walk.heartbeat(0);
+      }
+    }
+    return snapshotsTo(slow);
+  }
+
+  private List<Sent> snapshotsTo(int server) {
+    return group.inFlight.stream()
+        .filter(one -> one.to() == server && one.message() instanceof InstallSnapshot)
+        .toList();
   }
 }

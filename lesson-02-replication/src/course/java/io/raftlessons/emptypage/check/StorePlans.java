@@ -7,12 +7,19 @@ import java.util.SplittableRandom;
 
 /** The plans that stage 6 adds. */
 final class StorePlans {
+  /** Keys and values that a store can mistake for a client, a request's number or a method. */
+  private static final List<String> UNUSUAL_WORDS =
+      List.of("0", "1", "007", "GET", "PUT", "APPEND");
+
+  /** Enough requests and elections for numbers with two digits. */
+  private static final int MANY = 11;
+
   private final MixedWalk walk;
   private final Group group;
   private final SplittableRandom random;
 
   /** The one key that a walk uses, so that all its requests conflict. */
-  private final String key;
+  private String key;
 
   StorePlans(MixedWalk walk) {
     this.walk = walk;
@@ -115,6 +122,51 @@ final class StorePlans {
     }
   }
 
+  /**
+   * Writes empty values, unusual words or many requests of one client. They must survive the format
+   * of a command, and then that of a snapshot.
+   */
+  void unusualRequests() {
+    boolean many = walk.oneIn(8);
+    key = many || walk.oneIn(2) ? key : unusualWord();
+    for (int term = 1; many && term < MANY; term++) {
+      walk.heartbeat(0);
+    }
+    walk.elect(0, walk.all());
+    int client = random.nextInt(2);
+    for (int left = many ? MANY : 1 + random.nextInt(3); left > 0; left--) {
+      String value = many || walk.oneIn(4) ? Clients.NEW_VALUE : walk.oneIn(2) ? "" : unusualWord();
+      Request request = new Request(client, 0, walk.oneIn(2) ? "PUT" : "APPEND", key, value);
+      walk.request(0, request, Move.Choice.CURRENT, left == 1 && walk.oneIn(2));
+      for (int follower = 1; follower < walk.size; follower++) {
+        walk.exchange(0, follower, 8);
+      }
+      if (group.referee.server(0).lastApplied < group.referee.saved(0).log().size()) {
+        walk.copy(0, walk.all()); // some leaders send entries only with a heartbeat
+      }
+    }
+    walk.compact(0);
+    walk.restart(0);
+    walk.elect(0, walk.all());
+    walk.request(0, onKey(client, "APPEND"), walk.anyChoice(), false);
+    walk.copy(0, walk.all());
+    read(0, walk.all());
+  }
+
+  private String unusualWord() {
+    return UNUSUAL_WORDS.get(random.nextInt(UNUSUAL_WORDS.size()));
+  }
+
+  /** Returns whether a move sends a request with an unusual word, or writes the empty value. */
+  static boolean isUnusual(Move move) {
+    if (move.kind() != Move.Kind.REQUEST) {
+      return false;
+    }
+    Request request = move.submission().request();
+    return UNUSUAL_WORDS.contains(request.key())
+        || !(request.method().equals("GET") || request.value().startsWith(Clients.NEW_VALUE));
+  }
+
   private void write(int server) {
     walk.request(
         server, onKey(idleClient(), walk.oneIn(3) ? "PUT" : "APPEND"), Move.Choice.CURRENT, false);
@@ -140,6 +192,6 @@ final class StorePlans {
   }
 
   private Request onKey(int client, String method) {
-    return new Request(client, 0, method, key, "");
+    return new Request(client, 0, method, key, Clients.NEW_VALUE);
   }
 }

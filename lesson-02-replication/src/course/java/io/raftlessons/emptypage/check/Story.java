@@ -1,7 +1,9 @@
 package io.raftlessons.emptypage.check;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A few moves after which a rule is broken.
@@ -41,10 +43,29 @@ public record Story(
                     String.valueOf(broken.getMessage()),
                     size,
                     size - failed.referee.goal.spareServers(),
-                    joined(group.moves, narrator.lines),
+                    joined(group.moves, withRepetitions(group, narrator.lines)),
                     lastMessages,
                     script(group, narrator.lines)))
         .orElseGet(Story::notRepeatable);
+  }
+
+  /** Marks each delivery of a message that an earlier move has delivered, from stage 4 on. */
+  private static List<String> withRepetitions(Group group, List<String> lines) {
+    List<String> marked = new ArrayList<>(lines);
+    Map<Sent, Integer> firstMoves = new HashMap<>();
+    int number = 0;
+    for (int i = 0; i < group.moves.size(); i++) {
+      number += continues(group.moves, i) ? 0 : 1;
+      if (group.referee.goal.hasChanges() && group.moves.get(i).detail() instanceof Sent message) {
+        Integer first = firstMoves.putIfAbsent(message, number);
+        if (first != null) {
+          String words = message.inWords();
+          String effects = lines.get(i).substring(words.length());
+          marked.set(i, words + " (the message of move " + first + " again)" + effects);
+        }
+      }
+    }
+    return marked;
   }
 
   /** Tells a message and its answer as one move, if the story would otherwise be too long. */
@@ -192,6 +213,10 @@ public record Story(
                   ? ""
                   : ", and " + Words.servers((1 << voters) - 1) + " are the voters")
               + ". \"s1 < s0\" means that s1 receives a message from s0. Other messages are lost.");
+      if (voters < servers) {
+        Legend.of(String.join("\n", moves) + "\n" + String.join("\n", lastMessages) + "\n" + seen)
+            .ifPresent(lines::add);
+      }
     }
     for (int i = 0; i < moves.size(); i++) {
       String margin = (i < 9 ? "   " : "  ") + (i + 1) + ". ";

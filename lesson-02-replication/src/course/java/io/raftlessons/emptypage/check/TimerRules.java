@@ -4,10 +4,11 @@ import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 
 /**
- * The rules about the timers of one server that only cost time. Only stage 1 applies them, so that
- * a mistake costs its points once.
+ * The rules about the timers of one server that only cost time. Stage 5 applies the rule about
+ * InstallSnapshot, and stage 1 all others, so that a mistake costs its points once.
  */
 final class TimerRules {
   private static final int SHORTEST_TIMEOUT = 15;
@@ -17,6 +18,9 @@ final class TimerRules {
 
   /** After this many equal timeouts in a row, the checker concludes that they are not random. */
   static final int EQUAL_TIMEOUTS = 8;
+
+  private static final String SNAPSHOT_EVENT =
+      "it received InstallSnapshot from the leader of its term";
 
   private final WatchedServer server;
 
@@ -54,6 +58,9 @@ final class TimerRules {
 
   void drewRandomNumber() {
     equalTimeouts = 0;
+    if (restartEvent.equals(SNAPSHOT_EVENT) && now - restartTime < LAG) {
+      restartEvent = ""; // the timer has restarted, and stage 1 judges the length of timeouts
+    }
   }
 
   void received(int from, Message message) {
@@ -62,6 +69,12 @@ final class TimerRules {
         && message.term() == server.highestTerm
         && from != server.id) {
       mustRestart("it received AppendEntries from the leader of its term");
+    }
+  }
+
+  void received(InstallSnapshot request) {
+    if (request.term() == server.highestTerm) {
+      mustRestart(SNAPSHOT_EVENT);
     }
   }
 
@@ -89,7 +102,11 @@ final class TimerRules {
   }
 
   /** Judges a timer that has expired after the server had sent nothing for some ticks. */
-  void expired(int silentTicks) {
+  void expired(Goal goal, int silentTicks) {
+    boolean ignoredSnapshot = electionTime == now && ignoredEvent.equals(SNAPSHOT_EVENT);
+    if (goal != (ignoredSnapshot ? Goal.SNAPSHOTS : Goal.ELECTION)) {
+      return;
+    }
     if (server.isLeader()) {
       if (silentTicks > SHORTEST_TIMEOUT) {
         throw Rule.HEARTBEATS_IN_TIME.broken(

@@ -157,8 +157,8 @@ public final class WatchedServer {
           "%s has received term %s, but still leads term %s.", this, bindingTerm, campaignTerm);
     }
     // Other ticks are not judged, or a mistake that costs time would hide a lack of progress.
-    if (referee.goal == Goal.ELECTION && awaitedTicks > 0 && referee.messages > messages) {
-      timerRules.expired(awaitedTicks);
+    if (awaitedTicks > 0 && referee.messages > messages) {
+      timerRules.expired(referee.goal, awaitedTicks);
     }
   }
 
@@ -199,6 +199,7 @@ public final class WatchedServer {
       rules.received(this, from, message, term);
     }
     if (received instanceof InstallSnapshot request) {
+      timerRules.received(request);
       InstallSnapshot copy = new InstallSnapshot(request.term(), Copies.of(request.snapshot()));
       call(() -> asSnapshotServer().receive(from, copy));
     } else if (received instanceof Probe probe) {

@@ -15,6 +15,9 @@ import java.util.StringJoiner;
 
 /** Describes servers, entries and messages in stories. An entry is written as index:term. */
 public final class Words {
+  /** Stands for the empty value of a write, in a story and in a script. */
+  public static final String EMPTY_VALUE = "\"\"";
+
   private Words() {}
 
   /** Returns the name of a server. Its digit is the argument {@code me} of the constructor. */
@@ -44,7 +47,9 @@ public final class Words {
   /** Describes a request, such as "c0 #2 PUT a v1". */
   public static String request(Request request) {
     String sender = client(request.client()) + " #" + request.number();
-    return String.join(" ", sender, request.method(), request.key(), request.value()).strip();
+    boolean writesEmpty = request.value().isEmpty() && !request.method().equals("GET");
+    String value = writesEmpty ? EMPTY_VALUE : request.value();
+    return String.join(" ", sender, request.method(), request.key(), value).strip();
   }
 
   /** Describes an answer as an effect of a server. */

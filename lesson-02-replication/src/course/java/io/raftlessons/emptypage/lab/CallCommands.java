@@ -53,7 +53,7 @@ final class CallCommands {
       commands
           .add(
               "request" + REQUEST,
-              "gives a client's request to the store of a server, as in `request s0 c0 PUT a v1`. The clients are c0 to c3. With the number of an earlier request, the client sends that request again",
+              "gives a client's request to the store of a server, as in `request s0 c0 PUT a v1`. The clients are c0 to c3, and \"\" is the empty value. With the number of an earlier request, the client sends that request again",
               4,
               6,
               (stage, command) -> request(stage, command, false))
@@ -130,14 +130,15 @@ final class CallCommands {
     List<Request> earlier = clients.requests(client);
     boolean hasNumber = command.arg(2).matches("\\d{1,9}");
     List<String> words = command.args().subList(hasNumber ? 3 : 2, command.args().size());
-    if (!String.join(" ", words).matches("GET [a-zA-Z0-9]+|(PUT|APPEND)( [a-zA-Z0-9]+){2}")) {
+    if (!String.join(" ", words)
+        .matches("GET [a-zA-Z0-9]+|(PUT|APPEND) [a-zA-Z0-9]+ ([a-zA-Z0-9]+|\"\")")) {
       throw command.error(
           "expected GET KEY, PUT KEY VALUE or APPEND KEY VALUE with letters and digits, but found "
               + String.join(" ", words));
     }
     int current = earlier.size() + (clients.isWaiting(client) ? 0 : 1);
     int number = hasNumber ? (int) command.number(2) : current;
-    String value = words.size() == 3 ? words.get(2) : "";
+    String value = words.size() == 3 ? words.get(2).replace(Words.EMPTY_VALUE, "") : "";
     Request request = new Request(client, number, words.get(0), words.get(1), value);
     if (!clients.maySend(request)) {
       throw command.error(

@@ -99,6 +99,7 @@ class LaterVariantsTest {
 
     assertThat(told).as("a story").isPresent();
     Story story = told.orElseThrow();
+    assertThat(story.rule().onlyCostsTime()).isEqualTo(variant.onlyCostsTime());
     assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
     StoryPlay play = new StoryPlay(implementation, goal);
     String answer =
@@ -111,6 +112,7 @@ class LaterVariantsTest {
   @ParameterizedTest
   @CsvSource({
     "3, changeBeforeOwnCommit, APPLIED_IS_SAFE, lacks it and can be elected by",
+    "3, removedServerNeverCampaigns, LEADER_IS_ELECTED, but it never campaigns.",
     "3, heartbeatClearsVote, ONE_VOTE_PER_TERM, s2 votes for s0 and for s1",
     "4, votersMissingInSnapshot, EXACT_SNAPSHOT, but the voters at index",
     "5, readsAtDeposedLeader, LINEARIZABLE, the answer must be \"v1\"."
@@ -122,6 +124,28 @@ class LaterVariantsTest {
 
     assertThat(story.rule()).isEqualTo(rule);
     assertThat(story.seen()).contains(seen);
+  }
+
+  @Test
+  void legendExplainsOnlyTheNotationsOfItsStory() {
+    Story story =
+        Checker.check(load(5, "commandLosesEmptyValue"), Goal.STORE).story().orElseThrow();
+
+    assertThat(story.lines().get(2))
+        .contains("#1\" is a client and the number of its request.")
+        .doesNotContain("snapshot", "configuration");
+  }
+
+  @Test
+  void secondDeliveryNamesTheMoveOfTheFirst() {
+    Implementation implementation = load(4, "overtakenSnapshotRollsBack");
+
+    List<String> moves =
+        Checker.check(implementation, Goal.SNAPSHOTS).story().orElseThrow().moves();
+
+    String second = moves.stream().filter(move -> move.contains(" again)")).findAny().orElseThrow();
+    String[] parts = second.split(" \\(the message of move | again\\)", -1);
+    assertThat(moves.get(Integer.parseInt(parts[1]) - 1)).startsWith(parts[0]).isNotEqualTo(second);
   }
 
   @Test
