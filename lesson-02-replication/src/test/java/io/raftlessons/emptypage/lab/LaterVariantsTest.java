@@ -78,7 +78,8 @@ class LaterVariantsTest {
   @ParameterizedTest
   @EnumSource(names = {"MEMBERS", "SNAPSHOTS", "STORE"})
   void rightDesignThatActsOnlyAtTicksPasses(Goal goal) {
-    Implementation raft = Implementation.of(TickDrivenRaft::new);
+    // The store counts its loops, and only this guard resets the count for each call.
+    Implementation raft = Implementation.of(TickDrivenRaft::new).guardedBy(LoopLimit::run);
     assertPasses(raft.withStore(load(5, "plain").store().orElseThrow()), goal, GRADINGS);
   }
 
