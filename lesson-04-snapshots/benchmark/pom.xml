@@ -9,6 +9,7 @@
     <jraft.version>1.4.1</jraft.version>
     <jraft.protobuf.version>3.25.5</jraft.protobuf.version>
     <microraft.version>0.7</microraft.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <test.quiet>false</test.quiet>
   </properties>
   <dependencies>
@@ -19,6 +20,7 @@
       <groupId>io.microraft</groupId><artifactId>microraft-store-sqlite</artifactId><version>${microraft.version}</version>
       <exclusions><exclusion><groupId>net.ju-n.maven.plugins</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version><scope>runtime</scope></dependency>
   </dependencies>

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
     abbreviateSynopsis = true,
     showDefaultValues = true,
     description =
-        "Measures this Raft, other Raft libraries and the limit of the machine, each as three processes, and prints a table in Markdown.",
+        "Measures this Raft, other Raft libraries and the limit of the machine, each as three processes, and prints tables in Markdown.",
     footer = {
       "%nTo record a profile of each replica:",
       "  run --engines grpc --jvm-option=-XX:StartFlightRecording=filename={name}.jfr"
@@ -78,7 +78,7 @@ public final class BenchmarkCommand implements Callable<Integer> {
     System.out.println(comparison.table().toMarkdown());
     System.out.printf(
         Locale.ROOT,
-        "Median of %d %s. %d cores, %s, %s, Java %s.%n",
+        "Median (range) of %d %s. %d cores, %s, %s, Java %s.%n",
         options.rounds,
         options.rounds == 1 ? "round" : "rounds",
         Runtime.getRuntime().availableProcessors(),
@@ -89,7 +89,7 @@ public final class BenchmarkCommand implements Callable<Integer> {
       return CommandLine.ExitCode.OK;
     }
     System.out.println(
-        "\nThese rounds failed. The table lacks their figures from the failure on:\n");
+        "\nThese rounds failed. The tables lack their figures from the failure on:\n");
     comparison.failures().forEach(failure -> System.out.println("* " + failure));
     return CommandLine.ExitCode.SOFTWARE;
   }

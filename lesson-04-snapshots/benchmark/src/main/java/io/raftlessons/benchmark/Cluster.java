@@ -53,6 +53,7 @@ final class Cluster {
         all -> agree(all, submitted));
     return new Measurement(
         result.measured() / load.seconds(),
+        result.latency(),
         (after.replicas() - before.replicas()) * 1e6 / result.submitted(),
         after.otherCoresSince(before));
   }

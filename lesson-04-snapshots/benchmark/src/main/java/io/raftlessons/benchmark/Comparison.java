@@ -1,5 +1,6 @@
 package io.raftlessons.benchmark;
 
+import io.raftlessons.benchmark.replica.Load;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,40 +9,37 @@ import java.util.Locale;
 
 /** Measures each engine in each round, and reports the progress on the standard error. */
 final class Comparison {
-  /** Estimate of the time in which a cluster starts, catches up and stops, in seconds. */
-  private static final double OVERHEAD_SECONDS = 5;
-
   private final Options options;
   private final Workspace workspace;
-  private final List<Step> steps;
   private final ResultTable table = new ResultTable();
   private final List<String> failures = new ArrayList<>();
+
+  /** The part of a round that is running, for the message of a failure. */
+  private String stage = "";
 
   Comparison(Options options, Workspace workspace) {
     this.options = options;
     this.workspace = workspace;
-    steps = Step.all(options);
   }
 
   /** Runs all rounds. A failure ends only the round of one engine. */
-  void run() throws IOException, InterruptedException {
-    double secondsPerStart =
-        OVERHEAD_SECONDS + steps.stream().mapToDouble(step -> step.load().totalSeconds()).sum();
+  void run() throws InterruptedException {
+    Schedule schedule = Schedule.of(options);
+    System.err.println("expected duration: up to " + minutesAndSeconds(schedule.totalSeconds()));
     List<EngineKind> engines = new ArrayList<>(options.engines);
-    int startsLeft = options.rounds * engines.size();
+    double start = clock();
+    int finishedStarts = 0;
     for (int round = 1; round <= options.rounds; round++) {
       for (EngineKind engine : engines) {
-        long seconds = Math.round(secondsPerStart * startsLeft--);
+        double elapsed = clock() - start;
         System.err.printf(
             Locale.ROOT,
-            "round %d of %d, %s (about %d min %d s left)%n",
+            "round %d of %d, %s (after %s)%n",
             round,
             options.rounds,
             engine.title(),
-            seconds / 60,
-            seconds % 60);
-        measure(engine, round);
-        workspace.clear();
+            minutesAndSeconds(elapsed));
+        runRound(engine, round, schedule.warmUpLimit(finishedStarts++, elapsed));
       }
       // A machine's speed drifts, so no engine has the same place in every round.
       Collections.rotate(engines, Math.max(1, engines.size() / options.rounds));
@@ -57,34 +55,80 @@ final class Comparison {
     return failures;
   }
 
-  private void measure(EngineKind engine, int round) throws InterruptedException {
-    String stage = "start";
+  private void runRound(EngineKind engine, int round, double warmUpLimit)
+      throws InterruptedException {
     try {
+      stage = "start";
+      workspace.clear();
       Cluster cluster = new Cluster(new ReplicaLauncher(options, workspace).start(engine, round));
       System.err.println("  the leader is " + cluster.awaitLeader().name());
-      for (Step step : steps) {
-        stage = step.title();
-        Measurement result = cluster.measure(step.load());
-        System.err.printf(
-            Locale.ROOT,
-            "  %-22s %,9.0f commands/s %,9.1f us CPU/command   others: %.2f cores%n",
-            stage,
-            result.commandsPerSecond(),
-            result.cpuMicrosPerCommand(),
-            result.otherCores());
-        Column column = step.column();
-        if (column != null) {
-          table.add(engine, column, result);
-        }
+      for (Step step : Step.beforeWarmUp(options)) {
+        table.add(engine, round, step.column(), measure(cluster, step));
+      }
+      table.addWarmUp(engine, round, warmUp(cluster, warmUpLimit));
+      for (Step step : Step.afterWarmUp(options)) {
+        table.add(engine, round, step.column(), measure(cluster, step));
       }
       stage = "stop";
       cluster.stop();
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       // Replicas that Ctrl-C has ended are no failure of the engine.
       workspace.checkOpen();
-      String failure = engine.title() + ", round " + round + ", " + stage + ": " + e.getMessage();
+      String reason = e.getClass() == IOException.class ? e.getMessage() : e.toString();
+      String failure = engine.title() + ", round " + round + ", " + stage + ": " + reason;
       System.err.println("  FAILED: " + failure);
       failures.add(failure.lines().findFirst().orElseThrow());
     }
+  }
+
+  private Measurement measure(Cluster cluster, Step step) throws IOException, InterruptedException {
+    stage = step.column().title();
+    Measurement result = cluster.measure(step.load());
+    System.err.printf(
+        Locale.ROOT,
+        "  %-22s %,9.0f commands/s %,9.1f us CPU/command   median %6.2f ms   p99 %6.2f ms   others: %.2f cores%n",
+        stage,
+        result.commandsPerSecond(),
+        result.cpuMicrosPerCommand(),
+        result.latency().medianMillis(),
+        result.latency().p99Millis(),
+        result.otherCores());
+    return result;
+  }
+
+  private WarmUp.Result warmUp(Cluster cluster, double limitSeconds)
+      throws IOException, InterruptedException {
+    stage = "warm-up";
+    WarmUp warmUp = new WarmUp(seconds -> runWindow(cluster, seconds), Comparison::clock);
+    WarmUp.Result result =
+        options.warmUpSeconds == null
+            ? warmUp.runUntilLevel(limitSeconds)
+            : warmUp.runFor(options.warmUpSeconds);
+    System.err.println("  the warm-up took " + result.text());
+    return result;
+  }
+
+  /** Runs the load of each column for an equal part of the time, and returns the mean rate. */
+  private double runWindow(Cluster cluster, double seconds)
+      throws IOException, InterruptedException {
+    List<Step> steps = Step.afterWarmUp(options);
+    // In a geometric mean, a slow column weighs as much as a fast one.
+    double mean = 1;
+    for (Step step : steps) {
+      Load load =
+          new Load(step.load().payload(), step.load().inFlight(), 0, seconds / steps.size());
+      mean *= Math.pow(cluster.measure(load).commandsPerSecond(), 1.0 / steps.size());
+    }
+    System.err.printf(Locale.ROOT, "  %-22s %,9.0f commands/s%n", "warm-up, all loads", mean);
+    return mean;
+  }
+
+  private static double clock() {
+    return System.nanoTime() / 1e9;
+  }
+
+  private static String minutesAndSeconds(double seconds) {
+    long whole = Math.round(seconds);
+    return whole / 60 + " min " + whole % 60 + " s";
   }
 }

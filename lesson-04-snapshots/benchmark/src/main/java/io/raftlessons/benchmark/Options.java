@@ -4,6 +4,7 @@ import io.raftlessons.benchmark.replica.Load;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
@@ -42,7 +43,7 @@ final class Options {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often each engine starts. The table shows the median.")
+      description = "How often each engine starts. The tables show the median and the range.")
   int rounds = 3;
 
   @Option(
@@ -55,14 +56,23 @@ final class Options {
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "Duration of the load that follows, which is not measured.")
-  double warmUpSeconds = 6;
+      showDefaultValue = Visibility.NEVER,
+      description =
+          "Fixed duration of the warm-up that follows. Default: until the rates no longer rise.")
+  @Nullable Double warmUpSeconds;
+
+  @Option(
+      names = "--warm-up-budget",
+      paramLabel = "S",
+      description =
+          "Time that a warm-up without a fixed duration may take on average. A slow engine gets more, and a fast one leaves time for the others.")
+  double warmUpBudgetSeconds = 36;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
       description = "Duration of each other measurement.")
-  double seconds = 2;
+  double seconds = 3;
 
   @Option(
       names = "--directory",
@@ -99,7 +109,10 @@ final class Options {
     loads.forEach(inFlight -> check("--loads", inFlight, 1, MAX_IN_FLIGHT));
     check("--rounds", rounds, 1, 100);
     check("--first-seconds", firstSeconds, 0, MAX_SECONDS);
-    check("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
+    if (warmUpSeconds != null) {
+      check("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
+    }
+    check("--warm-up-budget", warmUpBudgetSeconds, 0, MAX_SECONDS);
     check("--seconds", seconds, 0.1, MAX_SECONDS);
   }
 
