@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
@@ -55,6 +56,9 @@ final class ClassArchive implements AutoCloseable {
    * the first calls, and the lists contain the classes of these calls.
    */
   private static final Duration RECORDING = Duration.ofSeconds(40);
+
+  /** The size of an archive, rounded up. */
+  private static final long ARCHIVE_BYTES = 128 << 20;
 
   /** The directory of the archive; empty if this process uses no archive. */
   private final Optional<Path> directory;
@@ -169,20 +173,24 @@ final class ClassArchive implements AutoCloseable {
     return options;
   }
 
-  /** Creates a missing archive in the background, when the lists are old enough. */
-  void createLater() {
+  /**
+   * Creates a missing archive in the background, when the lists are old enough.
+   *
+   * @param user receives one message if the disk is too full for the archive
+   */
+  void createLater(Consumer<String> user) {
     if (directory.isPresent() && !Files.exists(directory.get().resolve(ARCHIVE))) {
-      LocalNode.daemon(this::createAfterRecording, "class-archive");
+      LocalNode.daemon(() -> createAfterRecording(user), "class-archive");
     }
   }
 
-  private void createAfterRecording() {
+  private void createAfterRecording(Consumer<String> user) {
     try {
       Path stamp = directory.orElseThrow().resolve(STAMP);
       Duration age = Duration.between(Files.getLastModifiedTime(stamp).toInstant(), Instant.now());
       long millis = Math.min(RECORDING.minus(age).toMillis(), RECORDING.toMillis());
       if (!closed.await(millis, TimeUnit.MILLISECONDS)) {
-        create();
+        createIfRoom(Files.getFileStore(stamp).getUsableSpace(), user);
       }
     } catch (IOException e) {
       logFailure(e);
@@ -191,8 +199,24 @@ final class ClassArchive implements AutoCloseable {
     }
   }
 
+  /**
+   * Creates the archive, unless that would leave the disk with less than {@link
+   * Diagnosis#MIN_FREE_BYTES}. The lists then stay, so that a later start can create the archive.
+   */
+  void createIfRoom(long freeBytes, Consumer<String> user)
+      throws IOException, InterruptedException {
+    long needed = Diagnosis.MIN_FREE_BYTES + ARCHIVE_BYTES;
+    if (freeBytes >= needed) {
+      create();
+    } else {
+      user.accept(
+          "the class archive is not written, because the disk of %s has only %d MiB free. With %d MiB free, the next 'cluster up' writes it, and later starts are faster"
+              .formatted(directory.orElseThrow(), freeBytes >> 20, needed >> 20));
+    }
+  }
+
   /** Creates the archive from the lists, unless another launcher has done that. */
-  void create() throws IOException, InterruptedException {
+  private void create() throws IOException, InterruptedException {
     Path home = directory.orElseThrow();
     Set<String> classes = listedClasses(home);
     if (classes.isEmpty() || Files.exists(home.resolve(ARCHIVE))) {

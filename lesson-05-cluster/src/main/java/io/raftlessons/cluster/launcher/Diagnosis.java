@@ -30,7 +30,9 @@ final class Diagnosis {
   /** Clocks may differ by the network's delay; more than this affects the age of stale reads. */
   private static final long MAX_CLOCK_DIFFERENCE_MILLIS = 500;
 
-  private static final long MIN_FREE_BYTES = 1L << 30;
+  /** The free space below which a disk counts as nearly full. */
+  static final long MIN_FREE_BYTES = 1L << 30;
+
   private static final double MIN_FREE_RATIO = 0.1;
 
   /**

@@ -264,7 +264,7 @@ final class Launcher implements AutoCloseable {
       }
       awaitSpread();
       ready = true;
-      classes.createLater();
+      classes.createLater(console::event);
     } catch (CommandException e) {
       stopAll(config.get(Settings.STOP_TIMEOUT));
       throw e;

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClassArchiveTest {
   private static final String RECORD = "-XX:DumpLoadedClassList=";
 
+  /** The least free space with which the archive is written. */
+  private static final long ENOUGH_BYTES = (1024 + 128) << 20;
+
   /** The program whose classes are archived. */
   static final class Greeting {
     public static void main(String[] args) {
@@ -30,6 +33,7 @@ class ClassArchiveTest {
     }
   }
 
+  private final List<String> messages = new ArrayList<>();
   private @TempDir Path temporary;
   private Path directory;
   private Path library;
@@ -100,9 +104,10 @@ class ClassArchiveTest {
     addList("java/util/BitSet id: 1\n@lambda-prox");
     Files.writeString(directory.resolve("1.unfinished"), "half of an archive");
 
-    open().create();
+    open().createIfRoom(ENOUGH_BYTES, messages::add);
 
     assertThat(files()).containsExactlyInAnyOrder("classes.jsa", "program.txt");
+    assertThat(messages).isEmpty();
     List<String> options = open().jvmOptions();
     assertThat(run(options, "-Xlog:class+load"))
         .contains(Greeting.class.getName() + " source: shared objects file");
@@ -129,9 +134,21 @@ class ClassArchiveTest {
     ClassArchive classes = open();
 
     classes.close();
-    classes.create();
+    classes.createIfRoom(ENOUGH_BYTES, messages::add);
 
     assertThat(files()).containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  @Test
+  void archiveThatWouldLeaveLessThanOneGibibyteIsNotWrittenAndTheUserGetsOneMessage()
+      throws Exception {
+    addList("java/lang/Object\n");
+    List<String> before = files();
+
+    open().createIfRoom(ENOUGH_BYTES - 1, messages::add);
+
+    assertThat(files()).containsExactlyInAnyOrderElementsOf(before);
+    assertThat(messages).singleElement().asString().contains(directory + " has only 1151 MiB free");
   }
 
   @Test
