@@ -39,6 +39,9 @@ final class NodeCommand {
    */
   private static final String UNINTERRUPTED = "trap '' INT; exec \"$@\"";
 
+  /** Executes its arguments as a command that leaves the processors to the nodes. */
+  private static final String LOW_PRIORITY = "exec $(command -v nice) \"$@\"";
+
   private NodeCommand() {}
 
   /**
@@ -98,7 +101,8 @@ final class NodeCommand {
   /** Returns the options of every node. The user's options are the last ones, so that they win. */
   private static List<String> commonOptions(ClusterConfig config) {
     // MetaspaceSize avoids a full collection while classes are loaded, which would happen during
-    // the first election. After an OutOfMemoryError the JVM exits, because a hung node is worse
+    // the first election or calls. After an OutOfMemoryError the JVM exits, because a hung node is
+    // worse
     // than a dead one. Perf data is off, because the JVM maps it to a file in /tmp, and a slow disk
     // there could block every thread. A method is compiled after 16 calls instead of 256, which
     // doubles the speed in the first seconds. Java remembers the address of a host name for 30 s by
@@ -106,7 +110,7 @@ final class NodeCommand {
     List<String> options =
         new ArrayList<>(
             List.of(
-                "-XX:MetaspaceSize=64m",
+                "-XX:MetaspaceSize=128m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:-UsePerfData",
                 "-XX:Tier3InvocationThreshold=16",
@@ -156,6 +160,10 @@ final class NodeCommand {
   /** Returns the command that writes the classes of a list to a {@link ClassArchive}. */
   static ProcessBuilder classArchive(String classPath, Path list, Path archive) {
     return new ProcessBuilder(
+        "/bin/sh",
+        "-c",
+        LOW_PRIORITY,
+        "sh",
         executable().toString(),
         NATIVE_ACCESS,
         "-Xshare:dump",
