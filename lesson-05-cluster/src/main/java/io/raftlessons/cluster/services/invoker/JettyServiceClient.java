@@ -32,7 +32,6 @@ import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.SocketAddressResolver;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
@@ -147,7 +146,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
   private HttpClient start() {
     ClientConnector connector = new ClientConnector();
-    connector.setSslContextFactory(new SslContextFactory.Client());
+    connector.setSslContextFactory(new LazySslContextFactory());
     HTTP2Client http2 = new HTTP2Client(connector);
     http2.setInitialSessionRecvWindow(WINDOW_BYTES);
     http2.setInitialStreamRecvWindow(WINDOW_BYTES);
