@@ -53,6 +53,12 @@ public final class Archive {
   /** Number of further checks that {@link #yieldTo} may skip. */
   static final int LOOKS_WHILE_BUSY = 25;
 
+  /**
+   * Number of checks in a row without progress after which the node counts as idle. A shorter pause
+   * is common between the start, the registration of a service and the first calls.
+   */
+  static final int LOOKS_UNTIL_IDLE = 5;
+
   /** A snapshot of twice this size waits twice as long. */
   private static final long BYTES_PER_INTERVAL = 16 << 20;
 
@@ -144,6 +150,9 @@ public final class Archive {
 
   /** The value of {@link #progress} at the last check. */
   private long lastProgress;
+
+  /** Number of checks since {@link #lastProgress} changed. */
+  private long idleLooks;
 
   /** Number of checks that may still be skipped for calls; 0 after the first attempt. */
   private int looksToYield = LOOKS_WHILE_BUSY;
@@ -255,9 +264,10 @@ public final class Archive {
     }
     long before = lastProgress;
     lastProgress = progress.getAsLong();
+    idleLooks = lastProgress == before ? idleLooks + 1 : 0;
     if (looksToWait > 0) {
       looksToWait--;
-    } else if (looksToYield > 0 && lastProgress != before) {
+    } else if (looksToYield > 0 && idleLooks < LOOKS_UNTIL_IDLE) {
       looksToYield--;
     } else {
       attempt(requireNonNull(node).isLeader().getAsBoolean());

@@ -16,7 +16,6 @@ import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.page.ClusterPage;
 import io.raftlessons.cluster.page.Drills;
-import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
 import io.raftlessons.cluster.security.ClusterTls;
@@ -24,6 +23,7 @@ import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.WarmUp;
 import io.raftlessons.runtime.DataDirectory;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,11 +202,15 @@ final class NodeProcess implements AutoCloseable {
 
   /** Prepares this node for calls of services as soon as a service is registered. */
   private void watchRegistrations(ClusterMachine machine) {
+    AtomicBoolean isWarm = new AtomicBoolean();
     Runnable check =
         () -> {
           if (!machine.services().at(Place.GROUP).isEmpty()) {
             network.versions.refuseEarlierVersions();
             serviceClient.startSoon();
+            if (!isWarm.getAndSet(true)) {
+              Daemons.start(WarmUp::run, "warm-up");
+            }
           }
         };
     host.loop("apply").execute(() -> machine.observe(check));
@@ -230,13 +235,19 @@ final class NodeProcess implements AutoCloseable {
     network.operators.handOverWith(started.partitions()::handOver);
     // The settings of any other store may be wrong, and the operator must learn that at once.
     if (config.embedsS3()) {
-      archive.ifPresent(own -> own.yieldTo(() -> appliedRecords(started)));
+      archive.ifPresent(own -> own.yieldTo(() -> activity(started)));
     }
     return started;
   }
 
-  private static long appliedRecords(Node node) {
-    return node.partitions().status().stream().mapToLong(PartitionStatus::appliedLsn).sum();
+  /**
+   * Returns a number that rises with each applied record and with each new leader of a partition.
+   * Without the leaders, the time in which the cluster is still starting would count as idle.
+   */
+  private static long activity(Node node) {
+    return node.partitions().status().stream()
+        .mapToLong(partition -> partition.appliedLsn() + partition.epoch())
+        .sum();
   }
 
   /** Raises the version of the cluster as soon as all members run this version. */

@@ -166,7 +166,7 @@ class ArchiveTest {
     archive.yieldTo(() -> Math.min(loop.now(), idleFrom));
     take(node.store, 10);
     begin(archive);
-    run(5);
+    run(4 + Archive.LOOKS_UNTIL_IDLE);
     assertThat(remote.asked).isZero();
     run(1);
     assertThat(archive.status().newestIndex()).isEqualTo(10);
@@ -175,6 +175,15 @@ class ArchiveTest {
     take(node.store, 20);
     run(1);
     assertThat(archive.status().newestIndex()).isEqualTo(20);
+  }
+
+  @Test
+  void shortPausesBetweenCallsDoNotStartTheFirstUpload() throws IOException {
+    archive.yieldTo(() -> loop.now() / (3 * SECOND));
+    take(node.store, 10);
+    begin(archive);
+    run(Archive.LOOKS_WHILE_BUSY);
+    assertThat(remote.asked).isZero();
   }
 
   @Test
