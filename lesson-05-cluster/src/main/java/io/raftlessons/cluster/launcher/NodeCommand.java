@@ -102,11 +102,10 @@ final class NodeCommand {
   private static List<String> commonOptions(ClusterConfig config) {
     // MetaspaceSize avoids a full collection while classes are loaded, which would happen during
     // the first election or calls. After an OutOfMemoryError the JVM exits, because a hung node is
-    // worse
-    // than a dead one. Perf data is off, because the JVM maps it to a file in /tmp, and a slow disk
-    // there could block every thread. A method is compiled after 16 calls instead of 256, which
-    // doubles the speed in the first seconds. Java remembers the address of a host name for 30 s by
-    // default, which would keep a node that has moved out of the cluster for that time.
+    // worse than a dead one. Perf data is off, because the JVM maps it to a file in /tmp, and a
+    // slow disk there could block every thread. A method is compiled after 16 calls instead of 256,
+    // which doubles the speed in the first seconds. Java remembers the address of a host name for
+    // 30 s by default, which would keep a node that has moved out of the cluster for that time.
     List<String> options =
         new ArrayList<>(
             List.of(
