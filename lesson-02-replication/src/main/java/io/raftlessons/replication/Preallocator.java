@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fills the file of the next segment with zeros, on its own loop. An append to such a file does not
- * change the file size, so its sync need not write metadata. If the preparation fails or is late,
- * the store creates the segment without it.
+ * change the file size, so its sync need not write metadata. If the preparation fails, is late or
+ * was not started, the store creates the segment without it.
  *
  * <p>The store's thread creates, renames and deletes the file. The loop writes to the open file
  * from {@link #start} until it reports that the file is ready. After {@link #close} the file has no
@@ -68,6 +68,11 @@ final class Preallocator {
     } catch (IOException e) {
       notPrepared(e);
     }
+  }
+
+  /** Returns whether {@link #take} would return a file. */
+  boolean isReady() {
+    return current != null && current.is(State.READY);
   }
 
   /**

@@ -29,6 +29,7 @@ final class SegmentList {
     private long[] firstIndexes = new long[16];
     private int[] offsets = new int[16];
     private int live;
+    private int batches;
     private long lastIndex;
 
     /**
@@ -61,6 +62,11 @@ final class SegmentList {
       return end > SegmentHeader.BYTES;
     }
 
+    /** Returns the number of batches in the file, live or not. */
+    int batches() {
+      return batches;
+    }
+
     boolean hasLiveEntries() {
       return live > 0;
     }
@@ -88,6 +94,7 @@ final class SegmentList {
         lastIndex = batch.firstIndex() + batch.count() - 1;
       }
       end += batch.batchBytes();
+      batches++;
     }
 
     /** Forgets the entries from {@code from} on. They stay in the file. */

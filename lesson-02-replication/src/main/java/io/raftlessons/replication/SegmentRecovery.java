@@ -48,8 +48,10 @@ final class SegmentRecovery {
    *
    * @param tail identifies the last batch. The next batch contains it
    * @param tornBytes how many bytes of an unfinished batch were removed; 0 if there was none
+   * @param fileBytes the size of the last segment's file; 0 if there is no segment
    */
-  record Recovered(SegmentList segments, SyncedMark mark, Link tail, int tornBytes) {}
+  record Recovered(
+      SegmentList segments, SyncedMark mark, Link tail, int tornBytes, int fileBytes) {}
 
   private SegmentRecovery(Disk disk, String directory, SyncedMark mark) {
     this.disk = disk;
@@ -93,7 +95,7 @@ final class SegmentRecovery {
       recovery.abandon(e);
       throw e;
     }
-    return new Recovered(recovery.segments, mark, recovery.tail, recovery.tornBytes);
+    return new Recovered(recovery.segments, mark, recovery.tail, recovery.tornBytes, recovery.size);
   }
 
   private void abandon(Exception cause) {

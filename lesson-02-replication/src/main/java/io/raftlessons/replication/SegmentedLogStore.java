@@ -21,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * contains the position and the checksum of the previous one. If the collected entries exceed
  * {@link Options#maxBatchBytes}, {@link #write} writes and syncs them itself.
  *
+ * <p><b>Zeros.</b> A sync is faster in a file that was filled with zeros, because the file does not
+ * grow. But then each byte is written twice, which pays only for small batches. So the {@link
+ * Preallocator} fills the next segment only if the active one gets many batches. Under a load of
+ * large batches, the segments begin empty and grow, outside the page cache if the disk can do that
+ * ({@link Disk#openUncached}). When the batches become small again, the store leaves a growing
+ * segment as soon as the next one is filled.
+ *
  * <p><b>Truncation</b> does not change what is in the files. A batch that begins at or below the
  * last index replaces the entries from there on, and recovery reads the batches in the order in
  * which they were written. A batch is either complete or it does not count. So after a crash the
@@ -45,6 +52,12 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentedLogStore implements LogStore {
   private static final String PREPARED = "next.prepared";
   private static final String TEMPORARY = "segment.tmp";
+
+  /** The size of a batch whose zeros cost as much time as they save in its sync, as measured. */
+  private static final int LARGE_BATCH_BYTES = 64 << 10;
+
+  /** A smaller segment is always filled, because it holds too few batches to judge the load. */
+  private static final int SMALL_SEGMENT_BYTES = 1 << 20;
 
   /**
    * The settings of a store.
@@ -85,8 +98,14 @@ public final class SegmentedLogStore implements LogStore {
   private final SegmentList segments;
   private final BatchCodec codec = new BatchCodec();
   private final int recoveredTornBytes;
+  private final int largeBatchBytes;
   private long firstSegment;
   private Link tail;
+
+  /**
+   * Whether the file of the active segment was not filled with zeros, and grows with each batch.
+   */
+  private boolean growing;
 
   /**
    * Entries that were written but not synced. They replace the log from {@link #pendingFrom} on.
@@ -106,10 +125,13 @@ public final class SegmentedLogStore implements LogStore {
       StoreLock lock,
       EventLoop preallocation,
       Options options,
+      int largeBatchBytes,
       SegmentRecovery.Recovered recovered) {
     this.disk = disk;
     this.lock = lock;
     this.options = options;
+    this.largeBatchBytes = largeBatchBytes;
+    this.growing = recovered.fileBytes() < options.segmentBytes();
     this.segments = recovered.segments();
     this.tail = recovered.tail();
     this.firstSegment = recovered.mark().firstSegment();
@@ -128,6 +150,13 @@ public final class SegmentedLogStore implements LogStore {
    */
   public static SegmentedLogStore open(Disk disk, EventLoop preallocation, Options options)
       throws IOException {
+    boolean alwaysFilled = options.segmentBytes() < SMALL_SEGMENT_BYTES;
+    return open(disk, preallocation, options, alwaysFilled ? Integer.MAX_VALUE : LARGE_BATCH_BYTES);
+  }
+
+  /** Opens the log with another {@link #LARGE_BATCH_BYTES}, for tests with small segments. */
+  static SegmentedLogStore open(
+      Disk disk, EventLoop preallocation, Options options, int largeBatchBytes) throws IOException {
     disk.createDirectories(options.directory());
     StoreLock lock = StoreLock.take(disk, options.directory() + "/log");
     try {
@@ -135,7 +164,7 @@ public final class SegmentedLogStore implements LogStore {
           SegmentRecovery.recover(
               disk, options.directory(), List.of(PREPARED, TEMPORARY, SyncedMark.TEMPORARY));
       SegmentedLogStore store =
-          new SegmentedLogStore(disk, lock, preallocation, options, recovered);
+          new SegmentedLogStore(disk, lock, preallocation, options, largeBatchBytes, recovered);
       store.preallocator.start();
       return store;
     } catch (IOException | RuntimeException e) {
@@ -281,10 +310,13 @@ public final class SegmentedLogStore implements LogStore {
 
   private void writeBatch() throws IOException {
     int size = BatchCodec.batchBytes(pendingBytes);
-    if (segments.isEmpty() || !fitsActive(size)) {
+    if (segments.isEmpty() || !fitsActive(size) || gainsFromEarlyRoll()) {
       roll();
     }
     Segment active = segments.active();
+    if (active.batches() == largeBatchesPerSegment()) {
+      preallocator.start(); // Large batches would have filled the segment already.
+    }
     BatchCodec.Header batch =
         codec.encode(active.header().sequence(), tail, pendingFrom, pending, pendingBytes);
     active.file().writeAt(active.end(), codec.encoded());
@@ -300,20 +332,36 @@ public final class SegmentedLogStore implements LogStore {
     return !active.hasBatches() || active.end() + size <= options.segmentBytes();
   }
 
+  private int largeBatchesPerSegment() {
+    return options.segmentBytes() / largeBatchBytes;
+  }
+
+  /**
+   * Returns whether small batches go to a growing segment with much room, although a filled one is
+   * ready. A light load would otherwise have slow syncs until that segment is full.
+   */
+  private boolean gainsFromEarlyRoll() {
+    Segment active = segments.active();
+    return growing
+        && active.batches() > largeBatchesPerSegment()
+        && options.segmentBytes() - active.end() > largeBatchBytes
+        && preallocator.isReady();
+  }
+
   private void roll() throws IOException {
     long sequence = segments.isEmpty() ? firstSegment : segments.active().header().sequence() + 1;
     SegmentHeader header = new SegmentHeader(sequence, pendingFrom, tail);
     String path = path(header.name());
     Disk.File prepared = preallocator.take();
     String made = prepared == null ? path(TEMPORARY) : preallocator.path();
-    Disk.File file = prepared == null ? disk.open(made) : prepared;
+    Disk.File file = prepared == null ? disk.openUncached(made) : prepared;
+    growing = prepared == null;
     segments.add(new Segment(path, header, file));
     file.writeAt(0, header.encode());
     file.sync();
     disk.rename(made, path);
     disk.syncDirectory(options.directory());
     saveMark();
-    preallocator.start();
   }
 
   private void saveMark() throws IOException {

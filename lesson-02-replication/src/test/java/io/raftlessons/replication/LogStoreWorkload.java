@@ -3,6 +3,7 @@ package io.raftlessons.replication;
 import static io.raftlessons.replication.TestEntries.all;
 import static io.raftlessons.replication.TestEntries.entries;
 
+import com.google.protobuf.ByteString;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -123,6 +124,26 @@ final class LogStoreWorkload {
     }
   }
 
+  /** Appends batches of one entry each, and lets the preparation finish after each batch. */
+  void appendBatches(int count, int dataBytes) throws IOException {
+    for (int i = 0; i < count; i++) {
+      long index = model.last() + 1;
+      ByteString data = ByteString.copyFromUtf8("x".repeat(dataBytes));
+      write(index, List.of(Entry.newBuilder().setIndex(index).setTerm(1).setData(data).build()));
+      sync();
+      storage.loop.runAll();
+    }
+  }
+
+  /** Goes from filled segments to growing ones, and leaves the last growing one early. */
+  static void changesTheSizeOfItsBatches(LogStoreWorkload subject) throws IOException {
+    subject.storage.largeBatchBytes = 400;
+    subject.reopen();
+    subject.storage.loop.runAll();
+    subject.appendBatches(5, 600);
+    subject.appendBatches(4, 8);
+  }
+
   static final List<Scenario> SCENARIOS =
       List.of(
           LogStoreWorkload::appendsOverSegments,
@@ -130,5 +151,6 @@ final class LogStoreWorkload {
           LogStoreWorkload::dropsPrefixes,
           LogStoreWorkload::stopsAndStarts,
           LogStoreWorkload::readsBack,
+          LogStoreWorkload::changesTheSizeOfItsBatches,
           LogStoreWorkload::failsToPrepareSegments);
 }

@@ -3,11 +3,17 @@ package io.raftlessons.replication;
 import static io.raftlessons.replication.TestEntries.all;
 import static io.raftlessons.replication.TestEntries.random;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.sim.SimDisk;
 import io.raftlessons.sim.SimDisk.CrashMode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +72,65 @@ class SegmentedLogStoreCrashTest {
     assertThat(crashesInOpen).as("crashes during recovery").isGreaterThan(100);
     assertThat(prefixesDropped).as("deleted prefixes").isGreaterThan(100);
     assertThat(clean).as("clean stops").isGreaterThan(100);
+  }
+
+  @Test
+  @Tag("slow")
+  void syncedEntriesSurviveCrashesWhileTheSizeOfBatchesChanges() throws IOException {
+    Map<String, Integer> reached = new TreeMap<>();
+    for (long seed = 0; seed < 2_000; seed++) {
+      Random random = new Random(seed);
+      SimStorage storage = new SimStorage(seed);
+      storage.largeBatchBytes = 400;
+      LogStoreWorkload subject = new LogStoreWorkload(storage).start();
+      for (int generation = 0; generation < 2; generation++) {
+        storage.disk.crashAt(storage.disk.operations() + 1 + random.nextInt(120));
+        assertThatThrownBy(
+                () -> {
+                  while (true) {
+                    subject.appendBatches(random.nextInt(8), 600);
+                    subject.appendBatches(random.nextInt(8), 8);
+                  }
+                })
+            .isInstanceOf(SimDisk.Crash.class);
+        storage.crash(CrashMode.RANDOM);
+        situations(storage).forEach(situation -> reached.merge(situation, 1, Integer::sum));
+        openThroughCrashes(subject, random);
+        storage.assertTidy();
+        subject.model.recovered(all(subject.store), true);
+      }
+    }
+    assertThat(reached)
+        .containsOnlyKeys("zeros end", "zeros resume", "early roll", "short file", "holes")
+        .allSatisfy((situation, count) -> assertThat(count).as(situation).isGreaterThan(20));
+  }
+
+  /** Names what a crash has left in the two newest segments. */
+  private static List<String> situations(SimStorage storage) throws IOException {
+    List<String> found = new ArrayList<>();
+    String kinds = storage.segmentKinds();
+    List<String> segments = storage.segments();
+    if (kinds.endsWith("FG")) {
+      found.add("zeros end");
+    }
+    if (kinds.endsWith("GF")) {
+      boolean hadRoom = storage.content(segments.get(segments.size() - 2)).length < 850;
+      found.add(hadRoom ? "early roll" : "zeros resume");
+    }
+    if (kinds.endsWith("G")) {
+      byte[] file = storage.content(segments.get(segments.size() - 1));
+      List<Integer> places = SimStorage.batches(file);
+      int end = places.get(places.size() - 1);
+      if (end > file.length) {
+        found.add("short file");
+      } else if (end == file.length && places.size() > 1) {
+        int at = places.get(places.size() - 2);
+        if (!BatchCodec.intact(Objects.requireNonNull(BatchCodec.header(file, at)), file, at)) {
+          found.add("holes");
+        }
+      }
+    }
+    return found;
   }
 
   private static int writeSome(LogStoreWorkload subject, long term, Random random)

@@ -231,6 +231,32 @@ class SegmentedLogStoreFailureTest {
     assertThat(all(again)).isEqualTo(entries(1, 5, 1));
   }
 
+  /** {@link SegmentedLogStoreFaultsTest} crashes at every disk call of the same scenario. */
+  @Test
+  void largeBatchesSkipTheZerosAndSmallOnesReturnToThemEarly() throws IOException {
+    LogStoreWorkload workload = new LogStoreWorkload(storage).start();
+    LogStoreWorkload.changesTheSizeOfItsBatches(workload);
+    assertThat(storage.segmentKinds()).isEqualTo("FGGF");
+    assertThat(storage.content(storage.segments().get(2)))
+        .as("the segment that was left early")
+        .hasSizeLessThan(1_000);
+    assertThat(storage.disk.exists("log/next.prepared")).isFalse();
+    workload.appendBatches(30, 8);
+    assertThat(storage.segmentKinds()).isEqualTo("FGGFF");
+  }
+
+  @Test
+  void smallBatchesLeaveAGrowingSegmentAfterARestart() throws IOException {
+    storage.largeBatchBytes = 400;
+    LogStoreWorkload workload = new LogStoreWorkload(storage).start();
+    workload.appendBatches(1, 8);
+    workload.reopen();
+    workload.appendBatches(3, 8);
+    assertThat(storage.segmentKinds()).isEqualTo("G");
+    workload.appendBatches(1, 8);
+    assertThat(storage.segmentKinds()).isEqualTo("GF");
+  }
+
   /**
    * A closed store may still have to prepare a segment. This work must not disturb the next store.
    */

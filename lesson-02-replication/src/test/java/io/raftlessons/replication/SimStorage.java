@@ -27,6 +27,11 @@ final class SimStorage implements SimDisk.Clock {
   final ProbedDisk probed;
   ManualLoop loop = new ManualLoop();
 
+  /**
+   * The store's limit for large batches, in bytes. By default it fills every segment with zeros.
+   */
+  int largeBatchBytes = Integer.MAX_VALUE;
+
   /** Runs once, in the middle of the next call of the disk. */
   Runnable duringNextCall = () -> {};
 
@@ -54,7 +59,7 @@ final class SimStorage implements SimDisk.Clock {
   SegmentedLogStore open() throws IOException {
     loop = new ManualLoop();
     disk.releaseLocks();
-    return SegmentedLogStore.open(probed, loop, SMALL);
+    return SegmentedLogStore.open(probed, loop, SMALL, largeBatchBytes);
   }
 
   void crash(CrashMode mode) {
@@ -67,6 +72,17 @@ final class SimStorage implements SimDisk.Clock {
         .filter(name -> SegmentHeader.sequenceOf(name) > 0)
         .map(name -> DIRECTORY + "/" + name)
         .toList();
+  }
+
+  /**
+   * Returns a letter for each segment, oldest first: F if it was filled with zeros, else G (grown).
+   */
+  String segmentKinds() throws IOException {
+    StringBuilder kinds = new StringBuilder();
+    for (String segment : segments()) {
+      kinds.append(content(segment).length == SMALL.segmentBytes() ? 'F' : 'G');
+    }
+    return kinds.toString();
   }
 
   /** Returns the first index in the name of the newest segment, or 0 if there is none. */

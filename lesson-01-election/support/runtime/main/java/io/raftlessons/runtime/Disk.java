@@ -22,6 +22,14 @@ public interface Disk {
    */
   File open(String name) throws IOException;
 
+  /**
+   * Opens a file like {@link #open}, for large appends that are synced at once and rarely read. The
+   * disk may write them without keeping them in memory. They still need {@link File#sync}.
+   */
+  default File openUncached(String name) throws IOException {
+    return open(name);
+  }
+
   boolean exists(String name) throws IOException;
 
   /**

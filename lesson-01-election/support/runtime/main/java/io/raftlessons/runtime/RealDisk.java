@@ -67,6 +67,12 @@ public final class RealDisk implements Disk {
   }
 
   @Override
+  public File openUncached(String name) throws IOException {
+    // Without syncs no write waits for the device, and a direct write would.
+    return syncs ? UncachedFile.wrap(open(name), file(name)) : open(name);
+  }
+
+  @Override
   public boolean exists(String name) {
     return Files.exists(file(name));
   }

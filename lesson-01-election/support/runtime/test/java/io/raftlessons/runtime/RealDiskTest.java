@@ -1,11 +1,15 @@
 package io.raftlessons.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +31,43 @@ class RealDiskTest extends DiskContract {
     }
     disk.syncDirectory("a");
     assertThat(Files.readAllBytes(directory.resolve("root/a/f"))).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void uncachedFileKeepsWritesOfAnySizeAtAnyPosition() throws IOException {
+    int[] sizes = {40, 200_001, 7, 128 << 10, 4_752, 256 << 10, 5 << 20, 300_000, 1};
+    byte[] expected = new byte[Arrays.stream(sizes).sum()];
+    new Random(1).nextBytes(expected);
+    RealDisk disk = new RealDisk(directory);
+    try (Disk.File file = disk.openUncached("new")) {
+      disk.rename("new", "named");
+      int end = 0;
+      for (int size : sizes) {
+        ByteBuffer source = ByteBuffer.wrap(expected, end, size);
+        file.writeAt(end, source);
+        file.sync();
+        end += size;
+        assertThat(source.hasRemaining()).isFalse();
+        assertThat(file.size()).isEqualTo(end);
+      }
+      // The read fills the cache, whose pages must not hide the next write.
+      ByteBuffer content = ByteBuffer.allocate(end);
+      file.read(0, content);
+      assertThat(Arrays.mismatch(content.array(), expected)).isEqualTo(-1);
+      Arrays.fill(expected, 5, 500_005, (byte) 9);
+      file.writeAt(5, ByteBuffer.wrap(expected, 5, 500_000));
+    }
+    assertThat(Arrays.mismatch(Files.readAllBytes(directory.resolve("named")), expected))
+        .isEqualTo(-1);
+  }
+
+  @Test
+  void uncachedFileUsesDirectIoOnExt4() throws IOException {
+    FileStore store = Files.getFileStore(directory);
+    assumeTrue(store.type().equals("ext4") && store.getBlockSize() == 4096);
+    try (Disk.File file = new RealDisk(directory).openUncached("f")) {
+      assertThat(file).isInstanceOf(UncachedFile.class);
+    }
   }
 
   /** A state machine may leave its thread interrupted. Java would then close each file. */

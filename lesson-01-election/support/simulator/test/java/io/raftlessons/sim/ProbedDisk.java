@@ -220,6 +220,15 @@ public final class ProbedDisk implements Disk {
   }
 
   @Override
+  public File openUncached(String name) throws IOException {
+    return call(
+        "openUncached",
+        !disk.exists(name),
+        () -> new ProbedFile(disk.openUncached(name)),
+        Change.NOTHING);
+  }
+
+  @Override
   public boolean exists(String name) throws IOException {
     return look("exists", () -> disk.exists(name));
   }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class Kill9Experiment {
   private static final long LONGEST = TimeUnit.MILLISECONDS.toNanos(400);
-  private static final String TABLE = "%-14s%8s%8s%14s  %s%n";
+  private static final String TABLE = "%-16s%8s%8s%14s  %s%n";
 
   @TempDir Path directory;
 
@@ -41,7 +41,9 @@ class Kill9Experiment {
   void stores() throws IOException, InterruptedException {
     int trials = Integer.getInteger("kill9.trials", 60);
     String[] names =
-        System.getProperty("kill9.stores", "segmented,file-stable,mapdb,mapdb-stable").split(",");
+        System.getProperty(
+                "kill9.stores", "segmented,segmented-waves,file-stable,mapdb,mapdb-stable")
+            .split(",");
     List<String> broken = new ArrayList<>();
     System.out.printf(TABLE, "store", "trials", "whole", "acknowledged", "what failed");
     for (String name : names) {

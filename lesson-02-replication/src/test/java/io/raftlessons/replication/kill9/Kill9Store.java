@@ -9,10 +9,13 @@ import io.raftlessons.runtime.ThreadEventLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.LongToIntFunction;
 
 /** The stores that can be tested, by name. To test another store, add a line here. */
 enum Kill9Store {
   SEGMENTED("segmented", true, Kill9Store::segmented),
+  /** Gets small and large records in turn, so that only some segments are filled with zeros. */
+  SEGMENTED_WAVES("segmented-waves", true, at -> segmented(at, Kill9Store::bytesInWaves)),
   MAPDB("mapdb", false, at -> new LogSubject(new MapDbLogStore(at.resolve("log.mapdb")))),
   FILE_STABLE(
       "file-stable",
@@ -24,6 +27,9 @@ enum Kill9Store {
       at -> new StableSubject(new MapDbStableStore(at.resolve("hard-state.mapdb")))),
   /** Acknowledges records one append before it writes them. The test must detect that. */
   FORGETFUL("forgetful", false, at -> new Forgetful(segmented(at)));
+
+  static final int SEGMENT_BYTES = 1 << 20;
+  static final int LARGE_RECORD_BYTES = 200 << 10;
 
   interface Opener {
     Subject open(Path directory) throws IOException;
@@ -60,12 +66,23 @@ enum Kill9Store {
     return opener.open(directory);
   }
 
+  /** Returns the size of a record: 60 small ones are followed by 21 large ones, again and again. */
+  private static int bytesInWaves(long index) {
+    return index % 81 < 60 ? LogSubject.BYTES : LARGE_RECORD_BYTES;
+  }
+
   private static Subject segmented(Path directory) throws IOException {
+    return segmented(directory, index -> LogSubject.BYTES);
+  }
+
+  private static Subject segmented(Path directory, LongToIntFunction bytesAtIndex)
+      throws IOException {
     ThreadEventLoop preallocation = new ThreadEventLoop("preallocation");
     SegmentedLogStore.Options small =
-        new SegmentedLogStore.Options("log", 1 << 20, 1 << 16, 1 << 18);
+        new SegmentedLogStore.Options("log", SEGMENT_BYTES, 1 << 18, 1 << 18);
     LogSubject log =
-        new LogSubject(SegmentedLogStore.open(new RealDisk(directory), preallocation, small));
+        new LogSubject(
+            SegmentedLogStore.open(new RealDisk(directory), preallocation, small), bytesAtIndex);
     return new Subject() {
       @Override
       public void append(long from, int count) throws IOException {

@@ -3,7 +3,15 @@ package io.raftlessons.replication.kill9;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +33,46 @@ class Kill9Test {
         assertThat(result.acknowledged()).as(store.label()).isPositive();
       }
     }
+  }
+
+  /** Kills later and later, until the kills have met all kinds of segments. */
+  @Test
+  @Tag("slow")
+  void logSurvivesKillsInGrowingAndInFilledSegments() throws IOException, InterruptedException {
+    Set<String> missing = new TreeSet<>(List.of("G$", "F$", "FG", "EF"));
+    for (int trial = 1; trial <= 40 && !missing.isEmpty(); trial++) {
+      Path data = Files.createDirectory(directory.resolve("waves-" + trial));
+      long nanos = TimeUnit.MILLISECONDS.toNanos(100L * trial);
+      Trial result = Trial.run(Kill9Store.SEGMENTED_WAVES, data, 1, nanos);
+      assertThat(result.problem()).isEmpty();
+      String kinds = segmentKinds(data.resolve("log"), result.acknowledged());
+      missing.removeIf((kinds + "$")::contains);
+    }
+    assertThat(missing).as("sequences of segments that no kill ($) has met").isEmpty();
+  }
+
+  /**
+   * Returns a letter for each segment up to the one with this index. F was filled with zeros, G has
+   * grown, and E has grown and was left early, with room for a large record.
+   */
+  private static String segmentKinds(Path log, long index) throws IOException {
+    List<Path> segments;
+    try (Stream<Path> files = Files.list(log)) {
+      segments = files.filter(file -> firstIndex(file) <= index).sorted().toList();
+    }
+    StringBuilder kinds = new StringBuilder();
+    for (Path segment : segments) {
+      long room = Kill9Store.SEGMENT_BYTES - Files.size(segment);
+      boolean left = kinds.length() < segments.size() - 1;
+      kinds.append(room == 0 ? 'F' : left && room > 2 * Kill9Store.LARGE_RECORD_BYTES ? 'E' : 'G');
+    }
+    return kinds.toString();
+  }
+
+  /** Returns the first index of a segment; Long.MAX_VALUE for any other file. */
+  private static long firstIndex(Path file) {
+    Matcher name = Pattern.compile("\\d+-(\\d+)\\.log").matcher(file.getFileName().toString());
+    return name.matches() ? Long.parseLong(name.group(1)) : Long.MAX_VALUE;
   }
 
   @Test

@@ -7,19 +7,26 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongToIntFunction;
 
-/** A log. Each record is an entry with 256 bytes of data. */
+/** A log. Each record is an entry, by default with 256 bytes of data. */
 final class LogSubject implements Subject {
-  private static final int BYTES = 256;
+  static final int BYTES = 256;
 
   private final LogStore store;
+  private final LongToIntFunction bytesAtIndex;
 
   LogSubject(LogStore store) {
-    this.store = store;
+    this(store, index -> BYTES);
   }
 
-  private static Entry entry(long index) {
-    byte[] data = new byte[BYTES];
+  LogSubject(LogStore store, LongToIntFunction bytesAtIndex) {
+    this.store = store;
+    this.bytesAtIndex = bytesAtIndex;
+  }
+
+  private Entry entry(long index) {
+    byte[] data = new byte[bytesAtIndex.applyAsInt(index)];
     new SplittableRandom(index).nextBytes(data);
     return Entry.newBuilder().setIndex(index).setTerm(1).setData(ByteString.copyFrom(data)).build();
   }
