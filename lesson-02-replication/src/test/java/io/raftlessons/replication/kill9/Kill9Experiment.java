@@ -77,6 +77,7 @@ class Kill9Experiment {
         store,
         Files.createDirectory(directory),
         Integer.parseInt(perAppend[trial % perAppend.length]),
+        1,
         random.nextLong(LONGEST));
   }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,15 +34,15 @@ class Kill9Test {
     }
   }
 
-  /** Kills later and later, until the kills have met all kinds of segments. */
+  /** Kills at different records, until the kills have met all kinds of segments. */
   @Test
   @Tag("slow")
   void logSurvivesKillsInGrowingAndInFilledSegments() throws IOException, InterruptedException {
     Set<String> missing = new TreeSet<>(List.of("G$", "F$", "FG", "EF"));
     for (int trial = 1; trial <= 40 && !missing.isEmpty(); trial++) {
       Path data = Files.createDirectory(directory.resolve("waves-" + trial));
-      long nanos = TimeUnit.MILLISECONDS.toNanos(100L * trial);
-      Trial result = Trial.run(Kill9Store.SEGMENTED_WAVES, data, 1, nanos);
+      // Records set the moment, because a fast disk would fill gigabytes in a fixed time.
+      Trial result = Trial.run(Kill9Store.SEGMENTED_WAVES, data, 1, 130 + (23L * trial) % 200, 0);
       assertThat(result.problem()).isEmpty();
       String kinds = segmentKinds(data.resolve("log"), result.acknowledged());
       missing.removeIf((kinds + "$")::contains);

@@ -28,9 +28,10 @@ record Trial(long acknowledged, String problem) {
    *
    * @param directory an empty directory
    * @param perAppend how many records are written and synced together
-   * @param nanos the time from the first acknowledgement to the kill
+   * @param record the record whose acknowledgement starts the timer
+   * @param nanos the time from that acknowledgement to the kill
    */
-  static Trial run(Kill9Store store, Path directory, int perAppend, long nanos)
+  static Trial run(Kill9Store store, Path directory, int perAppend, long record, long nanos)
       throws IOException, InterruptedException {
     Process child =
         new ProcessBuilder(
@@ -47,7 +48,9 @@ record Trial(long acknowledged, String problem) {
             .start();
     long acknowledged;
     try (BufferedReader lines = child.inputReader()) {
-      acknowledged = nextAcknowledged(lines);
+      do {
+        acknowledged = nextAcknowledged(lines);
+      } while (acknowledged > 0 && acknowledged < record);
       // Kill the process from a timer thread, at a random point of its work. Use the handle,
       // because the Process would also close the stream, and acknowledgements printed before the
       // kill would be lost.
