@@ -3,9 +3,9 @@ package io.raftlessons.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.runtime.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -150,18 +149,10 @@ class EmbeddingTest {
 
   /** Returns a free port. The port that is higher by 1000 is free, too. */
   private static int freePort() {
-    return IntStream.generate(() -> ThreadLocalRandom.current().nextInt(10_000, 31_000))
-        .filter(port -> isFree(port) && isFree(port + 1000))
+    return IntStream.generate(FreePorts::next)
+        .filter(port -> FreePorts.isFree(port + 1000))
         .findFirst()
         .orElseThrow();
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   /** Sends a request until a server answers with 200, and returns the answer. */

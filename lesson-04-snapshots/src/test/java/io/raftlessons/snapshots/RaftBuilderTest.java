@@ -8,6 +8,7 @@ import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
 import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.StateMachine;
+import io.raftlessons.runtime.FreePorts;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.Transport;
@@ -77,10 +78,8 @@ class RaftBuilderTest {
     return new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
   }
 
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = anyPort()) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
+  private static String freeAddress() {
+    return "127.0.0.1:" + FreePorts.next();
   }
 
   private static void applyAsLeader(Raft raft) {

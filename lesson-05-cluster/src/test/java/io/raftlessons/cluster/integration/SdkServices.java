@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,9 +61,7 @@ public final class SdkServices implements AutoCloseable {
   public SdkServices(Path project) throws IOException {
     this.project = project;
     build = build();
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = FreePorts.next();
     results = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     results.createContext("/", asked::add);
     results.createContext("/discover", HttpExchange::close); // A registration is no closure.

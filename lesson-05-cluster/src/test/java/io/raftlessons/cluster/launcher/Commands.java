@@ -1,18 +1,14 @@
 package io.raftlessons.cluster.launcher;
 
-import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.runtime.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,7 +24,12 @@ public final class Commands {
 
   public Commands(Path data) throws IOException {
     environment.put(Settings.DATA_DIR.variable(), data.toString());
-    environment.putAll(freePorts());
+    for (int node = 1; node <= Settings.MAX_NODES; node++) {
+      for (Listener listener : Listener.values()) {
+        environment.put(Settings.port(node, listener).variable(), "" + FreePorts.next());
+      }
+    }
+    environment.put(S3_PORT, "" + FreePorts.next());
     environment.put(DESTINATION, "none");
   }
 
@@ -71,32 +72,5 @@ public final class Commands {
 
   public int port(int node, Listener listener) {
     return Integer.parseInt(environment.get(Settings.port(node, listener).variable()));
-  }
-
-  /**
-   * Returns free ports. All ports stay bound until the last one is found, so that they differ from
-   * each other.
-   */
-  private static Map<String, String> freePorts() throws IOException {
-    Map<String, String> ports = new TreeMap<>();
-    List<ServerSocket> held = new ArrayList<>();
-    try {
-      for (int node = 1; node <= Settings.MAX_NODES; node++) {
-        for (Listener listener : Listener.values()) {
-          Setting<?> setting = Settings.port(node, listener);
-          ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-          held.add(socket);
-          ports.put(setting.variable(), Integer.toString(socket.getLocalPort()));
-        }
-      }
-      ServerSocket s3 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      held.add(s3);
-      ports.put(S3_PORT, Integer.toString(s3.getLocalPort()));
-    } finally {
-      for (ServerSocket socket : held) {
-        socket.close();
-      }
-    }
-    return ports;
   }
 }
