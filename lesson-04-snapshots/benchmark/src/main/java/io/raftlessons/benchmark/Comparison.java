@@ -11,6 +11,7 @@ import java.util.Locale;
 final class Comparison {
   private final Options options;
   private final Workspace workspace;
+  private final Repetitions repetitions;
   private final ResultTable table = new ResultTable();
   private final List<String> failures = new ArrayList<>();
 
@@ -20,12 +21,15 @@ final class Comparison {
   Comparison(Options options, Workspace workspace) {
     this.options = options;
     this.workspace = workspace;
+    repetitions = new Repetitions(options.repeatBudgetSeconds, Comparison::clock);
   }
 
   /** Runs all rounds. A failure ends only the round of one engine. */
   void run() throws InterruptedException {
     Schedule schedule = Schedule.of(options);
-    System.err.println("expected duration: up to " + minutesAndSeconds(schedule.totalSeconds()));
+    System.err.printf(
+        "expected duration: up to %s, and up to %s more if the machine is disturbed%n",
+        minutesAndSeconds(schedule.totalSeconds()), minutesAndSeconds(options.repeatBudgetSeconds));
     List<EngineKind> engines = new ArrayList<>(options.engines);
     double start = clock();
     int finishedStarts = 0;
@@ -39,7 +43,8 @@ final class Comparison {
             options.rounds,
             engine.title(),
             minutesAndSeconds(elapsed));
-        runRound(engine, round, schedule.warmUpLimit(finishedStarts++, elapsed));
+        double planned = elapsed - repetitions.usedSeconds();
+        runRound(engine, round, schedule.warmUpLimit(finishedStarts++, planned));
       }
       // A machine's speed drifts, so no engine has the same place in every round.
       Collections.rotate(engines, Math.max(1, engines.size() / options.rounds));
@@ -67,7 +72,8 @@ final class Comparison {
       }
       table.addWarmUp(engine, round, warmUp(cluster, warmUpLimit));
       for (Step step : Step.afterWarmUp(options)) {
-        table.add(engine, round, step.column(), measure(cluster, step));
+        Measurement result = repetitions.untilUndisturbed(() -> measure(cluster, step));
+        table.add(engine, round, step.column(), result);
       }
       stage = "stop";
       cluster.stop();
@@ -86,13 +92,14 @@ final class Comparison {
     Measurement result = cluster.measure(step.load());
     System.err.printf(
         Locale.ROOT,
-        "  %-22s %,9.0f commands/s %,9.1f us CPU/command   median %6.2f ms   p99 %6.2f ms   others: %.2f cores%n",
+        "  %-22s %,9.0f commands/s %,9.1f us CPU/command   median %6.2f ms   p99 %6.2f ms   others: %.2f cores%s%n",
         stage,
         result.commandsPerSecond(),
         result.cpuMicrosPerCommand(),
         result.latency().medianMillis(),
         result.latency().p99Millis(),
-        result.otherCores());
+        result.otherCores(),
+        result.disturbed() ? " (!)" : "");
     return result;
   }
 

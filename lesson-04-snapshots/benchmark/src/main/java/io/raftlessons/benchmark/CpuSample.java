@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  *
  * @param clock the moment, on the clock of {@link System#nanoTime}
  * @param replicas processor time of the replicas
- * @param machine processor time of all processes, or 0 on systems other than Linux
+ * @param machine processor time of all processes and steal time, or 0 on systems other than Linux
  */
 record CpuSample(double clock, double replicas, double machine) {
   private static final Path PROC_STAT = Path.of("/proc/stat");
@@ -24,19 +24,28 @@ record CpuSample(double clock, double replicas, double machine) {
 
   static CpuSample take(List<ReplicaProcess> replicas) throws IOException {
     double own = replicas.stream().mapToDouble(ReplicaProcess::cpuSeconds).sum();
-    return new CpuSample(System.nanoTime() / 1e9, own, seesOtherProcesses() ? machineSeconds() : 0);
+    double machine = seesOtherProcesses() ? busySeconds(Files.readAllLines(PROC_STAT).get(0)) : 0;
+    return new CpuSample(System.nanoTime() / 1e9, own, machine);
   }
 
-  /** Returns how many cores the other processes used on average since an earlier sample. */
+  /**
+   * Returns how many cores other processes and other virtual machines used on average since an
+   * earlier sample.
+   */
   double otherCoresSince(CpuSample earlier) {
     double others = (machine - earlier.machine) - (replicas - earlier.replicas);
     return Math.max(0, others / (clock - earlier.clock));
   }
 
-  private static double machineSeconds() throws IOException {
-    // The first line is: cpu user nice system idle iowait irq softirq ...
-    String[] ticks = Files.readAllLines(PROC_STAT).get(0).split(" +", -1);
-    return IntStream.of(1, 2, 3, 6, 7).mapToLong(i -> Long.parseLong(ticks[i])).sum()
+  /**
+   * Returns the time in which the processors were not free. In a virtual machine, that includes the
+   * steal time, in which the host ran something else.
+   *
+   * @param line the first line of /proc/stat: cpu user nice system idle iowait irq softirq steal
+   */
+  static double busySeconds(String line) {
+    String[] ticks = line.split(" +", -1);
+    return IntStream.of(1, 2, 3, 6, 7, 8).mapToLong(i -> Long.parseLong(ticks[i])).sum()
         / TICKS_PER_SECOND;
   }
 }

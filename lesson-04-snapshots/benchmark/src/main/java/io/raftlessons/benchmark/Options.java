@@ -75,6 +75,13 @@ final class Options {
   double seconds = 3;
 
   @Option(
+      names = "--repeat-budget",
+      paramLabel = "S",
+      description =
+          "Total time for repeating measurements that other processes or virtual machines have disturbed.")
+  double repeatBudgetSeconds = 300;
+
+  @Option(
       names = "--directory",
       paramLabel = "DIR",
       showDefaultValue = Visibility.NEVER,
@@ -114,6 +121,7 @@ final class Options {
     }
     check("--warm-up-budget", warmUpBudgetSeconds, 0, MAX_SECONDS);
     check("--seconds", seconds, 0.1, MAX_SECONDS);
+    check("--repeat-budget", repeatBudgetSeconds, 0, MAX_SECONDS);
   }
 
   private static void check(String option, Number value, Number min, Number max) {

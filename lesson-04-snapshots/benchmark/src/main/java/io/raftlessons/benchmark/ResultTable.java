@@ -34,7 +34,7 @@ final class ResultTable {
 
   private record Key(EngineKind engine, int round, Column column) {}
 
-  /** A value of one round, and whether other processes disturbed a measurement behind it. */
+  /** A value of one round, and whether other work disturbed a measurement behind it. */
   private record Figure(double value, boolean disturbed) {
     Figure dividedBy(Figure other) {
       return new Figure(value / other.value, disturbed || other.disturbed);
@@ -67,7 +67,7 @@ final class ResultTable {
       text +=
           "\n"
               + MARK.strip()
-              + " Other processes used more than "
+              + " Other processes or virtual machines used more than "
               + Measurement.QUIET_CORES
               + " cores in at least one round.\n";
     }
