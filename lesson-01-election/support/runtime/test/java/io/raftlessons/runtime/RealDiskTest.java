@@ -1,7 +1,6 @@
 package io.raftlessons.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,11 +61,13 @@ class RealDiskTest extends DiskContract {
   }
 
   @Test
-  void uncachedFileUsesDirectIoOnExt4() throws IOException {
+  void uncachedFileUsesDirectIoOnlyOnExt4AndXfs() throws IOException {
     FileStore store = Files.getFileStore(directory);
-    assumeTrue(store.type().equals("ext4") && store.getBlockSize() == 4096);
+    boolean supported = store.type().matches("ext4|xfs") && store.getBlockSize() == 4096;
     try (Disk.File file = new RealDisk(directory).openUncached("f")) {
-      assertThat(file).isInstanceOf(UncachedFile.class);
+      assertThat(file instanceof UncachedFile)
+          .as("direct I/O on " + store.type())
+          .isEqualTo(supported);
     }
   }
 
