@@ -6,22 +6,25 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Chooses ports on which a test starts servers later. The ports are below the ephemeral range of
- * Linux, macOS and Windows. A port in that range does not stay free, because the system gives it to
- * any client, or to any server that binds port 0.
+ * Chooses ports for servers that a test starts later. The operating system may give an ephemeral
+ * port to another socket before the server binds it. So this class uses ports below the ephemeral
+ * ranges of Linux, macOS and Windows.
  */
 public final class FreePorts {
-  /** The range contains no default port of the cluster. */
+  /** The lowest port to choose. No default port of the cluster is between 20,000 and 24,000. */
   private static final int FIRST = 20_000;
 
   private static final int COUNT = 4_000;
 
-  /** The offset of the latest port. It starts at random, because test JVMs run side by side. */
+  /**
+   * The port that was tried last, minus {@link #FIRST}. The start is random, so that test JVMs that
+   * run in parallel rarely choose the same ports.
+   */
   private static int offset = ThreadLocalRandom.current().nextInt(COUNT);
 
   private FreePorts() {}
 
-  /** Returns a free port. A port is returned again only after all the others. */
+  /** Returns the next free port. Calls cycle through the range, so they return different ports. */
   public static synchronized int next() {
     for (int tried = 0; tried < COUNT; tried++) {
       offset = (offset + 1) % COUNT;

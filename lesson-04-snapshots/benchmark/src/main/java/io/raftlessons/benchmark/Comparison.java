@@ -43,6 +43,7 @@ final class Comparison {
             options.rounds,
             engine.title(),
             minutesAndSeconds(elapsed));
+        // Repetitions have their own budget, and must not shorten the later warm-ups.
         double planned = elapsed - repetitions.usedSeconds();
         runRound(engine, round, schedule.warmUpLimit(finishedStarts++, planned));
       }

@@ -29,8 +29,8 @@ record CpuSample(double clock, double replicas, double machine) {
   }
 
   /**
-   * Returns how many cores other processes and other virtual machines used on average since an
-   * earlier sample.
+   * Returns the average number of cores that were busy since an earlier sample, without the
+   * replicas' share.
    */
   double otherCoresSince(CpuSample earlier) {
     double others = (machine - earlier.machine) - (replicas - earlier.replicas);
@@ -38,8 +38,8 @@ record CpuSample(double clock, double replicas, double machine) {
   }
 
   /**
-   * Returns the time in which the processors were not free. In a virtual machine, that includes the
-   * steal time, in which the host ran something else.
+   * Returns the busy time of all processors since the system started, in seconds. The busy time
+   * includes steal time, in which the host of a virtual machine ran something else.
    *
    * @param line the first line of /proc/stat: cpu user nice system idle iowait irq softirq steal
    */

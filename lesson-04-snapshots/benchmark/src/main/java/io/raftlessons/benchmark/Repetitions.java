@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.util.function.DoubleSupplier;
 
 /**
- * Repeats measurements that other work has disturbed, until the time for repetitions is used up.
- * The rate never decides whether a measurement is repeated, because that would favour good results.
+ * Repeats a measurement if other processes or virtual machines used the processors during it. All
+ * repetitions of a run share one time budget. The rate never decides whether a measurement is
+ * repeated, because that would favour good results.
  */
 final class Repetitions {
   /** One measurement of a load. */

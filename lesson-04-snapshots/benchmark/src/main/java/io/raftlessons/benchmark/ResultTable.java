@@ -34,7 +34,7 @@ final class ResultTable {
 
   private record Key(EngineKind engine, int round, Column column) {}
 
-  /** A value of one round, and whether other work disturbed a measurement behind it. */
+  /** A rate, ratio or latency of one round, and whether it comes from a disturbed measurement. */
   private record Figure(double value, boolean disturbed) {
     Figure dividedBy(Figure other) {
       return new Figure(value / other.value, disturbed || other.disturbed);

@@ -4,7 +4,6 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.runtime.FreePorts;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
@@ -22,7 +21,7 @@ public final class Commands {
 
   public final Map<String, String> environment = new TreeMap<>();
 
-  public Commands(Path data) throws IOException {
+  public Commands(Path data) {
     environment.put(Settings.DATA_DIR.variable(), data.toString());
     for (int node = 1; node <= Settings.MAX_NODES; node++) {
       for (Listener listener : Listener.values()) {

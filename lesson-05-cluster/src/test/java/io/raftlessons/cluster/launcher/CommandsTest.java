@@ -13,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandsTest {
   private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
-  /** The launcher's control server binds port 0, and would otherwise take the port of a node. */
+  /** The launcher's control server binds port 0, so it could take an ephemeral port of a node. */
   @Test
-  void portsOfTestClusterDifferAndAreNotEphemeral(@TempDir Path data) throws Exception {
+  void portsOfTestClusterDifferAndAreNotEphemeral(@TempDir Path data) {
     Commands commands = new Commands(data);
     List<Integer> ports = new ArrayList<>(List.of(commands.s3Port()));
     for (int node = 1; node <= Settings.MAX_NODES; node++) {
