@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +27,15 @@ final class PortCheck {
   /** Limit for one round trip. The kernel accepts a connection even if the process is slow. */
   private static final int CONNECT_LIMIT_MILLIS = 1_000;
 
+  /** The state of a listening socket in /proc/net/tcp. */
+  private static final String LISTENING = "0A";
+
   private static final Logger LOG = LoggerFactory.getLogger(PortCheck.class);
 
   private PortCheck() {}
 
   /**
-   * Waits if only a client holds a port that has connected to itself.
+   * Checks the ports of a node. Waits for a port that only a client holds.
    *
    * @throws CommandException if a port of the node is in use; the message says how to change the
    *     port
@@ -40,11 +44,8 @@ final class PortCheck {
     config.requireDistinctPorts();
     for (Listener listener : Listener.values()) {
       int port = config.port(node, listener);
-      awaitClient(port);
-      try (ServerSocket probe = new ServerSocket()) {
-        // Old connections of a node that has just ended must not prevent this bind.
-        probe.setReuseAddress(true);
-        probe.bind(new InetSocketAddress(InetAddress.getByName(config.bindAddress()), port));
+      try {
+        awaitFree(new InetSocketAddress(InetAddress.getByName(config.bindAddress()), port));
       } catch (BindException e) {
         Setting<?> setting = Settings.port(node, listener);
         throw new CommandException(
@@ -85,30 +86,50 @@ final class PortCheck {
   }
 
   /**
-   * Waits until no client holds the port with a connection to itself. The default ports of node 3
-   * are in the range from which Linux takes the ports of outgoing connections. So a client that
-   * retries while the node is down may get the port to which it connects.
+   * Returns when a server can bind the address. The default ports of node 3 are in the range from
+   * which Linux takes the ports of outgoing connections, so any client may hold one for a while.
+   *
+   * @throws BindException if a server has the port, or if a client keeps it too long
    */
-  private static void awaitClient(int port) {
-    Pattern connection = Pattern.compile(" (\\w+:%04X) \\1 ".formatted(port));
-    for (int second = 0; second < MAX_WAIT_SECONDS; second++) {
-      try {
-        String connections =
-            Files.readString(Path.of("/proc/net/tcp"))
-                + Files.readString(Path.of("/proc/net/tcp6"));
-        if (!connection.matcher(connections).find()) {
-          return;
+  private static void awaitFree(InetSocketAddress address) throws IOException {
+    for (int second = 0; ; second++) {
+      // This comes before the bind, because the client may free the port right after the bind
+      // fails.
+      boolean heldByClient = hasOnlyConnections(address.getPort());
+      try (ServerSocket probe = new ServerSocket()) {
+        // Old connections of a node that has just ended must not prevent this bind.
+        probe.setReuseAddress(true);
+        probe.bind(address);
+        return;
+      } catch (BindException e) {
+        if (!heldByClient || second == MAX_WAIT_SECONDS) {
+          throw e;
         }
-      } catch (IOException e) {
-        return; // This is not Linux.
       }
       if (second == 0) {
         LOG.warn(
-            "a client holds port {}, because it has connected to itself. Waiting up to {} s for the port",
-            port,
+            "a client holds port {} for an outgoing connection. Waiting up to {} s for the port",
+            address.getPort(),
             MAX_WAIT_SECONDS);
       }
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
     }
+  }
+
+  /** Returns whether open or recently closed connections use a local port, but no server does. */
+  private static boolean hasOnlyConnections(int port) {
+    String sockets;
+    try {
+      Path ipv6 = Path.of("/proc/net/tcp6");
+      sockets =
+          Files.readString(Path.of("/proc/net/tcp"))
+              + (Files.exists(ipv6) ? Files.readString(ipv6) : "");
+    } catch (IOException e) {
+      return false; // This is not Linux.
+    }
+    // A line begins with a number, the local address, the remote address and the state.
+    Pattern line = Pattern.compile(": \\w+:%04X \\w+:\\w+ (\\w+) ".formatted(port));
+    List<String> states = line.matcher(sockets).results().map(found -> found.group(1)).toList();
+    return !states.isEmpty() && !states.contains(LISTENING);
   }
 }

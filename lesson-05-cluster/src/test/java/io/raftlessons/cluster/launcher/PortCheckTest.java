@@ -18,32 +18,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PortCheckTest {
   @TempDir Path data;
 
-  @Test
+  @ParameterizedTest(name = "connected to itself: {0}")
+  @ValueSource(booleans = {false, true})
   @EnabledOnOs(OS.LINUX)
-  void portOfAClientThatIsConnectedToItselfIsAwaited() throws IOException {
+  void portThatAClientHoldsIsAwaited(boolean toItself) throws IOException {
     Commands commands = new Commands(data);
     int port = commands.port(3, Settings.Listener.ADMIN);
     ClusterConfig config = ConfigLoader.load(Map.of(), commands.environment);
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     Socket client = new Socket();
     client.bind(address);
-    client.connect(address);
     client.setSoLinger(true, 0); // Otherwise Linux keeps the port for a minute.
-    CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              try {
-                client.close();
-              } catch (IOException e) {
-                throw new AssertionError(e);
-              }
-            });
-    PortCheck.requireFree(config, 3);
-    assertThat(client.isClosed()).isTrue();
+    try (ServerSocket server = new ServerSocket(0, 1, address.getAddress())) {
+      client.connect(toItself ? address : server.getLocalSocketAddress());
+      CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
+          .execute(
+              () -> {
+                try {
+                  client.close();
+                } catch (IOException e) {
+                  throw new AssertionError(e);
+                }
+              });
+      PortCheck.requireFree(config, 3);
+      assertThat(client.isClosed()).isTrue();
+    }
   }
 
   @Test
