@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the script {@code lab} with the real launcher in a repository without classes. A script
- * replaces Maven, and a class that prints its arguments replaces {@link Lab}.
+ * replaces Maven, and a class that prints its arguments replaces {@link Lab}. As in a ZIP file of
+ * the repository, the Maven wrapper has no run bit.
  */
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS)
@@ -93,7 +93,6 @@ class LabScriptTest {
     Path file = root.resolve(path);
     Files.createDirectories(file.resolveSibling(""));
     Files.writeString(file, text);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private Run lab(String... arguments) throws IOException, InterruptedException {
@@ -139,6 +138,9 @@ class LabScriptTest {
     }
     Path source = root.resolve(COURSE + "java/" + LAUNCHER + "/Launcher.java");
     Files.writeString(source, Files.readString(source).replace("Usage:", "Updated usage:"));
-    assertThat(lab("help").output()).startsWith("Updated usage: ./lab").contains("./lab hint 1.3");
+    assertThat(lab("help").output())
+        .startsWith("Updated usage: ./lab")
+        .contains("./lab hint 1.3")
+        .doesNotContain("$", "#");
   }
 }

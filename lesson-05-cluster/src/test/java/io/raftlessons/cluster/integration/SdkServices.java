@@ -27,7 +27,7 @@ public final class SdkServices implements AutoCloseable {
   /** Builds the project in the first argument with Maven, and prints its class path. */
   private static final String BUILD =
       """
-      maven=../mvnw
+      maven="sh ../mvnw"
       $maven -v > /dev/null 2>&1 || maven=mvn
       exec $maven -q -B -f "$1" compile exec:exec -Dexec.executable=echo -Dexec.args=%classpath
       """;

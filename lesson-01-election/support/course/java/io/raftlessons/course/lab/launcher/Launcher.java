@@ -28,7 +28,7 @@ public final class Launcher {
       Usage: ./lab [COMMAND]
 
         ./lab                  grades all exercises of this lesson
-        ./lab #.3              says which method to write in exercise $n.3, and then grades it
+        ./lab #.3              says which method to write in exercise #.3, and then grades it
         ./lab start #.3        puts this method into your file. start --all adds those of all exercises
         ./lab solution #.3     prints the reference's method when yours passes, or with --now
         ./lab watch [#.3]      grades again whenever you save a file, until you press Ctrl-C

@@ -34,6 +34,7 @@ record LessonBuild(Path lesson) {
           "-XX:TieredStopAtLevel=1",
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",
+          "--enable-native-access=ALL-UNNAMED", // for Netty, or JDK 24 and later warn
           "-Dfile.encoding=UTF-8",
           "-Dline.separator=\n", // reports and traces are equal on all systems
           "-Dtest.seconds=12",

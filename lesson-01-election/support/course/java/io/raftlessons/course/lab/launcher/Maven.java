@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Compiles a lesson and the earlier lessons with Maven, and shows the progress. */
 final class Maven {
@@ -38,9 +39,9 @@ final class Maven {
    */
   List<Path> compile() throws IOException, InterruptedException {
     List<String> output = new ArrayList<>();
-    List<String> build =
+    List<String> build = new ArrayList<>(program());
+    build.addAll(
         List.of(
-            program(),
             "-B",
             "-Dspotless.check.skip=true",
             "-Dlint.failOnWarning=false",
@@ -49,7 +50,7 @@ final class Maven {
             "-am",
             "test-compile",
             "dependency:build-classpath",
-            "-Dmdep.outputFile=" + DEPENDENCIES);
+            "-Dmdep.outputFile=" + DEPENDENCIES));
     if (!succeeds(build, output)) {
       output.stream()
           .filter(line -> line.startsWith("[ERROR]"))
@@ -68,10 +69,12 @@ final class Maven {
   }
 
   /** Returns the wrapper, or an installed Maven if the wrapper cannot download one. */
-  private String program() throws IOException, InterruptedException {
+  private List<String> program() throws IOException, InterruptedException {
     List<String> output = new ArrayList<>();
-    for (String program : List.of(WINDOWS ? ".\\mvnw.cmd" : "./mvnw", "mvn")) {
-      if (succeeds(List.of(program, "-v"), output)) {
+    // The wrapper has no run bit if it comes from a ZIP file.
+    List<String> wrapper = WINDOWS ? List.of(".\\mvnw.cmd") : List.of("sh", "./mvnw");
+    for (List<String> program : List.of(wrapper, List.of("mvn"))) {
+      if (succeeds(Stream.concat(program.stream(), Stream.of("-v")).toList(), output)) {
         return program;
       }
     }
