@@ -36,6 +36,7 @@ final class LocalCluster implements AutoCloseable {
           "-ea",
           "-Dfile.encoding=UTF-8",
           "-Dstderr.encoding=UTF-8",
+          "--enable-native-access=ALL-UNNAMED", // for Netty, or JDK 24 and later warn
           "-Djdk.httpserver.maxConnections=128",
           "-Dsun.net.httpserver.maxReqTime=10",
           "-Dsun.net.httpserver.maxRspTime=20",
