@@ -210,11 +210,21 @@ public final class FileSnapshotStore implements SnapshotStore {
   private void reap(String published) {
     try {
       for (SnapshotMeta surplus : SnapshotMetas.surplus(list(), options.retain(), published)) {
-        remove(surplus.getId());
+        removeIfPossible(surplus.getId());
       }
     } catch (IOException e) {
       // This does not affect the new snapshot.
-      LOG.warn("cannot remove an old snapshot; trying again after the next snapshot", e);
+      LOG.warn("cannot list the old snapshots; trying again after the next snapshot", e);
+    }
+  }
+
+  /** Windows cannot remove a snapshot that is being read. That must not keep the older ones. */
+  private void removeIfPossible(String id) {
+    try {
+      remove(id);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot remove an old snapshot; trying again after the next snapshot: {}", e.toString());
     }
   }
 

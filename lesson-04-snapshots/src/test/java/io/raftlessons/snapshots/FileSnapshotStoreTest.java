@@ -66,6 +66,20 @@ class FileSnapshotStoreTest implements KeepingStoreContract {
   }
 
   @Test
+  void snapshotThatCannotBeRemovedDoesNotKeepOlderOnes() throws IOException {
+    var options = new FileSnapshotStore.Options("server", 3, 64, 64);
+    FileSnapshotStore roomy = FileSnapshotStore.open(new RealDisk(directory), () -> 5, options);
+    for (int index = 6; index <= 8; index++) {
+      publish(roomy, meta(index), content(100, index));
+    }
+    FileSnapshotStore store = create(() -> 5);
+    // This file makes the rename fail, as a reader of the snapshot does on Windows.
+    Files.createFile(directory.resolve("server/snapshots/3-7-5.old.tmp"));
+    publish(store, meta(9), content(100, 9));
+    assertThat(ids(store)).containsExactly("3-9-5", "3-8-5", "3-7-5");
+  }
+
+  @Test
   void optionsBelowOneAreRefused() {
     assertThat(FileSnapshotStore.Options.defaults("d").retain()).isEqualTo(2);
     assertThatIllegalArgumentException()
