@@ -4,6 +4,7 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.Closeable;
+import java.io.Console;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -95,7 +96,12 @@ public final class RunCommand {
    * Runs the servers in this terminal. Returns false if they could not start, or if chaos fails.
    */
   public boolean run(StudentCompiler compiler) throws IOException, InterruptedException {
-    Charset typed = Charset.forName(System.getProperty("native.encoding"));
+    // The console of Windows has another code page than files and pipes, such as 850 and 1252.
+    Console console = System.console();
+    Charset typed =
+        console != null
+            ? console.charset()
+            : Charset.forName(System.getProperty("native.encoding"));
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, typed));
     return run(compiler, Path.of("target", "raft-run"), in, System.out);
   }
