@@ -73,6 +73,15 @@ public final class ClusterCommand {
       return afterHelp;
     }
     CommandLine cluster = parsed.commandSpec().commandLine();
+    // The launcher and the nodes rely on signals, which Windows does not have.
+    if (System.getProperty("os.name").startsWith("Windows")
+        && runsNodes(parsed.expandedArgs().toArray(String[]::new))) {
+      cluster
+          .getErr()
+          .println(
+              "error: the cluster does not run on Windows itself: run this command in WSL2, as docs/setup.md describes");
+      return CommandLine.ExitCode.SOFTWARE;
+    }
     cluster.setOut(new EscapingWriter(cluster.getOut()));
     cluster.setErr(new EscapingWriter(cluster.getErr()));
     return new CommandLine.RunLast().execute(parsed);
