@@ -101,7 +101,7 @@ final class ProcessLock implements Closeable {
     FileLock first = tryLock(channel, true);
     FileLock second = first == null ? null : tryLock(channel, false);
     if (first == null || second == null) {
-      throw inUse(file, "'lsof' shows it");
+      throw inUse(file, "'lsof' shows it, or the Resource Monitor of Windows");
     }
     OptionalLong owner = LockOwner.find(file, channel);
     if (owner.isPresent()) {

@@ -7,29 +7,24 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
  * Files below a root directory of this machine.
  *
- * <p>On Windows a directory cannot be opened, so {@link #syncDirectory} does nothing there. NTFS
- * journals changes of directories, but does not guarantee that they are durable. The supported
- * systems are Linux and macOS.
+ * <p>On Windows {@link #syncDirectory} does nothing, so a power failure can undo the latest
+ * creation or rename of a file. {@link PortableFiles} describes the differences between the
+ * systems.
  *
  * <p>Thread-safe, except that only one thread at a time may use a {@link Disk.File}. A thread may
  * use files although it was interrupted, and stays interrupted. But an interrupt during a call
  * closes the file.
  */
 public final class RealDisk implements Disk {
-  private static final boolean DIRECTORIES_CAN_BE_SYNCED =
-      !System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
-
   private final Path root;
   private final boolean syncs;
 
@@ -84,8 +79,7 @@ public final class RealDisk implements Disk {
       // Without this check an empty directory would be replaced.
       throw new IOException(to + " already exists");
     }
-    Files.move(
-        file(from), file(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    PortableFiles.rename(file(from), file(to));
   }
 
   @Override
@@ -152,7 +146,7 @@ public final class RealDisk implements Disk {
 
   /**
    * {@inheritDoc} The program may read or copy the locked file, but must not change, replace or
-   * delete it. A copy of the file is not locked.
+   * delete it. A copy of the file is not locked. Windows does not let others read a locked file.
    */
   @Override
   public Closeable lock(String name) throws IOException {
@@ -197,16 +191,9 @@ public final class RealDisk implements Disk {
   }
 
   private void sync(Path directory) throws IOException {
-    if (syncs && DIRECTORIES_CAN_BE_SYNCED) {
-      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-        uninterrupted(() -> force(channel, true));
-      }
+    if (syncs) {
+      PortableFiles.syncDirectory(directory);
     }
-  }
-
-  private static FileChannel force(FileChannel channel, boolean metadata) throws IOException {
-    channel.force(metadata);
-    return channel;
   }
 
   private final class RealFile implements File {
@@ -256,7 +243,11 @@ public final class RealDisk implements Disk {
     public void sync() throws IOException {
       if (syncs) {
         // Makes a new size durable, too, but not the timestamps.
-        uninterrupted(() -> force(channel, false));
+        uninterrupted(
+            () -> {
+              channel.force(false);
+              return channel;
+            });
       }
     }
 

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.backup;
 
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.runtime.PortableFiles;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
@@ -8,11 +9,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -53,24 +52,25 @@ public final class BackupFile implements SnapshotSource {
     Files.delete(Files.createFile(temporary));
     try {
       content.writeTo(temporary);
-      try (BackupFile backup = open(temporary);
-          FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE);
-          FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-        written.force(true);
-        // Not a hard link: USB disks and shared folders often have none.
-        Files.move(temporary, file);
-        syncIfPossible(directory);
-        return backup.meta();
+      SnapshotMeta meta;
+      // Windows cannot rename the file until it is closed.
+      try (BackupFile backup = open(temporary)) {
+        meta = backup.meta();
       }
+      PortableFiles.syncFile(temporary);
+      // Not a hard link: USB disks and shared folders often have none.
+      Files.move(temporary, file);
+      syncIfPossible(file.resolveSibling(""));
+      return meta;
     } finally {
       Files.deleteIfExists(temporary);
     }
   }
 
   /** Some shared folders cannot sync a directory. The backup is complete there, too. */
-  private static void syncIfPossible(FileChannel directory) {
+  private static void syncIfPossible(Path directory) {
     try {
-      directory.force(true);
+      PortableFiles.syncDirectory(directory);
     } catch (IOException e) {
       LOG.debug("could not sync the directory of a backup", e);
     }

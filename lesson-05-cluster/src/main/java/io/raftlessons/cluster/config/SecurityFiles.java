@@ -2,13 +2,11 @@ package io.raftlessons.cluster.config;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +35,8 @@ public final class SecurityFiles {
   /** Reads a file as {@link #read} does, and warns if every user of the machine can read it. */
   public static byte[] readSecret(Path file) {
     byte[] content = read(file);
-    PosixFileAttributeView attributes =
-        Files.getFileAttributeView(file, PosixFileAttributeView.class);
     try {
-      if (attributes != null
-          && attributes.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+      if (PortableFiles.hasReadBitForOthers(file)) {
         LOG.warn("every user of this machine can read {}: run 'chmod o= {}'", file, file);
       }
     } catch (IOException e) {
@@ -58,8 +53,7 @@ public final class SecurityFiles {
    * @throws IOException if the file exists or cannot be written
    */
   public static void create(Path file, String permissions, String text) throws IOException {
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+    PortableFiles.createFile(file, permissions);
     Files.writeString(file, text, US_ASCII);
   }
 }

@@ -1,14 +1,14 @@
 package io.raftlessons.cluster.control;
 
+import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.UUID;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -36,15 +36,10 @@ public record ControlFile(int port, String token, long pid) {
   }
 
   public void write(Path file) throws IOException {
-    Path temporary =
-        Files.createTempFile(
-            file.getParent(),
-            "control",
-            null,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Path temporary = file.resolveSibling(NAME + UUID.randomUUID() + ".tmp");
+    PortableFiles.createFile(temporary, "rw-------");
     Files.writeString(temporary, JSON.writeValueAsString(this));
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    PortableFiles.rename(temporary, file);
   }
 
   /** Reads the file. Returns empty if the file does not exist or is incomplete. */

@@ -1,8 +1,8 @@
 package io.raftlessons.cluster.launcher;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.raftlessons.runtime.PortableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -254,7 +254,7 @@ final class ClassArchive implements AutoCloseable {
     try (RandomAccessFile file = new RandomAccessFile(unfinished.toFile(), "r")) {
       file.getFD().sync();
     }
-    Files.move(unfinished, archive, ATOMIC_MOVE);
+    PortableFiles.rename(unfinished, archive);
   }
 
   /** Returns the lines of all lists, without repetitions. */

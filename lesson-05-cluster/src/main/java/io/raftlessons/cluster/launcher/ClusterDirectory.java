@@ -7,16 +7,15 @@ import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlFile;
+import io.raftlessons.runtime.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,7 +173,7 @@ final class ClusterDirectory {
     long index = maker.make(identity, unfinished);
     try (Stream<Path> made = Files.list(unfinished)) {
       for (Path node : made.sorted().toList()) {
-        Files.move(node, root.resolve(node.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        PortableFiles.rename(node, root.resolve(node.getFileName()));
       }
     }
     Files.delete(unfinished);
@@ -322,19 +321,10 @@ final class ClusterDirectory {
   private void write(String name, String content) {
     Path temporary = root.resolve(name + TEMPORARY);
     try {
-      try (FileChannel channel =
-          FileChannel.open(
-              temporary,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE)) {
-        Channels.newOutputStream(channel).write(content.getBytes(StandardCharsets.UTF_8));
-        channel.force(true);
-      }
-      Files.move(temporary, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      try (FileChannel directory = FileChannel.open(root, StandardOpenOption.READ)) {
-        directory.force(true);
-      }
+      Files.write(temporary, content.getBytes(StandardCharsets.UTF_8));
+      PortableFiles.syncFile(temporary);
+      PortableFiles.rename(temporary, root.resolve(name));
+      PortableFiles.syncDirectory(root);
     } catch (IOException e) {
       throw new CommandException(
           "cannot write " + root.resolve(name) + ": " + LocalFiles.reason(e), e);

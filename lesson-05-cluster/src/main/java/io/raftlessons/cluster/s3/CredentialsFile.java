@@ -1,11 +1,11 @@
 package io.raftlessons.cluster.s3;
 
 import io.raftlessons.cluster.config.SecurityFiles;
+import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,8 +55,8 @@ final class CredentialsFile {
     Files.deleteIfExists(temporary);
     SecurityFiles.create(
         temporary, "rw-------", made.accessKeyId() + "\n" + made.secretAccessKey() + "\n");
-    DurableFiles.sync(temporary);
-    Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-    DurableFiles.sync(directory);
+    PortableFiles.syncFile(temporary);
+    PortableFiles.rename(temporary, directory.resolve(FILE));
+    PortableFiles.syncDirectory(directory);
   }
 }

@@ -1,16 +1,13 @@
 package io.raftlessons.cluster.s3;
 
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -76,10 +73,11 @@ final class DurableFiles extends ForwardingBlobStore {
     for (String bucket : buckets) {
       Path files = Files.createDirectories(objects.resolve(bucket));
       // s3proxy serves objects without a signature if the file system lets every user read them.
-      Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx------"));
+      // On Windows it always demands a signature.
+      PortableFiles.setPermissionsIfPosix(files, "rwx------");
     }
-    sync(objects);
-    sync(directory);
+    PortableFiles.syncDirectory(objects);
+    PortableFiles.syncDirectory(directory);
     Path arrivals = directory.resolve("arrivals");
     Files.createDirectories(arrivals.resolve(ARRIVING));
     try (Stream<Path> left = Files.list(arrivals.resolve(ARRIVING))) {
@@ -141,17 +139,17 @@ final class DurableFiles extends ForwardingBlobStore {
             body);
     try {
       requireCondition(put); // Fail early, before the slow fsync.
-      sync(arrived);
+      PortableFiles.syncFile(arrived);
       synchronized (naming) {
         requireCondition(put);
         Files.createDirectories(file.getParent());
-        Files.move(arrived, file, StandardCopyOption.ATOMIC_MOVE);
+        PortableFiles.rename(arrived, file);
       }
       Path bucket = objects.resolve(put.bucket());
       for (Path parent = file.getParent();
           parent != null && parent.startsWith(bucket);
           parent = parent.getParent()) {
-        sync(parent);
+        PortableFiles.syncDirectory(parent);
       }
       return response;
     } catch (IOException e) {
@@ -214,12 +212,6 @@ final class DurableFiles extends ForwardingBlobStore {
       Files.deleteIfExists(arrived);
     } catch (IOException e) {
       LOG.warn("could not delete {}: {}", arrived, e.toString());
-    }
-  }
-
-  static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

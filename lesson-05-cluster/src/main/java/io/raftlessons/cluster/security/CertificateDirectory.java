@@ -3,6 +3,7 @@ package io.raftlessons.cluster.security;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
+import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,6 +118,6 @@ public final class CertificateDirectory {
     for (String token : List.of(ADMIN_TOKEN, INGRESS_TOKEN)) {
       Files.copy(root.resolve(token), files.resolve(token), StandardCopyOption.COPY_ATTRIBUTES);
     }
-    Files.move(files, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    PortableFiles.rename(files, root.resolve(name));
   }
 }

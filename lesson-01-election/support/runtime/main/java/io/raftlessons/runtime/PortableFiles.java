@@ -1,0 +1,144 @@
+package io.raftlessons.runtime;
+
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The operations on files that differ between POSIX systems and Windows: syncs, renames and
+ * permissions. No other class of the lessons uses POSIX attributes or syncs a directory.
+ * Thread-safe.
+ */
+public final class PortableFiles {
+  /** The last pause of a refused rename. The pauses double, so their sum is about a second. */
+  private static final long LAST_PAUSE_MILLIS = 512;
+
+  private PortableFiles() {}
+
+  /** Makes the content and the attributes of a file durable. */
+  public static void syncFile(Path file) throws IOException {
+    // On Windows, the sync of a file that is only open for reading does nothing.
+    sync(file, WRITE);
+  }
+
+  /**
+   * Makes every creation, rename and deletion in a directory durable. Does nothing on Windows,
+   * where Java cannot open a directory. NTFS keeps its directories consistent, but a power failure
+   * can undo their latest changes.
+   */
+  public static void syncDirectory(Path directory) throws IOException {
+    if (isPosix(directory)) {
+      sync(directory, READ);
+    }
+  }
+
+  private static void sync(Path path, OpenOption access) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, access)) {
+      RealDisk.uninterrupted(
+          () -> {
+            channel.force(true);
+            return channel;
+          });
+    }
+  }
+
+  /**
+   * Renames a file or a directory atomically, and replaces a file that has the new name.
+   *
+   * <p>Windows refuses to replace an open file, and to rename a directory that contains one. Virus
+   * scanners open every new file for a moment, so this method retries there for about a second.
+   */
+  public static void rename(Path from, Path to) throws IOException {
+    StoreLock.Query<Path> move = () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    if (isPosix(from)) {
+      move.run();
+    } else {
+      retryWhileInUse(move, LAST_PAUSE_MILLIS);
+    }
+  }
+
+  static void retryWhileInUse(StoreLock.Query<Path> move, long lastPauseMillis) throws IOException {
+    for (long pause = 1; ; pause *= 2) {
+      try {
+        move.run();
+        return;
+      } catch (FileSystemException e) {
+        // The JDK has no subclass for a sharing violation.
+        boolean inUse =
+            e instanceof AccessDeniedException || e.getClass() == FileSystemException.class;
+        if (!inUse || pause > lastPauseMillis) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+      }
+    }
+  }
+
+  /**
+   * Creates an empty file. On Windows, a file with permissions for only its owner gets an access
+   * control list with only its owner, and any other file inherits the list of its directory.
+   *
+   * @param permissions such as "rw-------"
+   * @throws IOException if the file exists or cannot be created
+   */
+  public static void createFile(Path file, String permissions) throws IOException {
+    if (isPosix(file)) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+      return;
+    }
+    Files.createFile(file);
+    if (permissions.endsWith("------")) {
+      allowOnlyOwner(file);
+    }
+  }
+
+  private static void allowOnlyOwner(Path file) throws IOException {
+    AclFileAttributeView acl = Files.getFileAttributeView(file, AclFileAttributeView.class);
+    if (acl == null) {
+      throw new FileSystemException(
+          file.toString(), null, "this file system cannot hide a file from other users");
+    }
+    acl.setAcl(
+        List.of(
+            AclEntry.newBuilder()
+                .setType(AclEntryType.ALLOW)
+                .setPrincipal(acl.getOwner())
+                .setPermissions(AclEntryPermission.values())
+                .build()));
+  }
+
+  /** Sets permissions such as "rwx------". Does nothing on Windows, which has no such bits. */
+  public static void setPermissionsIfPosix(Path path, String permissions) throws IOException {
+    if (isPosix(path)) {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    }
+  }
+
+  /** Returns whether the permission bits let every user read a file. Returns false on Windows. */
+  public static boolean hasReadBitForOthers(Path file) throws IOException {
+    return isPosix(file)
+        && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+}
