@@ -58,6 +58,11 @@
     <sim.log>INFO</sim.log>
     <!-- If false, the module docs/site runs its program. -->
     <site.skip>true</site.skip>
+    <!-- Eclipse and VS Code import the modules of all profiles, but not a module that a property names. Students need neither of these two. -->
+    <site.module>docs/site</site.module>
+    <benchmark.module>lesson-04-snapshots/benchmark</benchmark.module>
+    <!-- Empty in Maven and IntelliJ IDEA. Eclipse and VS Code set this property to the version of m2e, their Maven importer. -->
+    <m2e.version/>
 
     <!-- Network protocol -->
     <grpc.version>1.85.1</grpc.version>
@@ -184,15 +189,17 @@
   </dependencies>
 
   <build>
+    <!-- Eclipse and VS Code build in a subdirectory. Otherwise they would replace the classes that Maven and ./lab are using. -->
+    <directory>${project.basedir}/target/${m2e.version}</directory>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <resource><directory>..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+      <resource><directory>${project.build.directory}/license</directory><targetPath>META-INF</targetPath></resource>
     </resources>
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource><directory>src/course/resources</directory></testResource>
       <testResource><directory>support/course/resources</directory></testResource>
-      <testResource><directory>..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></testResource>
+      <testResource><directory>${project.build.directory}/license</directory><targetPath>META-INF</targetPath></testResource>
     </testResources>
     <pluginManagement>
       <plugins>
@@ -200,8 +207,8 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration><failOnWarning>${lint.failOnWarning}</failOnWarning><compilerArgs><arg>-Xlint:all,-processing</arg></compilerArgs>
-            <!-- Maven does not compile the student's classes, so that a mistake in them cannot stop the build. The tests compile them in memory. src/exercise/java is a source root only for editors. -->
-            <testExcludes><testExclude>io/raftlessons/**/My*.java</testExclude><testExclude>io/raftlessons/emptypage/lesson?/*.java</testExclude></testExcludes></configuration></plugin>
+            <!-- Maven does not compile the student's classes, so that a mistake in them cannot stop the build. The tests compile them in memory. src/exercise/java is a source root only for editors. In Eclipse and VS Code the prefix keeps the patterns from matching, because an excluded file shows no compiler errors. -->
+            <testExcludes><testExclude>${m2e.version}io/raftlessons/**/My*.java</testExclude><testExclude>${m2e.version}io/raftlessons/emptypage/lesson?/*.java</testExclude></testExcludes></configuration></plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
           <!-- docs/architecture.md describes the source roots. -->
@@ -267,6 +274,15 @@
     <plugins>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId></plugin>
       <plugin>
+        <!-- Copies the licence for the jars into the module, because editors reject a resource directory outside of it. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+        <executions><execution><?m2e ignore?><id>license</id><phase>generate-resources</phase><goals><goal>copy-resources</goal></goals>
+          <configuration>
+            <resources><resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes></resource></resources>
+            <outputDirectory>${project.build.directory}/license</outputDirectory>
+          </configuration></execution></executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
         <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
       </plugin>
@@ -308,8 +324,14 @@
       <id>relocation</id>
       <activation><file><exists>${basedir}/src/main/java</exists></file></activation>
       <build>
-        <resources><resource><directory>../.mvn</directory><includes><include>relocation.pom</include></includes><filtering>true</filtering><targetPath>..</targetPath></resource></resources>
         <plugins><plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+          <executions><execution><id>relocation</id><phase>package</phase><goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <resources><resource><directory>${maven.multiModuleProjectDirectory}/.mvn</directory><includes><include>relocation.pom</include></includes><filtering>true</filtering></resource></resources>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration></execution></executions>
+        </plugin><plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId>
           <executions><execution><id>relocation</id><phase>install</phase><goals><goal>install-file</goal></goals>
             <configuration><file>${project.build.directory}/relocation.pom</file><pomFile>${project.build.directory}/relocation.pom</pomFile><packaging>pom</packaging></configuration></execution></executions>
@@ -525,7 +547,7 @@
       <!-- mvn -q -Psite test
            Writes the course as a web site to lesson-05-cluster/target/course, and as course.zip. docs/site/README.md describes the options. -->
       <id>site</id>
-      <modules><module>docs/site</module></modules>
+      <modules><module>${site.module}</module></modules>
       <properties>
         <test.classes>none</test.classes>
         <site.skip>false</site.skip>
@@ -535,7 +557,7 @@
       <!-- With -Dsite.sources, any other command compiles and tests the site's module too, but writes no site. -->
       <id>site-sources</id>
       <activation><property><name>site.sources</name></property></activation>
-      <modules><module>docs/site</module></modules>
+      <modules><module>${site.module}</module></modules>
     </profile>
     <profile>
       <!-- mvn -q -Pbench -pl lesson-05-cluster -am test
@@ -552,7 +574,7 @@
       <!-- mvn -q -Pcompare -pl lesson-04-snapshots/benchmark -am package
            Adds the program that compares this Raft with other libraries. The script lesson-04-snapshots/benchmark/run builds and starts it. -->
       <id>compare</id>
-      <modules><module>lesson-04-snapshots/benchmark</module></modules>
+      <modules><module>${benchmark.module}</module></modules>
     </profile>
     <profile>
       <!-- mvn -q -Pkill9 -pl lesson-02-replication -am test

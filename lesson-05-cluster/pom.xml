@@ -54,7 +54,7 @@
     <plugin>
       <!-- Copies all libraries to target/lib. The manifest of the jar lists these copies, so "java -jar" finds the libraries. -->
       <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
-      <executions><execution><id>libs</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+      <executions><execution><?m2e ignore?><id>libs</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
         <configuration><includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/lib</outputDirectory></configuration></execution></executions>
     </plugin>
     <plugin>

@@ -58,7 +58,7 @@
     </plugin>
     <plugin>
       <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-      <executions><execution><id>site</id><phase>process-classes</phase><goals><goal>exec</goal></goals>
+      <executions><execution><?m2e ignore?><id>site</id><phase>process-classes</phase><goals><goal>exec</goal></goals>
         <configuration>
           <skip>${site.skip}</skip>
           <executable>${java.home}/bin/java</executable><workingDirectory>${site.directory}</workingDirectory>

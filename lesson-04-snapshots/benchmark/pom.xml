@@ -29,10 +29,10 @@
       <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
       <executions>
         <!-- The script "run" reads this file. Its entries for the lessons are the jars of this build, not those of the local repository. -->
-        <execution><id>class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
+        <execution><?m2e ignore?><id>class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
           <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/class-path.txt</outputFile></configuration></execution>
         <!-- SOFAJRaft is built for protobuf 3, and the lessons need protobuf 4. The replicas of an engine search libraries/ENGINE first. -->
-        <execution><id>jraft-libraries</id><phase>package</phase><goals><goal>copy</goal></goals>
+        <execution><?m2e ignore?><id>jraft-libraries</id><phase>package</phase><goals><goal>copy</goal></goals>
           <configuration>
             <artifactItems><artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${jraft.protobuf.version}</version></artifactItem></artifactItems>
             <outputDirectory>${project.build.directory}/libraries/jraft</outputDirectory><stripVersion>true</stripVersion><overWriteReleases>true</overWriteReleases>

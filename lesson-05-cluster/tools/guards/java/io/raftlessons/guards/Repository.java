@@ -16,10 +16,13 @@ import java.util.regex.Pattern;
 
 /** Finds the root of the repository and the compiled classes of the lessons. */
 final class Repository {
-  /** Matches {@code …/lesson-01-election/target/classes} and the jar of a lesson. */
+  /**
+   * Matches {@code …/lesson-01-election/target/classes} and the jar of a lesson. Eclipse and VS
+   * Code build in a subdirectory of {@code target} whose name is a version.
+   */
   private static final Pattern PRODUCT =
       Pattern.compile(
-          ".*/lesson-\\d\\d-[a-z]+/target/(classes/?|lesson-\\d\\d-[a-z]+(-[^/]*)?(?<!-tests)\\.jar)");
+          ".*/lesson-\\d\\d-[a-z]+/target/((\\d[^/]*/)?classes/?|lesson-\\d\\d-[a-z]+(-[^/]*)?(?<!-tests)\\.jar)");
 
   private static final Pattern LESSON = Pattern.compile("/(lesson-\\d\\d-[a-z]+)/target/");
 

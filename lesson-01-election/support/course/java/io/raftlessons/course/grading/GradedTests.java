@@ -4,6 +4,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -44,7 +46,7 @@ public final class GradedTests {
     List<GradedTest> tests = new ArrayList<>();
     for (Class<?> type :
         ReflectionSupport.findAllClassesInClasspathRoot(
-            lesson.directory().resolve("target/test-classes").toUri(),
+            testClasses(lesson).toUri(),
             type -> !Modifier.isAbstract(type.getModifiers()),
             TESTS.asMatchPredicate())) {
       for (GradedTest test : in(type)) {
@@ -63,6 +65,16 @@ public final class GradedTests {
                         .indexOf("void " + test.id().substring(test.id().indexOf('#') + 1) + "("))
             .thenComparing(GradedTest::id));
     return tests;
+  }
+
+  /** Returns the lesson's compiled tests. Eclipse and VS Code have a directory of their own. */
+  private static Path testClasses(Lesson lesson) {
+    Path target = lesson.directory().resolve("target");
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .map(entry -> new File(entry).toPath())
+        .filter(entry -> entry.startsWith(target) && entry.endsWith("test-classes"))
+        .findFirst()
+        .orElse(target.resolve("test-classes"));
   }
 
   private static String className(GradedTest test) {

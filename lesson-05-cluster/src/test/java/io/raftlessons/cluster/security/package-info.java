@@ -1,4 +1,0 @@
-@NullMarked
-package io.raftlessons.cluster.security;
-
-import org.jspecify.annotations.NullMarked;
