@@ -44,7 +44,7 @@ class RollingUpgradeTest {
    *     newest release does so, because each restart takes seconds
    */
   @ParameterizedTest
-  @CsvSource({"0.4.0, false", "0.5.0, true"})
+  @CsvSource({"0.4.0, false", "0.5.0, false", "0.6.0, true"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete(
       String version, boolean goesBack) throws Exception {
@@ -80,6 +80,9 @@ class RollingUpgradeTest {
         nodes.awaitOutput(1, "all members have version 0.6");
         check.run();
         assertThat(nodes.done("snapshot")).startsWith("snapshot ");
+        if (version.equals("0.6.0")) {
+          return; // this release applies the log in the same way
+        }
 
         // The released program would apply the log in another way, so it must refuse the data.
         stop(nodes, 3);
