@@ -88,12 +88,18 @@ public final class ZooJvm implements AutoCloseable {
     return run(mutant, tests, limit, Long.MAX_VALUE);
   }
 
+  /** Returns the outcomes of the tests that end before a value of {@link System#nanoTime}. */
+  public List<Outcome> run(Map<String, byte[]> mutant, List<String> tests, long deadline)
+      throws IOException, InterruptedException {
+    return run(mutant, tests, limit, deadline);
+  }
+
   /**
    * Returns the outcomes in the order of the tests.
    *
    * @param limit the time limit for a single test
-   * @param deadline a value of {@link System#nanoTime}. Tests that have not started by this time
-   *     have no outcome
+   * @param deadline a value of {@link System#nanoTime}. Tests that have not ended by this time have
+   *     no outcome
    */
   public List<Outcome> run(
       Map<String, byte[]> mutant, List<String> tests, Duration limit, long deadline)
@@ -108,6 +114,10 @@ public final class ZooJvm implements AutoCloseable {
       running.send(mutant, tests.subList(outcomes.size(), tests.size()));
       while (outcomes.size() < tests.size()) {
         Outcome outcome = running.next(tests.get(outcomes.size()), limit, deadline);
+        if (outcome == null) {
+          close();
+          return outcomes;
+        }
         outcomes.add(outcome);
         if (running.isOver) {
           close();
@@ -160,11 +170,14 @@ public final class ZooJvm implements AutoCloseable {
 
     /**
      * Returns the outcome of a test. If the worker does not send one, returns an outcome with the
-     * reason.
+     * reason, or {@code null} if the deadline has passed. The deadline proves no fault of the test.
      */
-    Outcome next(String test, Duration limit, long deadline) throws InterruptedException {
+    @Nullable Outcome next(String test, Duration limit, long deadline) throws InterruptedException {
       Outcome outcome = poll(limit, deadline);
       isOver = outcome == null || outcome == ENDED || !outcome.test().equals(test);
+      if (outcome == null && left(limit, deadline) <= 0) {
+        return null;
+      }
       if (outcome == null) {
         String why = "the test did not end within " + limit.toSeconds() + " s";
         return new Outcome(test, Colour.RED, limit.toMillis(), why);

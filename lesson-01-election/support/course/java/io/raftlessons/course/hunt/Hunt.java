@@ -115,11 +115,12 @@ public final class Hunt {
    *
    * @param exercises the source root that contains the files
    * @param files the files with the tests
-   * @param total the time limit for all bugs. Bugs that are not tried within this time count as
-   *     missed
+   * @param total the time limit for the whole hunt. Bugs that are not tried within this time count
+   *     as missed
    */
   public Result run(Path exercises, List<Path> files, Duration total)
       throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + total.toNanos();
     List<String> problems = new ArrayList<>();
     List<Bug> bugs = lesson.bugs();
     Map<String, byte[]> classes = compile(exercises, files, problems);
@@ -132,21 +133,30 @@ public final class Hunt {
                     copy + " repeats the public test " + original + ". Test a case of your own");
               }
             });
-    Set<String> counted = greenOnTheReference(classes, own, problems);
-    long deadline = System.nanoTime() + total.toNanos();
+    long start = System.nanoTime();
+    Set<String> counted = greenOnTheReference(classes, own, problems, deadline);
+    long now = System.nanoTime();
+    // The runs on the reference are repeated after the bugs, and no test counts without them.
+    long bugsDeadline = deadline - Math.min(2 * (now - start), (deadline - now) / 2);
     List<Bug> detected = new ArrayList<>();
     try (MutantCompiler compiler = new MutantCompiler()) {
       for (Bug bug : bugs) {
-        if (!counted.isEmpty() && System.nanoTime() < deadline) {
-          Map<String, byte[]> mutant = new TreeMap<>(compiler.compile(lesson, bug));
-          mutant.putAll(classes);
-          if (isRed(mutant, counted)) {
-            detected.add(bug);
-          }
+        if (counted.isEmpty()) {
+          break;
+        }
+        if (System.nanoTime() >= bugsDeadline) {
+          problems.add(
+              "the bugs from " + bug.id() + " on, because the hunt exceeded its time limit");
+          break;
+        }
+        Map<String, byte[]> mutant = new TreeMap<>(compiler.compile(lesson, bug));
+        mutant.putAll(classes);
+        if (isRed(mutant, counted, bugsDeadline)) {
+          detected.add(bug);
         }
       }
     }
-    Set<String> still = greenOnTheReference(classes, counted, problems);
+    Set<String> still = greenOnTheReference(classes, counted, problems, deadline);
     if (!still.equals(counted)) {
       detected.clear(); // a test that fails at random may have detected these bugs by chance
     }
@@ -155,10 +165,11 @@ public final class Hunt {
     return new Result(still, detected, missed, problems);
   }
 
-  private boolean isRed(Map<String, byte[]> classes, Set<String> tests)
+  private boolean isRed(Map<String, byte[]> classes, Set<String> tests, long deadline)
       throws IOException, InterruptedException {
     for (String test : tests) {
-      if (jvm.run(classes, List.of(test)).get(0).colour() == Colour.RED) {
+      if (jvm.run(classes, List.of(test), deadline).stream()
+          .anyMatch(outcome -> outcome.colour() == Colour.RED)) {
         return true;
       }
     }
@@ -236,11 +247,17 @@ public final class Hunt {
   }
 
   private Set<String> greenOnTheReference(
-      Map<String, byte[]> classes, Set<String> tests, List<String> problems)
+      Map<String, byte[]> classes, Set<String> tests, List<String> problems, long deadline)
       throws IOException, InterruptedException {
     Set<String> green = new TreeSet<>(tests);
     for (int run = 0; run < REFERENCE_RUNS; run++) {
-      for (Outcome outcome : jvm.run(classes, List.copyOf(green))) {
+      List<String> tried = List.copyOf(green);
+      List<Outcome> outcomes = jvm.run(classes, tried, deadline);
+      for (String test : tried.subList(outcomes.size(), tried.size())) {
+        green.remove(test);
+        problems.add(test + " did not end on the reference within the time limit of the hunt");
+      }
+      for (Outcome outcome : outcomes) {
         if (outcome.colour() != Colour.GREEN) {
           green.remove(outcome.test());
           problems.add(outcome.test() + " fails on the reference: " + outcome.why());

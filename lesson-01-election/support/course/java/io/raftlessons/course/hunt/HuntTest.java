@@ -57,6 +57,21 @@ class HuntTest {
   }
 
   @Test
+  void endlessLoopOnTheReferenceEndsWithTheTimeLimitOfTheHunt() throws Exception {
+    Hunt.Result result =
+        hunt(
+            "core/MyQuorumTest.java",
+            "package io.raftlessons.core; class MyQuorumTest {"
+                + " @org.junit.jupiter.api.Test void loops() {"
+                + " while (Electorate.fixed(CoreFixture.servers(7)) != null) {} } }",
+            Duration.ofSeconds(2));
+    assertThat(result.points()).isZero();
+    assertThat(result.problems())
+        .containsExactly(
+            "core.MyQuorumTest#loops did not end on the reference within the time limit of the hunt");
+  }
+
+  @Test
   void testThatReadsFilesIsNotRun() throws Exception {
     Hunt.Result result =
         hunt(
@@ -149,11 +164,15 @@ class HuntTest {
   }
 
   private Hunt.Result hunt(String name, String text) throws Exception {
+    return hunt(name, text, Duration.ofMinutes(10));
+  }
+
+  private Hunt.Result hunt(String name, String text, Duration total) throws Exception {
     Path file = exercises.resolve("io/raftlessons").resolve(name);
     Files.createDirectories(file.resolveSibling(""));
     Files.writeString(file, text);
     try (ZooJvm jvm = new ZooJvm(Lesson.current().directory(), Duration.ofSeconds(60))) {
-      return new Hunt(Lesson.current(), jvm).run(exercises, List.of(file), Duration.ofMinutes(10));
+      return new Hunt(Lesson.current(), jvm).run(exercises, List.of(file), total);
     }
   }
 }

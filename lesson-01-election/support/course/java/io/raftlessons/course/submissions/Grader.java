@@ -30,10 +30,10 @@ import java.util.stream.Stream;
  */
 public final class Grader {
   /**
-   * The limits for one submission.
+   * The limits for each part of a submission: the exercises, the hunt, and the separate exercise.
    *
    * @param test the time limit for one test
-   * @param total the time limit for all tests together
+   * @param total the time limit for all tests of a part together
    * @param heap the maximum size of the heap, such as {@code 512m}
    */
   public record Limits(Duration test, Duration total, String heap) {
@@ -75,6 +75,25 @@ public final class Grader {
     this.strict = strict;
   }
 
+  /** Returns a grader that ends each part after this time, or earlier if its limits say so. */
+  Grader within(Duration time) {
+    Duration total = time.compareTo(limits.total()) < 0 ? time : limits.total();
+    return new Grader(
+        lesson, sandbox, new Limits(limits.test(), total, limits.heap()), tests, strict);
+  }
+
+  /**
+   * Returns the lesson's separate exercise, if the submission contains it.
+   *
+   * @param work the directory into which {@link #grade} has copied the submission
+   */
+  Optional<SeparateExercise> separateExercise(Path work) throws IOException {
+    try (Stream<Path> files = Files.walk(work)) {
+      return SeparateExercise.of(lesson)
+          .filter(exercise -> files.anyMatch(file -> file.endsWith(exercise.file())));
+    }
+  }
+
   /**
    * Runs the tests in a submission against the lesson's bugs. Returns an empty value if the
    * submission has no tests.
@@ -92,18 +111,16 @@ public final class Grader {
   }
 
   /**
-   * Grades the lesson's {@link SeparateExercise}, which has the time limit of a whole submission to
-   * itself. Returns an empty value if the submission does not contain such an exercise.
+   * Grades the lesson's {@link SeparateExercise}. Returns an empty value if the submission does not
+   * contain such an exercise.
    *
    * @param work the directory into which {@link #grade} has copied the submission
    */
   public Optional<SeparateScore> gradeSeparately(Path work)
       throws IOException, InterruptedException {
-    Optional<SeparateExercise> exercise = SeparateExercise.of(lesson);
-    try (Stream<Path> files = Files.walk(work)) {
-      if (exercise.isEmpty() || files.noneMatch(file -> file.endsWith(exercise.get().file()))) {
-        return Optional.empty();
-      }
+    Optional<SeparateExercise> exercise = separateExercise(work);
+    if (exercise.isEmpty()) {
+      return Optional.empty();
     }
     long deadline = System.nanoTime() + limits.total().toNanos();
     try (ZooJvm jvm = jvm(sandbox, limits, List.of("-Draft.exercises=" + work.toAbsolutePath()))) {

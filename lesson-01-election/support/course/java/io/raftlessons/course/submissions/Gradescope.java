@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -31,13 +32,16 @@ public final class Gradescope {
       #!/usr/bin/env bash
       # Set AUTOGRADER to run this script outside of Gradescope.
       set -euo pipefail
+      # The time for a whole submission. Keep it a minute below the autograder's timeout, which is
+      # 10 minutes by default. Gradescope gives no points after that timeout.
+      seconds=${GRADE_TOTAL_SECONDS:-%d}
       base=${AUTOGRADER:-/autograder}
       course=$base/source/course
       cd "$course/%s"
       path=$(sed "s|^|$course/|" "$course/class-path" | paste -sd:)
       mkdir -p "$base/results"
-      exec java -Xmx512m -cp "$path" io.raftlessons.course.GradeSubmission \\
-        "$base/submission" "$base/results/results.json"
+      exec java -Xmx512m -Dgrade.total.seconds="$seconds" -cp "$path" \\
+        io.raftlessons.course.GradeSubmission "$base/submission" "$base/results/results.json"
       """;
 
   /**
@@ -69,7 +73,8 @@ public final class Gradescope {
       put(
           out,
           "run_autograder",
-          String.format(RUN, lesson.name()).getBytes(StandardCharsets.UTF_8));
+          String.format(Locale.ROOT, RUN, TimeBudget.DEFAULT_SECONDS, lesson.name())
+              .getBytes(StandardCharsets.UTF_8));
       put(out, "course/mvnw", new byte[0]); // marks the directory that contains the lessons
       for (Lesson each : Lesson.in(root)) {
         if (each.name().compareTo(lesson.name()) <= 0) {

@@ -1,0 +1,141 @@
+package io.raftlessons.course.submissions;
+
+import io.raftlessons.course.Json;
+import io.raftlessons.course.grading.Score;
+import io.raftlessons.course.grading.ScoreFiles;
+import io.raftlessons.course.grading.ScoreText;
+import io.raftlessons.course.hunt.Hunt;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Grades the parts of one submission within a {@link TimeBudget}. The file with the results is
+ * replaced before each part and at the end. It therefore always holds the points of the finished
+ * parts, and names the other parts.
+ */
+public final class GradescopeRun {
+  private static final String EXERCISES = "the exercises";
+  private static final String HUNT = "the bug hunt";
+
+  /** The number of parts that can follow the exercises: the hunt and the separate exercise. */
+  private static final int MAX_LATER_PARTS = 2;
+
+  /** How long a part may take after its share of the time to end its JVM and to report. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** Grades one part, and returns an empty value if the submission does not contain the part. */
+  private interface Part<T> {
+    Optional<T> grade(Grader limited) throws IOException, InterruptedException;
+  }
+
+  private final Grader grader;
+  private final TimeBudget budget;
+  private final String heading;
+  private final Path results;
+
+  /** The reason for each part that has no result, by the name of the part. */
+  private final Map<String, String> notGraded = new LinkedHashMap<>();
+
+  private Optional<Score> score = Optional.empty();
+  private Optional<Hunt.Result> hunt = Optional.empty();
+  private Optional<SeparateScore> separate = Optional.empty();
+
+  /**
+   * Prepares the grading of one submission.
+   *
+   * @param heading the line above the scores in the report
+   * @param results the file that Gradescope reads
+   */
+  public GradescopeRun(Grader grader, TimeBudget budget, String heading, Path results) {
+    this.grader = grader;
+    this.budget = budget;
+    this.heading = heading;
+    this.results = results;
+  }
+
+  /**
+   * Grades the exercises, the hunt and the separate exercise, in this order.
+   *
+   * @param work an empty directory, into which the submission is copied
+   */
+  public void grade(Path submission, Path work) throws IOException, InterruptedException {
+    // The later parts are unknown until the grading of the exercises has copied the submission.
+    expect(EXERCISES);
+    score =
+        run(EXERCISES, MAX_LATER_PARTS, limited -> Optional.of(limited.grade(submission, work)));
+    boolean hasHunt = !Hunt.tests(work).isEmpty();
+    Optional<String> separateFile = grader.separateExercise(work).map(SeparateExercise::file);
+    if (hasHunt) {
+      expect(HUNT);
+    }
+    separateFile.ifPresent(this::expect);
+    if (hasHunt) {
+      hunt = run(HUNT, separateFile.isPresent() ? 1 : 0, limited -> limited.hunt(work));
+    }
+    if (separateFile.isPresent()) {
+      separate = run(separateFile.get(), 0, limited -> limited.gradeSeparately(work));
+    }
+    write();
+  }
+
+  private void expect(String part) {
+    notGraded.put(part, "the grader was stopped. Submit again, or ask your instructor");
+  }
+
+  /**
+   * Saves the results so far, and grades a part. The part has a thread of its own, because the
+   * compiler of the hunt runs in this JVM and obeys no time limit.
+   */
+  private <T> Optional<T> run(String name, int laterParts, Part<T> part)
+      throws IOException, InterruptedException {
+    write();
+    Duration share = budget.share(laterParts);
+    FutureTask<Optional<T>> task = new FutureTask<>(() -> part.grade(grader.within(share)));
+    Thread thread = new Thread(task, "grading");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      Optional<T> result = task.get(share.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
+      notGraded.remove(name);
+      return result;
+    } catch (TimeoutException e) {
+      notGraded.put(name, "the submission exceeded its time limit");
+    } catch (ExecutionException e) {
+      notGraded.put(name, "the grader failed with " + e.getCause() + ". Tell your instructor");
+    } finally {
+      task.cancel(true); // a part that is interrupted ends its JVM
+    }
+    return Optional.empty();
+  }
+
+  private void write() throws IOException {
+    List<String> text = new ArrayList<>();
+    notGraded.forEach((part, why) -> text.add("Not graded: " + part + ", because " + why + "."));
+    text.add(heading);
+    score.ifPresent(result -> text.addAll(new ScoreText(result, true).lines()));
+    hunt.ifPresent(result -> text.addAll(result.lines()));
+    separate.ifPresent(result -> text.addAll(result.lines()));
+
+    Map<String, Object> json = new LinkedHashMap<>();
+    score.ifPresent(result -> json.putAll(ScoreFiles.gradescope(result, text)));
+    json.put("score", score.map(Score::points).orElse(0) + hunt.map(Hunt.Result::points).orElse(0));
+    json.put("output", String.join("\n", text));
+    separate.ifPresent(result -> json.putAll(result.json()));
+
+    Path unfinished = results.resolveSibling(results.getFileName() + ".tmp");
+    Files.writeString(unfinished, Json.readable(json) + "\n");
+    Files.move(unfinished, results, StandardCopyOption.ATOMIC_MOVE);
+  }
+}
