@@ -148,6 +148,14 @@ class ClusterPageBrowserTest {
     assertThat(nodes.drills).containsExactly("isolate 1");
   }
 
+  @Test
+  void pageHasNoKeyboardTrapAndNoFieldThatMakesAPhoneZoom() {
+    open(ColorScheme.LIGHT, 1280, 800);
+    await("#nodes", "node-3");
+    Controls.assertNoKeyboardTrap(page, "#span");
+    Controls.assertPhoneDoesNotZoom(page);
+  }
+
   private String focused() {
     return String.valueOf(page.evaluate("document.activeElement.textContent"));
   }

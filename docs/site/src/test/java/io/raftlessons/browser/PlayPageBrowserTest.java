@@ -265,6 +265,13 @@ class PlayPageBrowserTest {
   }
 
   @Test
+  void pageHasNoKeyboardTrapAndNoFieldThatMakesAPhoneZoom() throws IOException {
+    open(new ReplicationPlay(), "", ColorScheme.LIGHT, 1280, 800);
+    Controls.assertNoKeyboardTrap(page, "#help");
+    Controls.assertPhoneDoesNotZoom(page);
+  }
+
+  @Test
   void pageWorksIfTheBrowserBlocksItsStorage() {
     open(FILE, ColorScheme.LIGHT, 1280, 800);
     page.addInitScript(

@@ -233,6 +233,14 @@ class TracePageBrowserTest {
   }
 
   @Test
+  void pageHasNoKeyboardTrapAndNoFieldThatMakesAPhoneZoom() throws IOException {
+    show(written(new ReplicationTraces(), "one-command", "one-command"), "");
+    Controls.assertNoKeyboardTrap(page, "#filter");
+    Controls.assertPhoneDoesNotZoom(page);
+    picture("trace-phone");
+  }
+
+  @Test
   void longValueDoesNotEnlargeRowOrPage() throws IOException {
     show(written(new ReplicationTraces(), "one-command", "one-command"), "");
     page.evaluate("EV[35].l = 'propose key=' + 'v'.repeat(5000) + ': log + 2:1'; layout(); go(35)");

@@ -17,6 +17,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.raftlessons.browser.Chromium;
+import io.raftlessons.browser.Controls;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
@@ -482,6 +483,38 @@ class SiteBrowserTest {
     assertThat(page.locator("#run")).hasText("Run 1.3");
     click("Text");
     assertThat(page.locator("#editor")).isHidden();
+  }
+
+  @Test
+  void phoneDoesNotZoomIntoTheEditor() {
+    open(page, LESSON);
+    Controls.assertPhoneDoesNotZoom(page);
+  }
+
+  @Test
+  void tabPassesThroughTheEditorInBothDirectionsWithoutChangingTheCode() {
+    open(page, LESSON);
+    write("  int x;");
+    Controls.assertNoKeyboardTrap(page, "#open-files");
+    assertThat(editorText()).isEqualTo("  int x;");
+  }
+
+  @Test
+  void tabIndentsAfterAnotherKeyOrAClickInTheEditor() {
+    open(page, LESSON);
+    write("x");
+    page.focus("#open-files");
+    press("Tab", "Home", "Tab");
+    assertThat(editorText()).isEqualTo("  x");
+    page.focus("#open-files");
+    press("Tab");
+    page.click("#editor");
+    press("Shift+Tab");
+    assertThat(editorText()).isEqualTo("x");
+  }
+
+  private void press(String... keys) {
+    List.of(keys).forEach(page.keyboard()::press);
   }
 
   private static String emptyPage(RaftLesson lesson) {

@@ -8,6 +8,9 @@ class Editor {
   /** The functions that remove the marks of the present errors. */
   #erasers = [];
 
+  /** Whether the student moves through the page with Tab, and has neither clicked nor pressed another key. */
+  #tabbing = false;
+
   /** @param {WorkFile[]} files @param {Completion} completion */
   constructor(files, completion) {
     this.files = files;
@@ -33,6 +36,7 @@ class Editor {
         'Esc': () => $('splitter').focus(),
       },
     });
+    this.#letTabPass();
     this.view.on('inputRead', (view, change) => completion.afterTyping(view, change.text.join('\n')));
     this.view.on('renderLine', (view, line, element) => {
       // A wrapped line continues to the right of its indentation.
@@ -43,6 +47,16 @@ class Editor {
     new ResizeObserver(() => this.view.refresh()).observe($('editor'));
     fill($('file-tabs'), files.map(file => button(file.title, () => this.show(file), 'quiet')));
     this.show(files[0]);
+  }
+
+  /** Lets Tab and Shift+Tab leave the editor if they have led into it. Otherwise, these keys would stop there and indent the code. */
+  #letTabPass() {
+    addEventListener('pointerdown', () => this.#tabbing = false, true);
+    addEventListener('keydown', event => {
+      if (event.key === 'Shift') return;
+      this.#tabbing = event.key === 'Tab' && (this.#tabbing || !$('editor').contains(event.target));
+      event.codemirrorIgnore = this.#tabbing;
+    }, true);
   }
 
   /** @param {string} name a path or only the name of a file */
