@@ -128,6 +128,19 @@ class LabScriptTest {
   }
 
   @Test
+  void halfWrittenClassOfAnInterruptedBuildIsDiscardedInEveryLesson() throws Exception {
+    String halfWritten = "lesson-01-election/target/test-classes/Half.class";
+    write(halfWritten, "");
+    write("mvnw", "[ \"$1\" = -v ] || kill -KILL $PPID");
+    assertThat(lab("2.3").output()).contains("First call").doesNotContain(": 2.3");
+
+    write("mvnw", MAVEN);
+    assertThat(lab("1.3").output()).endsWith("lesson-01-election: 1.3 x=null in a second JVM\n");
+    assertThat(root.resolve(halfWritten)).doesNotExist();
+    assertThat(lab("1.3").output()).isEqualTo("lesson-01-election: 1.3 x=null\n");
+  }
+
+  @Test
   void launcherWorksWithoutABuildAndFollowsItsSources() throws Exception {
     write("mvnw", "#!/bin/sh\n[ \"$1\" = -v ] || { echo '[ERROR] no pom'; exit 1; }");
     assertThat(lab("hint")).isEqualTo(new Run(2, "lab: name an exercise: ./lab hint 1.3\n"));

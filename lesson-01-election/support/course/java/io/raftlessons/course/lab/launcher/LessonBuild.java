@@ -25,6 +25,14 @@ record LessonBuild(Path lesson) {
   /** System property with the {@link SourceFingerprint} of the build that a JVM runs. */
   private static final String FINGERPRINT = "lab.sources";
 
+  /** A file that exists in a lesson from the start of Maven until a build of it has succeeded. */
+  private static final String UNFINISHED = Bootstrap.STATE + "/unfinished";
+
+  /** The directories in {@code target} with compiled files, and with Maven's records of them. */
+  private static final List<String> MAVEN_OUTPUT =
+      List.of(
+          "classes", "test-classes", "generated-sources", "maven-status", "protobuf-maven-plugin");
+
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xlog:disable",
@@ -46,15 +54,19 @@ record LessonBuild(Path lesson) {
   }
 
   private boolean hasTests() {
-    return Files.isDirectory(lesson.resolve("target/test-classes"));
+    return Files.isDirectory(lesson.resolve("target/test-classes"))
+        && !Files.exists(lesson.resolve(UNFINISHED));
   }
 
   /** Builds the lesson unless its last build has the present sources. */
   void update() throws IOException, InterruptedException {
     Path state = Files.createDirectories(lesson.resolve(Bootstrap.STATE));
-    try (FileChannel lock = FileChannel.open(state.resolve("lock"), CREATE, WRITE)) {
+    // All lessons share one lock, because every build also compiles the earlier lessons.
+    Path shared = LabCommand.allLessons(lesson).get(0).resolve(Bootstrap.STATE);
+    try (FileChannel lock =
+        FileChannel.open(Files.createDirectories(shared).resolve("lock"), CREATE, WRITE)) {
       if (lock.tryLock() == null) {
-        System.err.println("Another ./lab is compiling this lesson: waiting for it ...");
+        System.err.println("Another ./lab is compiling: waiting for it ...");
         lock.lock();
       }
       // A file that changes during the build changes the fingerprint, and is compiled again.
@@ -77,7 +89,7 @@ record LessonBuild(Path lesson) {
     List<String> options = new ArrayList<>(JVM_OPTIONS);
     options.add(sources);
     options.add("-D" + Bootstrap.VERSION + "=" + Bootstrap.version());
-    List<Path> classPath = new Maven(lesson).compile();
+    List<Path> classPath = compile();
     Path directory = Files.createTempDirectory(state, Bootstrap.CLASSES);
     options.addAll(List.of("-cp", pack(classPath, directory)));
 
@@ -100,6 +112,28 @@ record LessonBuild(Path lesson) {
     write(file, options, "-XX:SharedArchiveFile=" + archive);
     Files.move(file, lesson.resolve(Bootstrap.OPTIONS), StandardCopyOption.ATOMIC_MOVE);
     deleteOtherBuilds(state, directory);
+  }
+
+  /**
+   * Runs Maven, and returns the class path of the tests. Discards the output of an unfinished build
+   * first, because Maven takes a half-written file for up to date.
+   */
+  private List<Path> compile() throws IOException, InterruptedException {
+    List<Path> lessons =
+        LabCommand.allLessons(lesson).stream().filter(each -> each.compareTo(lesson) <= 0).toList();
+    for (Path each : lessons) {
+      if (Files.exists(each.resolve(UNFINISHED))) {
+        MAVEN_OUTPUT.forEach(name -> delete(each.resolve("target").resolve(name).toFile()));
+      } else {
+        Files.createDirectories(each.resolve(Bootstrap.STATE));
+        Files.createFile(each.resolve(UNFINISHED));
+      }
+    }
+    List<Path> classPath = new Maven(lesson).compile();
+    for (Path each : lessons) {
+      Files.delete(each.resolve(UNFINISHED));
+    }
+    return classPath;
   }
 
   /** Replaces the directories of a class path by jars, because Java archives only from jars. */
@@ -160,7 +194,7 @@ record LessonBuild(Path lesson) {
       Stream.of(children).forEach(LessonBuild::delete);
     }
     // Java makes an archive read-only, and Windows does not delete such a file.
-    if (!file.delete() && !(file.setWritable(true) && file.delete())) {
+    if (file.exists() && !file.delete() && !(file.setWritable(true) && file.delete())) {
       file.deleteOnExit();
     }
   }
