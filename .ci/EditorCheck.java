@@ -362,7 +362,8 @@ final class EditorCheck {
       while (!condition.getAsBoolean()) {
         JsonNode message = inbox.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         require(message != null, "waited " + LIMIT_MINUTES + " minutes for " + subject);
-        require(!message.isString(), "lost the server while waiting for " + subject + ": " + message);
+        require(
+            !message.isString(), "lost the server while waiting for " + subject + ": " + message);
         JsonNode params = message.path("params");
         switch (message.path("method").asString("")) {
           case "" -> responses.put(message.path("id").asInt(), message);
@@ -381,7 +382,9 @@ final class EditorCheck {
 
     private void send(Map<String, Object> message) throws IOException {
       byte[] body = JSON.writeValueAsBytes(message);
-      process.getOutputStream().write(("Content-Length: " + body.length + "\r\n\r\n").getBytes(UTF_8));
+      process
+          .getOutputStream()
+          .write(("Content-Length: " + body.length + "\r\n\r\n").getBytes(UTF_8));
       process.getOutputStream().write(body);
       process.getOutputStream().flush();
     }
