@@ -171,9 +171,10 @@ final class EditorCheck {
         "completion does not offer " + receiver + member + " in " + file);
     String beforeType = typed.substring(0, typed.lastIndexOf(type + " probe"));
     JsonNode definition = server.call("textDocument/definition", at(document, beforeType));
-    require(
-        definition.path(0).path("uri").asString("").endsWith("/" + type + ".java"),
-        "the definition of " + type + " in " + file + " is " + definition);
+    require(!definition.isEmpty(), type + " has no definition in " + file);
+    Path source = Path.of(URI.create(definition.at("/0/uri").asString()));
+    String line = Files.readAllLines(source).get(definition.at("/0/range/start/line").asInt());
+    require(line.matches(".*(class|record) " + type + "\\b.*"), type + " leads to: " + line);
 
     // A file outside the class path still has completion, but only its syntax is checked.
     server.await(
