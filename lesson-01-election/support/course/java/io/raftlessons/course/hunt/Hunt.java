@@ -137,22 +137,23 @@ public final class Hunt {
     Set<String> counted = greenOnTheReference(classes, own, problems, deadline);
     long now = System.nanoTime();
     // The runs on the reference are repeated after the bugs, and no test counts without them.
-    long bugsDeadline = deadline - Math.min(2 * (now - start), (deadline - now) / 2);
+    // The tenth is for the compiler, which may still work on a bug when the time for bugs ends.
+    long reserve = 2 * (now - start) + total.toNanos() / 10;
+    long bugsDeadline = deadline - Math.min(reserve, (deadline - now) / 2);
     List<Bug> detected = new ArrayList<>();
     try (MutantCompiler compiler = new MutantCompiler()) {
       for (Bug bug : bugs) {
         if (counted.isEmpty()) {
           break;
         }
-        if (System.nanoTime() >= bugsDeadline) {
-          problems.add(
-              "the bugs from " + bug.id() + " on, because the hunt exceeded its time limit");
-          break;
-        }
         Map<String, byte[]> mutant = new TreeMap<>(compiler.compile(lesson, bug));
         mutant.putAll(classes);
         if (isRed(mutant, counted, bugsDeadline)) {
           detected.add(bug);
+        } else if (System.nanoTime() >= bugsDeadline) {
+          problems.add(
+              "the bugs from " + bug.id() + " on, because the hunt exceeded its time limit");
+          break;
         }
       }
     }
