@@ -23,8 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The operations on files that differ between POSIX systems and Windows: syncs, renames and
- * permissions. No other class of the lessons uses POSIX attributes or syncs a directory.
- * Thread-safe.
+ * permissions. No other class uses POSIX attributes or syncs a directory. Thread-safe.
  */
 public final class PortableFiles {
   /** The last pause of a refused rename. The pauses double, so their sum is about a second. */

@@ -17,8 +17,7 @@ import java.util.function.Predicate;
  * Files below a root directory of this machine.
  *
  * <p>On Windows {@link #syncDirectory} does nothing, so a power failure can undo the latest
- * creation or rename of a file. {@link PortableFiles} describes the differences between the
- * systems.
+ * creation or rename of a file. {@link PortableFiles} has the details.
  *
  * <p>Thread-safe, except that only one thread at a time may use a {@link Disk.File}. A thread may
  * use files although it was interrupted, and stays interrupted. But an interrupt during a call
