@@ -12,4 +12,11 @@
   <build><plugins>
     <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
   </plugins></build>
+  <profiles>
+    <profile>
+      <!-- Never activate this profile. Eclipse and VS Code import the modules of all profiles, so they find the earlier lessons if only this folder is opened. -->
+      <id>earlier-lessons</id>
+      <modules><module>../lesson-01-election</module></modules>
+    </profile>
+  </profiles>
 </project>

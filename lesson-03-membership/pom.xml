@@ -9,4 +9,11 @@
     <dependency><groupId>io.raftlessons</groupId><artifactId>lesson-02-replication</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.raftlessons</groupId><artifactId>lesson-01-election</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- Never activate this profile. Eclipse and VS Code import the modules of all profiles, so they find the earlier lessons if only this folder is opened. -->
+      <id>earlier-lessons</id>
+      <modules><module>../lesson-02-replication</module></modules>
+    </profile>
+  </profiles>
 </project>

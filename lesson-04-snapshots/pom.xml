@@ -11,4 +11,11 @@
     <dependency><groupId>io.raftlessons</groupId><artifactId>lesson-01-election</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- Never activate this profile. Eclipse and VS Code import the modules of all profiles, so they find the earlier lessons if only this folder is opened. -->
+      <id>earlier-lessons</id>
+      <modules><module>../lesson-03-membership</module></modules>
+    </profile>
+  </profiles>
 </project>

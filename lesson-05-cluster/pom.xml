@@ -66,6 +66,11 @@
   </plugins></build>
   <profiles>
     <profile>
+      <!-- Never activate this profile. Eclipse and VS Code import the modules of all profiles, so they find the earlier lessons if only this folder is opened. -->
+      <id>earlier-lessons</id>
+      <modules><module>../lesson-04-snapshots</module></modules>
+    </profile>
+    <profile>
       <!-- The slow tests start whole clusters. If two test JVMs did that at once, the nodes would answer too slowly on a small machine. -->
       <id>slow</id>
       <properties><test.forks>1</test.forks></properties>
