@@ -1,0 +1,70 @@
+package io.raftlessons.runtime;
+
+import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.SegmentMessage;
+import java.util.Optional;
+
+/**
+ * Decides what overtakes a backlog. On a thin link, a heartbeat would wait behind large messages
+ * until the receiver starts an election. So a transport has a further connection to each peer, the
+ * control lane, which carries only small messages. The transport uses the control lane only while
+ * the ordinary lane has a backlog.
+ *
+ * <p>Data stays in the ordinary lane, and so do the empty messages that ask what has arrived. If
+ * such a question overtook the data, the sender would take the data for lost and send it again.
+ */
+public final class ControlLane {
+  /**
+   * A lane has a backlog if a new message would wait for longer than this, in nanoseconds. The time
+   * is short compared with every useful election timeout, and long for a fast network.
+   */
+  public static final long BACKLOG_NANOS = 20_000_000;
+
+  private ControlLane() {}
+
+  /** Returns whether a message takes the control lane instead of waiting in a backlog. */
+  public static boolean overtakes(Envelope message) {
+    return switch (message.getBodyCase()) {
+      case PRE_VOTE,
+          PRE_VOTE_REPLY,
+          REQUEST_VOTE,
+          REQUEST_VOTE_REPLY,
+          APPEND_ENTRIES_REPLY,
+          INSTALL_SNAPSHOT_REPLY,
+          READ_INDEX,
+          READ_INDEX_REPLY ->
+          true;
+      case SEGMENT_MESSAGE ->
+          switch (message.getSegmentMessage().getBodyCase()) {
+            case STORED, SEAL, SEALED, TAKE_OVER -> true;
+            default -> false;
+          };
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns the heartbeat that takes the control lane while a message waits in a backlog; empty if
+   * the message needs none. The heartbeat carries no data and claims nothing about the log, so the
+   * receiver can neither find a gap nor fetch records that are still on their way.
+   */
+  public static Optional<Envelope> heartbeatFor(Envelope message) {
+    SegmentMessage about = message.getSegmentMessage();
+    if (!message.hasAppendEntries() && !about.hasStore() && !about.hasRecords()) {
+      return Optional.empty();
+    }
+    Envelope.Builder heartbeat = message.toBuilder();
+    if (message.hasAppendEntries()) {
+      // With prevLogIndex 0, the follower skips the log check and keeps its commit index.
+      heartbeat.getAppendEntriesBuilder().clearEntries().clearPrevLogIndex().clearPrevLogTerm();
+      heartbeat.getAppendEntriesBuilder().clearLeaderCommit();
+    } else if (about.hasStore()) {
+      long base = about.getStore().getBase();
+      heartbeat.getSegmentMessageBuilder().getStoreBuilder().clearRecords().setFirst(base);
+      heartbeat.getSegmentMessageBuilder().getStoreBuilder().setCommit(base);
+    } else {
+      heartbeat.getSegmentMessageBuilder().getRecordsBuilder().clearRecords().setDelayed(true);
+    }
+    return Optional.of(heartbeat.build());
+  }
+}
