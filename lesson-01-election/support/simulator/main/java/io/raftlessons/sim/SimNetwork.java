@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import io.raftlessons.runtime.ControlLane;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
 import java.util.Arrays;
@@ -48,8 +49,13 @@ public final class SimNetwork {
   /** For each link, until when its connection for snapshots is busy. */
   private final long[] snapshotsUntil;
 
-  /** For each link, until when its connection for all other messages is busy. */
+  /** For each link, until when its ordinary connection is busy. */
   private final long[] othersUntil;
+
+  /** For each link, until when its {@link ControlLane} is busy. */
+  private final long[] controlUntil;
+
+  private long bytesSent;
 
   /** For each server, how much longer each message from or to it takes, in nanoseconds. */
   private final long[] distance;
@@ -69,6 +75,7 @@ public final class SimNetwork {
     snapshotsUntil = new long[servers * servers];
     distance = new long[servers];
     othersUntil = new long[servers * servers];
+    controlUntil = new long[servers * servers];
   }
 
   public Weather weather() {
@@ -94,13 +101,18 @@ public final class SimNetwork {
   }
 
   /**
-   * Limits the bandwidth of a link. Snapshots do not delay other messages, because they have their
-   * own connection, as with real sockets.
+   * Limits the bandwidth of a link, so that messages wait in a queue. As with real sockets,
+   * snapshots have a connection of their own, and the {@link ControlLane} overtakes a backlog.
    *
-   * @param bytesPerSecond the bandwidth of each of the two connections; 0 for no limit
+   * @param bytesPerSecond the bandwidth of each connection; 0 for no limit
    */
   public void limit(String from, String to, long bytesPerSecond) {
     bandwidth[link(from, to)] = bytesPerSecond;
+  }
+
+  /** Returns the size of all messages that the servers have sent, including the lost ones. */
+  public long bytesSent() {
+    return bytesSent;
   }
 
   /** Moves a server away: each message from or to it takes this many nanoseconds longer. */
@@ -122,6 +134,7 @@ public final class SimNetwork {
 
   void send(Envelope envelope) {
     world.sent(envelope);
+    bytesSent += envelope.getSerializedSize();
     int to = world.indexOf(envelope.getTo());
     boolean lost = to >= 0 && weather.loss > 0 && random.chance(weather.loss);
     if (to < 0 || lost || arrives(envelope, to)) {
@@ -160,11 +173,10 @@ public final class SimNetwork {
     }
     long arrival = world.now() + delay + distance[link / servers] + distance[to];
     if (bandwidth[link] > 0) {
-      long[] busyUntil = envelope.hasInstallSnapshot() ? snapshotsUntil : othersUntil;
-      long nanos = envelope.getSerializedSize() * 1_000_000_000L / bandwidth[link];
-      arrival = Math.max(arrival, busyUntil[link]) + nanos;
-      busyUntil[link] = arrival;
-    } else if (reordered) {
+      enqueue(envelope, link, arrival);
+      return true;
+    }
+    if (reordered) {
       if (arrival < lastArrival[link]) {
         world.reach().count("message overtook another");
       }
@@ -174,6 +186,38 @@ public final class SimNetwork {
     }
     world.timeline().post(arrival, null, () -> arrive(envelope, link, to));
     return true;
+  }
+
+  /**
+   * Puts a message into the queue of one of the connections of a limited link.
+   *
+   * @param earliest when the message would arrive with unlimited bandwidth
+   */
+  private void enqueue(Envelope envelope, int link, long earliest) {
+    boolean hasBacklog = othersUntil[link] - earliest > ControlLane.BACKLOG_NANOS;
+    if (envelope.hasInstallSnapshot()) {
+      transmit(envelope, link, earliest, snapshotsUntil);
+    } else if (hasBacklog && ControlLane.overtakes(envelope)) {
+      transmit(envelope, link, earliest, controlUntil);
+    } else {
+      transmit(envelope, link, earliest, othersUntil);
+      if (hasBacklog) {
+        ControlLane.heartbeatFor(envelope).ifPresent(ahead -> sendAhead(ahead, link, earliest));
+      }
+    }
+  }
+
+  private void sendAhead(Envelope heartbeat, int link, long earliest) {
+    world.reach().count("heartbeat overtook a backlog");
+    world.noteSent(heartbeat);
+    bytesSent += heartbeat.getSerializedSize();
+    transmit(heartbeat, link, earliest, controlUntil);
+  }
+
+  private void transmit(Envelope envelope, int link, long earliest, long[] busyUntil) {
+    long nanos = envelope.getSerializedSize() * 1_000_000_000L / bandwidth[link];
+    busyUntil[link] = Math.max(earliest, busyUntil[link]) + nanos;
+    world.timeline().post(busyUntil[link], null, () -> arrive(envelope, link, link % servers));
   }
 
   private long lateness() {
