@@ -3,11 +3,11 @@ package io.raftlessons.cluster.log;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.wire.ReadRecords;
 import io.raftlessons.wire.Records;
 import io.raftlessons.wire.Seal;
 import io.raftlessons.wire.Sealed;
 import io.raftlessons.wire.SegmentMessage;
+import io.raftlessons.wire.Stored;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -58,8 +58,14 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
   /** The copies of the last segment that are sealed. */
   protected final SortedMap<String, Sealed> sealed = new TreeMap<>();
 
-  /** When the last request was sent that has no answer yet. */
+  /** When this attempt last asked for a seal or for records. */
   private long askedAt = Long.MIN_VALUE / 2;
+
+  /** The request for the next records; null if none is on its way. */
+  private @Nullable RecordRequest request;
+
+  /** The value of {@link #progressedAt()}. */
+  private long progressedAt = Long.MIN_VALUE;
 
   /** The LSN at which the new segment begins. */
   private long base;
@@ -182,11 +188,22 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     answering.add(from);
     if (message.hasStored() && sequencer != null && message.getSegment().equals(id)) {
       sequencer.onStored(step, from, disk, message.getStored());
+      if (phase == Phase.WRITE && isReceiving(message.getStored())) {
+        progressedAt = step.now();
+      }
     } else if (message.hasSealed() && phase == Phase.SEAL && isLast(message)) {
       onSealed(step, from, disk, message.getSealed());
     } else if (message.hasRecords() && phase == Phase.COPY && isLast(message)) {
       onRecords(step, message.getRecords());
     }
+  }
+
+  /** Returns whether a copy of the new segment waits for records that are on their way. */
+  private boolean isReceiving(Stored answer) {
+    return answer.getState() == Stored.State.OPEN
+        && !answer.getGap()
+        && answer.getUnsynced() == 0
+        && answer.getTail() < sequencer().tail();
   }
 
   private boolean isLast(SegmentMessage message) {
@@ -225,14 +242,22 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
             .map(copy -> copy.getKey())
             .findFirst()
             .orElseThrow();
-    ReadRecords read = ReadRecords.newBuilder().setFirst(next).setEnd(tail).build();
-    step.send(source, about(last).setReadRecords(read).build());
+    request = new RecordRequest(step, source, partition, last.id(), next, tail);
   }
 
   private void onRecords(LogStep step, Records records) {
-    if (records.getFirst() == base + rest.size() && records.getRecordsCount() > 0) {
+    if (records.getFirst() != base + rest.size()) {
+      return;
+    }
+    if (records.getRecordsCount() > 0) {
+      progressedAt = step.now();
       rest.addAll(records.getRecordsList());
       copy(step, chain.last().orElseThrow());
+    } else if (records.getDelayed() && request != null) {
+      progressedAt = step.now();
+      request.announced(step);
+    } else {
+      request = null; // the request or its answer was lost
     }
   }
 
@@ -269,7 +294,9 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     if (phase == Phase.SEAL && waited >= config.heartbeatNanos() / 4) {
       // Soon, because a copy that has just heard its writer refuses only for a short time.
       seal(step, chain.last().orElseThrow());
-    } else if (phase == Phase.COPY && waited >= config.heartbeatNanos()) {
+    } else if (phase == Phase.COPY
+        && waited >= config.heartbeatNanos()
+        && (request == null || !request.keepWaiting(step, config))) {
       copy(step, chain.last().orElseThrow());
     }
     if (sequencer != null && outcome == null) {
@@ -352,6 +379,11 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
   @Override
   public Optional<Outcome> outcome() {
     return Optional.ofNullable(outcome);
+  }
+
+  @Override
+  public long progressedAt() {
+    return progressedAt;
   }
 
   @Override

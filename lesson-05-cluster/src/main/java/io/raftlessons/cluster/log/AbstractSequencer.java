@@ -31,7 +31,7 @@ public abstract class AbstractSequencer implements Sequencer {
   /** How old a segment must be before it is replaced in order to use other nodes. */
   private static final long MIN_AGE_NANOS = 5_000_000_000L;
 
-  /** Replaces {@link #MIN_AGE_NANOS} for a node that was too slow for two segments in a row. */
+  /** Replaces {@link #MIN_AGE_NANOS} for a node that is too slow; see {@link #minAge}. */
   private static final long RETRY_AGE_NANOS = 30_000_000_000L;
 
   /** How long a node must have answered steadily before this leader hands over to it. */
@@ -62,6 +62,9 @@ public abstract class AbstractSequencer implements Sequencer {
 
   /** All records below this LSN are committed. */
   protected long commit;
+
+  /** The size of the records from {@link #commit} on. */
+  private long uncommittedBytes;
 
   /** When {@link #commit} rose last, or when there was nothing to commit. */
   private long committedAt;
@@ -113,6 +116,7 @@ public abstract class AbstractSequencer implements Sequencer {
     this.rules = rules;
     records = new RecordBuffer(base, rest);
     commit = base;
+    uncommittedBytes = records.bytes();
   }
 
   /**
@@ -168,11 +172,12 @@ public abstract class AbstractSequencer implements Sequencer {
     boolean fits =
         record.size() <= config.maxMessageBytes()
             && records.tail() - commit < config.maxUncommittedRecords()
-            && records.bytes() < config.maxUncommittedBytes();
+            && uncommittedBytes < config.maxUncommittedBytes();
     if (!leads() || !fits) {
       return OptionalLong.empty(); // SQ-3
     }
     records.add(record);
+    uncommittedBytes += record.size();
     return OptionalLong.of(records.tail() - 1);
   }
 
@@ -190,7 +195,7 @@ public abstract class AbstractSequencer implements Sequencer {
     switch (answer.getState()) {
       case SEALED -> copy.sealed = true;
       case OPEN -> copy.onOpenAnswer(answer, step.now());
-      case UNKNOWN, UNRECOGNIZED -> copy.next = base;
+      case UNKNOWN, UNRECOGNIZED -> copy.rewind(base, answer, step.now());
     }
   }
 
@@ -220,6 +225,7 @@ public abstract class AbstractSequencer implements Sequencer {
     mustCount = false;
     long enough = highestOfEnough(copy -> copy.acknowledged);
     if (enough > commit) {
+      uncommittedBytes -= records.bytes(commit, enough);
       commit = enough; // SQ-1
       committedAt = now;
     }
@@ -248,33 +254,54 @@ public abstract class AbstractSequencer implements Sequencer {
             .map(copy -> copy.getValue());
   }
 
+  /**
+   * Sends a node its next records, or a heartbeat. No timer repeats records, because they may still
+   * be on their way. Each message follows the records before it, so the copy reports a gap if they
+   * were lost (SQ-2).
+   */
   private void send(LogStep step, String node, CopyProgress copy) {
-    long expected = Math.min(copy.roundTrip, config.electionTimeoutNanos());
-    if (copy.acknowledged < copy.next
-        && step.now() - copy.progressAt >= 2 * Math.max(config.heartbeatNanos(), expected)) {
-      copy.next = copy.acknowledged; // SQ-2: a message or its answer was lost
-      copy.progressAt = step.now();
+    copy.window.keepBetween(copy.acknowledged, copy.next);
+    boolean lacksRecords = canServe(copy) && copy.next < records.tail();
+    if (lacksRecords && copy.window.hasRoom(step.now(), config.maxMessageBytes())) {
+      long first = copy.next;
+      store(step, node, copy, records.from(first, records.tail(), config.maxMessageBytes()));
+      copy.window.sent(copy.next, records.bytes(first, copy.next), step.now());
     }
-    // Send no more records until the node has stored the previous ones. Under load, each message
-    // then contains more records, and there are fewer messages and syncs.
-    boolean isAnswered = copy.acknowledged == copy.next;
-    if (isAnswered && copy.next >= records.first() && copy.next < records.tail()) {
-      store(step, node, copy, records.from(copy.next, records.tail(), config.maxMessageBytes()));
-    }
-    boolean lacksCommit = copy.acknowledged == copy.next && copy.commit < announced;
+    // On a fast network, the next batch leaves soon and carries the commit.
+    boolean lacksCommit =
+        (copy.acknowledged == copy.next || copy.window.pipelines())
+            && copy.commit < Math.min(announced, commitFor(copy, copy.next));
     if (lacksCommit || step.now() - copy.sentAt >= config.heartbeatNanos()) {
       store(step, node, copy, List.of()); // SQ-6
     }
   }
 
+  /** Returns whether the records that a copy still has to be sent are in memory. */
+  private boolean canServe(CopyProgress copy) {
+    return copy.next >= records.first();
+  }
+
+  /**
+   * Returns the commit that a node is told. A node fetches the committed records that it lacks from
+   * other nodes, so it must not learn of records that this writer is about to send. A node with a
+   * slow disk does learn of them, so that its state machine need not wait for that disk.
+   *
+   * @param sent the LSN after the last record that the node has been sent
+   */
+  private long commitFor(CopyProgress copy, long sent) {
+    boolean waitsForLink = copy.isOpen() && canServe(copy) && !copy.waitsForDisk;
+    return waitsForLink ? Math.min(commit, sent) : commit;
+  }
+
   private void store(LogStep step, String node, CopyProgress copy, List<ByteString> next) {
+    copy.commit = commitFor(copy, copy.next + next.size());
     Store store =
         Store.newBuilder()
             .setChainVersion(chain.version())
             .setBase(base)
             .setFirst(copy.next)
             .addAllRecords(next)
-            .setCommit(commit)
+            .setCommit(copy.commit)
             .setSentAt(step.now())
             .build();
     step.send(
@@ -285,17 +312,19 @@ public abstract class AbstractSequencer implements Sequencer {
             .setStore(store)
             .build());
     copy.sent(next.size(), step.now());
-    copy.commit = commit;
   }
 
-  /** Drops the records that every node has, and the oldest committed ones if memory is short. */
+  /** Drops the committed records that no node can use, and the oldest ones if memory is short. */
   private void dropRecords() {
     long needed = commit;
     for (CopyProgress copy : copies.values()) {
-      needed = Math.min(needed, copy.acknowledged);
+      if (canServe(copy)) {
+        needed = Math.min(needed, copy.acknowledged);
+      }
     }
     while (records.first() < commit
-        && (records.first() < needed || records.bytes() > config.maxUncommittedBytes() / 2)) {
+        && (records.first() < needed
+            || records.bytes() - uncommittedBytes > config.maxUncommittedBytes())) {
       records.dropFirst();
     }
   }
@@ -349,7 +378,8 @@ public abstract class AbstractSequencer implements Sequencer {
 
   /**
    * Returns how old the segment must be before it is replaced in order to include a node. A node
-   * with a very slow disk answers heartbeats at once, but misses the opening of every segment.
+   * with a very slow disk answers heartbeats at once, but misses the opening of every segment. A
+   * node that falls behind without an outage is too slow for the load, and would fall behind again.
    */
   private long minAge(Segment current, String node, CopyProgress copy) {
     boolean missedBefore =
@@ -358,7 +388,8 @@ public abstract class AbstractSequencer implements Sequencer {
             .filter(last -> last.writer().equals(current.writer()))
             .filter(last -> !last.disks().containsKey(node))
             .isPresent();
-    return copy.beganLate && missedBefore ? RETRY_AGE_NANOS : MIN_AGE_NANOS;
+    boolean isOverloaded = current.isOn(node, copy.disk) && !copy.hadOutage;
+    return isOverloaded || (copy.beganLate && missedBefore) ? RETRY_AGE_NANOS : MIN_AGE_NANOS;
   }
 
   @Override
@@ -383,7 +414,7 @@ public abstract class AbstractSequencer implements Sequencer {
 
   /** Returns whether a node has a copy that counts, and can still get the records that it lacks. */
   private boolean keepsUp(Segment current, String node, CopyProgress copy) {
-    return current.isOn(node, copy.disk) && copy.acknowledged >= records.first();
+    return current.isOn(node, copy.disk) && canServe(copy);
   }
 
   @Override

@@ -26,17 +26,25 @@ final class CopyProgress {
   /** When the last message was sent. */
   long sentAt = NEVER;
 
-  /** When {@link #acknowledged} rose last, or the unanswered records were sent again. */
+  /** When the copy last made progress. Only solutions for version 0.2 read this field. */
   long progressAt;
+
+  /** When the writer last went back to an earlier record, because the copy had a gap. */
+  private long rewoundAt = NEVER;
+
+  /** Whether the copy has received all records that were sent, and its disk has not synced them. */
+  boolean waitsForDisk;
+
+  final BatchWindow window = new BatchWindow();
 
   /** When {@link #acknowledged} rose last. */
   long storedAt = NEVER;
 
-  /** How long the last answer took, in nanoseconds; 0 before the first answer. */
-  long roundTrip;
-
   /** Whether the first answer, which needs a sync, took longer than an election timeout. */
   boolean beganLate;
+
+  /** Whether the node has ever been silent for an election timeout after its first answer. */
+  boolean hadOutage;
 
   /** The {@link LogStep#runningTime} of the last answer. */
   private long answeredAt = NEVER;
@@ -68,13 +76,15 @@ final class CopyProgress {
    * node with an occasional pause still becomes steady.
    */
   void answered(long now, long runningTime, long sentAt, LogConfig config) {
-    roundTrip = now - sentAt;
+    long roundTrip = now - sentAt;
+    window.measured(roundTrip);
     long interval = runningTime - answeredAt;
     if (answeredAt == NEVER) {
       beganLate = roundTrip > config.electionTimeoutNanos();
     } else if (Math.max(roundTrip, interval) <= config.electionTimeoutNanos()) {
       steadyNanos += interval;
     } else {
+      hadOutage |= interval > config.electionTimeoutNanos();
       // Without the upper limit, an hour of answers would excuse an outage of an hour.
       steadyNanos =
           Math.max(0, Math.min(steadyNanos, AbstractSequencer.TAKE_OVER_NANOS) - interval);
@@ -96,7 +106,22 @@ final class CopyProgress {
       progressAt = now;
       storedAt = now;
     }
-    next = answer.getGap() ? acknowledged : Math.max(next, acknowledged);
+    next = Math.max(next, acknowledged);
+    if (answer.getGap()) {
+      rewind(acknowledged, answer, now); // SQ-2
+    }
+    waitsForDisk = answer.getUnsynced() > 0 && answer.getTail() + answer.getUnsynced() >= next;
+  }
+
+  /**
+   * Goes back to an earlier record. All messages that follow a lost one report the same gap, so
+   * only an answer to a message that was sent after the last rewind counts.
+   */
+  void rewind(long lsn, Stored answer, long now) {
+    if (answer.getSentAt() > rewoundAt) {
+      next = lsn;
+      rewoundAt = now;
+    }
   }
 
   void sent(int records, long now) {

@@ -10,8 +10,8 @@ package io.raftlessons.cluster.log;
  * @param graceNanos how long a new segment waits at least for the slower nodes to store its first
  *     records. For a {@linkplain LogStep#isResponsive responsive} node it waits an election timeout
  * @param maxUncommittedRecords how many records may wait for their commit
- * @param maxUncommittedBytes the size of the records in the writer's memory at which it accepts no
- *     more. This includes committed records that a slow node still needs
+ * @param maxUncommittedBytes the size of the uncommitted records at which a writer accepts no more.
+ *     The writer keeps as many bytes of committed records for slow nodes
  * @param maxMessageBytes the size of the largest record, and of all records in one message
  * @param minCopies minimum number of nodes that must store a record, even if fewer are a majority
  * @param homeWaitNanos how long the other nodes leave a new log to its home node, which may still

@@ -2,7 +2,6 @@ package io.raftlessons.cluster.log;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.log.SegmentOpener.Outcome;
-import io.raftlessons.wire.ReadRecords;
 import io.raftlessons.wire.Records;
 import io.raftlessons.wire.Seal;
 import io.raftlessons.wire.SegmentMessage;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * SW-1 to SW-9 in {@code docs/figure2.md} say when.
  */
 public final class PartitionLog {
-  /** After this number of election timeouts, an attempt to open a segment begins anew. */
+  /** After this many election timeouts without progress, an attempt to open a segment ends. */
   private static final int LONGEST_ATTEMPT = 10;
 
   private static final long NOTHING = -1;
@@ -297,7 +296,7 @@ public final class PartitionLog {
       opener.onMessage(step, from, disk, message);
     }
     if (message.hasRecords()) {
-      reader.onRecords(step.now(), from, message);
+      reader.onRecords(step, from, message);
     }
   }
 
@@ -333,8 +332,7 @@ public final class PartitionLog {
       step.readChain(partition);
     }
     if (opener != null) {
-      opener.send(step);
-      endAttemptIfDone(step, opener);
+      continueAttempt(step, opener);
     }
     if (sequencer != null && !isWriter()) {
       endLeadership();
@@ -489,9 +487,14 @@ public final class PartitionLog {
     opener = parts.opener().create(config, partition, self, disk, id, chain, reader.next, nodes);
   }
 
-  private void endAttemptIfDone(LogStep step, SegmentOpener attempt) {
+  /** Lets the attempt send what is due, and ends the attempt if it is done or has stalled. */
+  private void continueAttempt(LogStep step, SegmentOpener attempt) {
+    long stalled = step.now() - Math.max(openingSince, attempt.progressedAt());
+    boolean late = stalled >= LONGEST_ATTEMPT * config.electionTimeoutNanos();
+    if (!late) {
+      attempt.send(step);
+    }
     Optional<Outcome> outcome = attempt.outcome();
-    boolean late = step.now() - openingSince >= LONGEST_ATTEMPT * config.electionTimeoutNanos();
     boolean lost = chain.version() > attempt.chain().version() && !isWriter();
     if (outcome.isEmpty() && !late && !lost) {
       return;
@@ -672,8 +675,8 @@ public final class PartitionLog {
     /** The LSN of the next record to deliver. */
     private long next;
 
-    /** Whether the last request has no answer yet. */
-    private boolean isAsking;
+    /** The last request for records; null if it was answered. */
+    private @Nullable RecordRequest request;
 
     /** Until when this node sends no further request. */
     private long pauseEnd = Long.MIN_VALUE;
@@ -704,7 +707,6 @@ public final class PartitionLog {
 
     /** Sends the next request without a pause, because records may now be found elsewhere. */
     private void askAtOnce() {
-      isAsking = false;
       pauseEnd = Long.MIN_VALUE;
     }
 
@@ -721,10 +723,23 @@ public final class PartitionLog {
         if (isMissing(step.runningTime())) {
           useSnapshot(step.now(), nodeWithSnapshot());
         }
-        if (step.now() >= pauseEnd) {
+        if (!awaitsAnswer(step) && step.now() >= pauseEnd) {
           request(step, committed);
         }
       }
+    }
+
+    /** Returns whether the answer to the last request is still needed, and may still arrive. */
+    private boolean awaitsAnswer(LogStep step) {
+      RecordRequest last = request;
+      if (last != null && chain.segmentAt(next).filter(s -> last.isFor(s.id(), next)).isPresent()) {
+        if (last.keepWaiting(step, config)) {
+          return true;
+        }
+        misses++; // The node has not answered, so ask another one.
+      }
+      request = null;
+      return false;
     }
 
     /**
@@ -759,10 +774,6 @@ public final class PartitionLog {
     }
 
     private void request(LogStep step, long committed) {
-      if (isAsking) {
-        misses++; // The node has not answered, so ask another one.
-      }
-      isAsking = true;
       pauseEnd = step.now() + 2 * config.heartbeatNanos();
       Optional<Segment> containing = chain.segmentAt(next);
       if (containing.isEmpty()) {
@@ -770,18 +781,8 @@ public final class PartitionLog {
         return;
       }
       Segment segment = containing.get();
-      ReadRecords read =
-          ReadRecords.newBuilder()
-              .setFirst(next)
-              .setEnd(Math.min(committed, chain.endOf(segment)))
-              .build();
-      step.send(
-          source(segment),
-          SegmentMessage.newBuilder()
-              .setPartition(partition)
-              .setSegment(segment.id())
-              .setReadRecords(read)
-              .build());
+      long end = Math.min(committed, chain.endOf(segment));
+      request = new RecordRequest(step, source(segment), partition, segment.id(), next, end);
     }
 
     private void deliverRecent(long committed) {
@@ -851,7 +852,7 @@ public final class PartitionLog {
     }
 
     /** Delivers the records in a message, if they are the next ones and committed. */
-    void onRecords(long now, String from, SegmentMessage message) {
+    void onRecords(LogStep step, String from, SegmentMessage message) {
       Records records = message.getRecords();
       Segment segment = chain.segmentAt(next).orElse(null);
       if (segment == null
@@ -859,10 +860,18 @@ public final class PartitionLog {
           || records.getFirst() != next) {
         return;
       }
-      isAsking = false;
+      if (records.getRecordsCount() == 0 && (request == null || !request.wasSentTo(from))) {
+        return; // a late answer to an empty question
+      }
+      if (request != null && records.getDelayed()) {
+        request.announced(step);
+        wantedSince = step.runningTime();
+        return;
+      }
+      request = null;
       if (records.getInSnapshots()) {
         misses++;
-        useSnapshot(now, from.equals(self) ? nodeWithSnapshot() : from);
+        useSnapshot(step.now(), from.equals(self) ? nodeWithSnapshot() : from);
         return;
       }
       if (records.getRecordsCount() == 0) {

@@ -33,6 +33,15 @@ final class RecordBuffer {
     return bytes;
   }
 
+  /** Returns the size of the records from {@code from} (inclusive) to {@code end} (exclusive). */
+  long bytes(long from, long end) {
+    long size = 0;
+    for (int i = position(from); i < position(Math.min(end, tail())); i++) {
+      size += records.get(i).size();
+    }
+    return size;
+  }
+
   void add(ByteString record) {
     records.add(record);
     bytes += record.size();

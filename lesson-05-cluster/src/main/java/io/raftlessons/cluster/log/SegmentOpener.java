@@ -51,6 +51,14 @@ public interface SegmentOpener {
   /** Returns how the attempt has ended; empty while it runs. */
   Optional<Outcome> outcome();
 
+  /**
+   * Returns when this attempt last learned that records are on their way; a time in the distant
+   * past if it never has.
+   */
+  default long progressedAt() {
+    return Long.MIN_VALUE;
+  }
+
   /** Returns what this attempt waits for, for operators. */
   String waitsFor();
 

@@ -176,14 +176,24 @@ class PartitionLogTest {
   }
 
   private void answerRead(String... texts) {
-    SegmentMessage read = step.take(SegmentMessage::hasReadRecords).get(0).message();
-    Records records =
-        Records.newBuilder()
-            .setFirst(read.getReadRecords().getFirst())
-            .addAllRecords(records(texts))
-            .build();
-    log.onMessage(step, "n1", 1, read.toBuilder().setRecords(records).build());
+    RecordingStep.Sent read = step.take(SegmentMessage::hasReadRecords).get(0);
+    answerRead(read, Records.newBuilder().addAllRecords(records(texts)));
+  }
+
+  private void answerRead(RecordingStep.Sent read, Records.Builder answer) {
+    answer.setFirst(read.message().getReadRecords().getFirst());
+    log.onMessage(step, read.to(), 1, read.message().toBuilder().setRecords(answer).build());
     log.endOfStep(step);
+  }
+
+  /** Returns the requests for at least one record that the node has sent since the last call. */
+  private List<RecordingStep.Sent> requestsForRecords() {
+    return step.take(SegmentMessage::hasReadRecords).stream()
+        .filter(
+            sent ->
+                sent.message().getReadRecords().getEnd()
+                    > sent.message().getReadRecords().getFirst())
+        .toList();
   }
 
   @Test
@@ -658,6 +668,29 @@ class PartitionLogTest {
         .singleElement()
         .extracting(RecordingStep.Sent::to)
         .isEqualTo("n1");
+  }
+
+  @Test
+  void recordsThatAreOnTheirWayAreNotRequestedAgain() {
+    start(chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    RecordingStep.Sent request = requestsForRecords().get(0);
+    for (long time = 200; time <= 10_000; time += 200) {
+      at(time);
+      answerRead(request, Records.newBuilder().setDelayed(true));
+    }
+    assertThat(requestsForRecords()).isEmpty();
+    assertThat(nodesWithSnapshots).isEmpty();
+    answerRead(request, Records.newBuilder().addAllRecords(records("x", "y")));
+    assertThat(delivered).hasSize(2);
+  }
+
+  @Test
+  void recordsAreRequestedAgainIfTheAnswerToAnEmptyQuestionArrivesFirst() {
+    start(chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    assertThat(requestsForRecords()).hasSize(1);
+    at(60);
+    answerRead();
+    assertThat(requestsForRecords()).hasSize(1);
   }
 
   @Test

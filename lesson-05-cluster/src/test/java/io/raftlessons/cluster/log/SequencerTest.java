@@ -8,6 +8,7 @@ import static io.raftlessons.cluster.log.LogMessages.stored;
 import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.course.Expectations.expectAtMost;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.course.Bugs;
@@ -131,16 +132,44 @@ class SequencerTest {
     assertThat(sequencer.commit()).isEqualTo(1);
   }
 
+  @Bugs("P60")
   @Test
-  void unansweredRecordsAreSentAgain() {
+  void unansweredRecordsAreFollowedOnlyByHeartbeats() {
     append("x");
     assertThat(sentTo("n2")).extracting(Store::getRecordsList).containsExactly(records("x"));
-    step.now = 119;
-    answer("n1", 2);
-    answer("n3", 2);
-    assertThat(sentTo("n2")).allMatch(store -> store.getRecordsCount() == 0);
-    step.now = 120;
-    assertThat(sentTo("n2")).extracting(Store::getRecordsList).contains(records("x"));
+    for (step.now = 100; step.now < 2_000; step.now += 100) {
+      answer("n1", 2);
+      answer("n3", 2);
+      assertThat(sentTo("n2"))
+          .extracting(Store::getFirst, Store::getRecordsCount)
+          .containsExactly(tuple(2L, 0));
+    }
+  }
+
+  @Test
+  void severalReportsOfOneGapRepeatTheRecordsOnce() {
+    append("x");
+    sentTo("n2");
+    step.now = 10;
+    Stored gap = stored(Stored.State.OPEN, 1, 5).toBuilder().setGap(true).build();
+    sequencer.onStored(step, "n2", 2, gap);
+    assertThat(sentTo("n2")).extracting(Store::getRecordsCount).containsExactly(1);
+    sequencer.onStored(step, "n2", 2, gap.toBuilder().setSentAt(6).build());
+    assertThat(sentTo("n2")).isEmpty();
+  }
+
+  /** A node that learned of these records would fetch them from another node too. */
+  @Test
+  void copyLearnsOfUnsentCommitsOnlyIfItsDiskHoldsItUp() {
+    append("x");
+    append("y");
+    answer("n1", 3);
+    answer("n3", 3);
+    assertThat(sentTo("n2")).extracting(Store::getCommit).containsExactly(2L);
+    Stored syncing = stored(Stored.State.OPEN, 1, 0).toBuilder().setUnsynced(1).build();
+    sequencer.onStored(step, "n2", 2, syncing);
+    step.now = 60;
+    assertThat(sentTo("n2")).extracting(Store::getCommit).containsExactly(3L);
   }
 
   @Test
@@ -379,13 +408,32 @@ class SequencerTest {
   }
 
   @Test
+  void nodeThatIsTooSlowForTheLoadIsTriedAgainAfterThirtySeconds() {
+    LogConfig small = new LogConfig(300_000_000, 60_000_000, 50_000_000, 100, 4, 1, 1);
+    Sequencer writer =
+        TestedLog.SEQUENCER.create(small, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+    writer.send(step);
+    writer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), 0);
+    for (long millis = 100; millis <= 31_000; millis += 100) {
+      step.now = millis * 1_000_000;
+      writer.append(ByteString.copyFromUtf8("x"));
+      for (String node : nodes) {
+        long tail = node.equals("n3") ? 1 : writer.tail();
+        writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, tail, step.now));
+      }
+      writer.send(step);
+      assertThat(writer.mustBeReplaced(step.now)).as(millis + " ms").isEqualTo(millis > 30_000);
+    }
+  }
+
+  @Test
   void segmentIsReplacedAtOnceIfOnlyANodeThatFellBehindIsLeft() {
     LogConfig small = new LogConfig(300_000_000, 60_000_000, 50_000_000, 100, 4, 1, 1);
     Sequencer writer =
         TestedLog.SEQUENCER.create(small, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
     writer.send(step);
     writer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), 0);
-    for (String text : List.of("x", "y", "z")) { // only two of them fit into the memory
+    for (String text : List.of("u", "v", "w", "x", "y", "z")) { // four of them stay in memory
       writer.append(ByteString.copyFromUtf8(text));
       for (String node : List.of("n1", "n2", "n3")) {
         long tail = node.equals("n3") ? 1 : writer.tail();
@@ -393,7 +441,7 @@ class SequencerTest {
       }
       writer.send(step);
     }
-    assertThat(writer.commit()).isEqualTo(4);
+    assertThat(writer.commit()).isEqualTo(7);
     assertThat(writer.mustBeReplaced(step.now)).isFalse();
     writer.append(ByteString.copyFromUtf8("w"));
     for (int answers = 0; answers < 12; answers++) { // n2 is down

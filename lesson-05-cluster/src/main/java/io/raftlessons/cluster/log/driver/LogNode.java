@@ -417,9 +417,11 @@ public final class LogNode {
 
   /** Adds to an answer what the log server does not know. */
   private SegmentMessage withState(SegmentMessage answer) {
+    long received = server.copy(answer.getSegment()).map(LogServer.Copy::tail).orElse(0L);
     SegmentMessage.Builder complete = answer.toBuilder();
     complete
         .getStoredBuilder()
+        .setUnsynced(Math.max(0, received - answer.getStored().getTail()))
         .setLacksOlderRecords(partitions.get(answer.getPartition()).isUnfitToLead());
     return complete.build();
   }

@@ -85,9 +85,14 @@ final class PartitionChecks {
     return () -> announced > before;
   }
 
+  /** Returns the LSN of the next record that a node delivers. */
+  long nextOf(String node) {
+    return next.getOrDefault(node, 1L);
+  }
+
   /** Checks that all nodes deliver the same records, without gaps. */
   void delivered(String node, long first, List<ByteString> delivered) {
-    if (next.getOrDefault(node, 1L) != first) {
+    if (nextOf(node) != first) {
       throw violation("NoGaps", node + " delivers " + first + " instead of " + next.get(node));
     }
     if (first + delivered.size() > committable) {
