@@ -59,6 +59,8 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                 (int) Math.min(options.aliveTimeout().toMillis(), Integer.MAX_VALUE))
+            // Lets a server on this machine listen at the port that this connection happens to get.
+            .withOption(ChannelOption.SO_REUSEADDR, true)
             .executor(thread.executor())
             .flowControlWindow(GrpcStreamLayer.WINDOW_BYTES)
             .maxInboundMessageSize(MAX_ACK_BYTES)

@@ -7,6 +7,7 @@ import io.raftlessons.wire.TcpHello;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,8 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
     try {
       channel = SocketChannel.open();
       channel.configureBlocking(false);
+      // Lets a server on this machine listen at the port that this connection happens to get.
+      channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       channel.connect(new InetSocketAddress(host, target.port()));
       socket = new FramedSocket(thread, channel, new Answers(listener));
       socket.send(message(hello));

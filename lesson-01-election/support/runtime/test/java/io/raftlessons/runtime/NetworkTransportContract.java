@@ -2,6 +2,7 @@ package io.raftlessons.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
@@ -25,6 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -231,6 +233,22 @@ abstract class NetworkTransportContract extends NetworkFixture {
         assertThat(one.getRemoteSocketAddress()).isNotEqualTo(two.getRemoteSocketAddress());
       }
       assertThat(stat(a, "peer.b.connects")).isZero();
+    }
+  }
+
+  @Test
+  void serverCanListenAtThePortOfAnOutgoingConnection() throws IOException {
+    NetworkTransport a = start("a");
+    try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      peer.setSoTimeout((int) SOON.toMillis());
+      a.addPeer("b", "127.0.0.1:" + peer.getLocalPort());
+      try (Socket fromA = peer.accept();
+          ServerSocket server = new ServerSocket()) {
+        server.setReuseAddress(true);
+        Throwable refusal = catchThrowable(() -> server.bind(fromA.getRemoteSocketAddress()));
+        // Java binds all ports exclusively on Windows.
+        assertThat(refusal == null || OS.WINDOWS.isCurrentOs()).as("%s", refusal).isTrue();
+      }
     }
   }
 
