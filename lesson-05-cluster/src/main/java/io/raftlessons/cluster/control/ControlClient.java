@@ -1,7 +1,11 @@
 package io.raftlessons.cluster.control;
 
+import com.google.common.io.ByteStreams;
 import io.raftlessons.cluster.config.LocalFiles;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -9,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -42,7 +47,16 @@ public final class ControlClient {
    *     why
    */
   public JsonNode call(String command, int node) {
-    return tryCall(command, node)
+    return call(command, node, reason -> {});
+  }
+
+  /**
+   * Does the same as {@link #call(String, int)}, for a command that may have to wait.
+   *
+   * @param waiting receives the reason as soon as the launcher begins to wait
+   */
+  public JsonNode call(String command, int node, Consumer<String> waiting) {
+    return tryCall(command, node, waiting)
         .orElseThrow(
             () ->
                 new ControlException(
@@ -52,6 +66,10 @@ public final class ControlClient {
 
   /** Does the same as {@link #call}, but returns empty if no cluster is running. */
   public Optional<JsonNode> tryCall(String command, int node) {
+    return tryCall(command, node, reason -> {});
+  }
+
+  private Optional<JsonNode> tryCall(String command, int node, Consumer<String> waiting) {
     Path path = ControlFile.in(dataDirectory);
     Optional<ControlFile> file;
     try {
@@ -64,6 +82,7 @@ public final class ControlClient {
       return Optional.empty();
     }
     try (Socket socket = new Socket()) {
+      socket.setReuseAddress(true); // NodePorts gives the reason.
       InetAddress loopback = InetAddress.getLoopbackAddress();
       try {
         socket.connect(new InetSocketAddress(loopback, file.get().port()), CONNECT_MILLIS);
@@ -71,35 +90,47 @@ public final class ControlClient {
         return Optional.empty();
       }
       socket.setSoTimeout((int) timeLimit.toMillis());
-      return Optional.of(exchange(socket, file.get(), command, node));
+      return Optional.of(exchange(socket, file.get(), command, node, waiting));
     } catch (IOException e) {
       throw new ControlException(
           "the launcher (pid " + file.get().pid() + ") does not answer: " + e.getMessage(), e);
     }
   }
 
-  private static JsonNode exchange(Socket socket, ControlFile file, String command, int node)
+  private static JsonNode exchange(
+      Socket socket, ControlFile file, String command, int node, Consumer<String> waiting)
       throws IOException {
     String request =
         JSON.createObjectNode()
             .put("token", file.token())
             .put("command", command)
             .put("node", node)
+            .put("progress", true)
             .toString();
     socket.getOutputStream().write((request + "\n").getBytes(StandardCharsets.UTF_8));
-    byte[] bytes = socket.getInputStream().readNBytes(MAX_ANSWER_BYTES);
-    if (bytes.length == 0) {
-      throw new IOException("the launcher closed the connection");
-    }
-    JsonNode answer;
-    try {
-      answer = JSON.readTree(bytes);
-    } catch (JacksonException e) {
-      throw new IOException("the answer is not JSON", e);
+    InputStream limited = ByteStreams.limit(socket.getInputStream(), MAX_ANSWER_BYTES);
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(limited, StandardCharsets.UTF_8));
+    JsonNode answer = next(lines);
+    while (answer.has("waiting")) {
+      waiting.accept(answer.path("waiting").asString(""));
+      answer = next(lines);
     }
     if (!answer.path("ok").asBoolean(false)) {
       throw new ControlException(answer.path("message").asString("the launcher refused"));
     }
     return answer;
+  }
+
+  private static JsonNode next(BufferedReader lines) throws IOException {
+    String line = lines.readLine();
+    if (line == null) {
+      throw new IOException("the launcher closed the connection");
+    }
+    try {
+      return JSON.readTree(line);
+    } catch (JacksonException e) {
+      throw new IOException("the answer is not JSON", e);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.http;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.security.ClusterTls;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.file.FileSystemException;
@@ -54,6 +56,7 @@ public final class AdminHttp {
 
   private final Optional<String> token;
   private final HttpClient client;
+  private final NodePorts nodePorts;
 
   public AdminHttp(ClusterConfig config) {
     this(config, CONNECT_LIMIT);
@@ -70,10 +73,19 @@ public final class AdminHttp {
         .authorities()
         .ifPresent(file -> builder.sslContext(ClusterTls.httpClient(config.clusterName(), file)));
     client = builder.build();
+    nodePorts = NodePorts.of(config);
   }
 
   public HttpClient client() {
     return client;
+  }
+
+  /** Sends any request, over a connection that does not take the port of a node. */
+  public <T> CompletableFuture<HttpResponse<T>> exchange(HttpRequest request, BodyHandler<T> body) {
+    NodePorts.Reservation reservation = nodePorts.reserve();
+    CompletableFuture<HttpResponse<T>> response = client.sendAsync(request, body);
+    response.whenComplete((answer, failure) -> reservation.close());
+    return response;
   }
 
   /** Returns a request without a body that contains the token, if the settings have one. */
@@ -93,8 +105,7 @@ public final class AdminHttp {
    * @param type a record in the format of {@link AdminJson}, or {@code ObjectNode}
    */
   public <T> CompletableFuture<T> send(String method, URI uri, Duration limit, Class<T> type) {
-    return client
-        .sendAsync(request(method, uri, limit), BodyHandlers.ofString())
+    return exchange(request(method, uri, limit), BodyHandlers.ofString())
         .thenApply(response -> read(response, type));
   }
 
@@ -146,7 +157,7 @@ public final class AdminHttp {
     CompletableFuture<?> begun = new CompletableFuture<>();
     CompletableFuture<Path> answer = new CompletableFuture<>();
     CompletableFuture<HttpResponse<Void>> request =
-        client.sendAsync(
+        exchange(
             request("POST", uri, limit),
             head -> {
               begun.complete(null);

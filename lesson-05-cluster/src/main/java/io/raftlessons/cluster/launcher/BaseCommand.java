@@ -80,6 +80,11 @@ abstract class BaseCommand {
     err.flush();
   }
 
+  /** Tells the user why the launcher waits. */
+  final void printWaiting(String reason) {
+    printProgress("waiting: " + reason);
+  }
+
   final ClusterDirectory directory() {
     return new ClusterDirectory(config().dataDirectory());
   }

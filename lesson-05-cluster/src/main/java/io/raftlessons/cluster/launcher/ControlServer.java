@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -27,7 +28,9 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Receives commands from other processes of the same user. Each connection carries one request and
  * one answer, and each of them is a line of JSON. The answer to {@code {"token": …, "command":
- * "kill", "node": 2}} is {@code {"ok": true, …}} or {@code {"ok": false, "message": …}}.
+ * "kill", "node": 2}} is {@code {"ok": true, …}} or {@code {"ok": false, "message": …}}. If the
+ * request contains {@code "progress": true}, lines of the form {@code {"waiting": …}} may precede
+ * the answer.
  *
  * <p>The server refuses requests without the token, requests longer than {@link
  * #MAX_REQUEST_BYTES}, and requests that arrive too slowly. The server accepts at most {@value
@@ -38,9 +41,10 @@ final class ControlServer implements AutoCloseable {
   interface Handler {
     /**
      * @param node number of the node; 0 if the command needs none
+     * @param waiting tells the caller at once why the command waits
      * @throws CommandException if the command fails; the message is sent to the caller
      */
-    ObjectNode handle(String command, int node);
+    ObjectNode handle(String command, int node, Consumer<String> waiting);
   }
 
   static final int MAX_REQUEST_BYTES = 4096;
@@ -105,17 +109,26 @@ final class ControlServer implements AutoCloseable {
     try (client) {
       ObjectNode answer;
       try {
-        answer = answer(readLine(client));
+        answer = answer(readLine(client), client);
       } catch (CommandException e) {
         answer = JSON.createObjectNode().put("ok", false).put("message", e.getMessage());
       }
-      client.getOutputStream().write((answer + "\n").getBytes(StandardCharsets.UTF_8));
+      send(client, answer);
     } catch (IOException e) {
       log.debug("control connection ended: {}", e.toString());
     }
   }
 
-  private ObjectNode answer(String line) {
+  /** Sends a line. A command continues if its caller has gone. */
+  private static void send(Socket client, ObjectNode line) {
+    try {
+      client.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      log.debug("cannot answer a command: {}", e.toString());
+    }
+  }
+
+  private ObjectNode answer(String line, Socket client) {
     JsonNode request;
     try {
       request = JSON.readTree(line);
@@ -127,8 +140,15 @@ final class ControlServer implements AutoCloseable {
     if (!MessageDigest.isEqual(token, given)) {
       throw new CommandException("the request does not contain the token of this launcher");
     }
+    Consumer<String> waiting =
+        reason -> {
+          // The commands of version 0.6 take the first line for the answer.
+          if (request.path("progress").asBoolean(false)) {
+            send(client, JSON.createObjectNode().put("waiting", reason));
+          }
+        };
     return handler
-        .handle(request.path("command").asString(""), request.path("node").asInt(0))
+        .handle(request.path("command").asString(""), request.path("node").asInt(0), waiting)
         .put("ok", true);
   }
 

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.LocalFiles;
+import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminHttp;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -56,8 +58,16 @@ final class Launcher implements AutoCloseable {
    * @param withOutput whether to print the nodes' output, which is also in their log files
    */
   record Console(PrintWriter out, boolean withOutput) {
+    /** The beginning of the lines that 'cluster up --detach' passes on to its terminal. */
+    static final String WAITING = "cluster | waiting: ";
+
     void event(String message) {
       print("cluster | " + message);
+    }
+
+    /** Says why the launcher waits. */
+    void waiting(String reason) {
+      print(WAITING + reason);
     }
 
     void output(String node, String line) {
@@ -159,7 +169,10 @@ final class Launcher implements AutoCloseable {
                 .formatted(identity.partitions()));
       }
       addFirstNodes();
-      control = new ControlServer(REQUEST_TIME_LIMIT, this::handle);
+      NodePorts.Reservation reservation = NodePorts.of(config).reserve();
+      try (reservation) {
+        control = new ControlServer(REQUEST_TIME_LIMIT, this::handle);
+      }
       control.file().write(directory.controlFile());
     } catch (IOException e) {
       release();
@@ -215,7 +228,7 @@ final class Launcher implements AutoCloseable {
       numbers.add(number);
     }
     for (int number : numbers) {
-      PortCheck.requireFree(config, number);
+      PortCheck.requireFree(config, number, console::waiting);
       nodes.put(number, newNode(number));
     }
   }
@@ -251,7 +264,10 @@ final class Launcher implements AutoCloseable {
       startS3();
       nodes
           .values()
-          .forEach(node -> node.start(!identity.bootstrapped(), parts, classes, this::ended));
+          .forEach(
+              node ->
+                  node.start(
+                      !identity.bootstrapped(), parts, classes, this::ended, console::waiting));
       Map<String, ClusterView> settled =
           await(
               this::views,
@@ -478,7 +494,7 @@ final class Launcher implements AutoCloseable {
     finished.await();
   }
 
-  private ObjectNode handle(String command, int number) {
+  private ObjectNode handle(String command, int number, Consumer<String> waiting) {
     return switch (command) {
       case "status" -> status().toJson();
       case "down" -> {
@@ -486,7 +502,7 @@ final class Launcher implements AutoCloseable {
         finished.countDown();
         yield message("all nodes are stopped");
       }
-      case "start" -> message(startNode(node(number)));
+      case "start" -> message(startNode(node(number), waiting));
       case "stop" -> message(end(node(number), false));
       case "kill" -> message(end(node(number), true));
       case "isolate", "heal" -> {
@@ -494,21 +510,21 @@ final class Launcher implements AutoCloseable {
         yield message(event(node(number).isolate(command.equals("isolate"))));
       }
       case "drills" -> drills.state();
-      case "add" -> message(addNode(number));
+      case "add" -> message(addNode(number, waiting));
       case "remove" -> message(removeNode(number));
       default -> {
         if (!command.startsWith(Drills.PREFIX)) {
           throw new CommandException("unknown command '" + command + "'");
         }
         drills.requireAllowed();
-        yield drill(command.substring(Drills.PREFIX.length()), number);
+        yield drill(command.substring(Drills.PREFIX.length()), number, waiting);
       }
     };
   }
 
-  private ObjectNode drill(String action, int number) {
+  private ObjectNode drill(String action, int number, Consumer<String> waiting) {
     return switch (action) {
-      case "kill", "start", "isolate", "heal" -> handle(action, number);
+      case "kill", "start", "isolate", "heal" -> handle(action, number, waiting);
       case "hand-over" -> message(event(node(number).handOver()));
       case "load-start" -> {
         requireReady();
@@ -548,7 +564,7 @@ final class Launcher implements AutoCloseable {
   /**
    * Starts a node that waits until it is added to the cluster. Does nothing if the node is running.
    */
-  private String addNode(int number) {
+  private String addNode(int number, Consumer<String> waiting) {
     requireReady();
     boolean isNew = !nodes.containsKey(number);
     LocalNode node = nodes.computeIfAbsent(number, this::newNode);
@@ -556,7 +572,7 @@ final class Launcher implements AutoCloseable {
       return "%s is running (pid %d)".formatted(node.name(), node.pid());
     }
     try {
-      return startNode(node);
+      return startNode(node, waiting);
     } catch (CommandException e) {
       if (isNew) {
         forget(node);
@@ -599,8 +615,8 @@ final class Launcher implements AutoCloseable {
     return event("%s (pid %d) %s".formatted(node.name(), node.pid(), how));
   }
 
-  private String startNode(LocalNode node) {
-    node.start(false, parts, classes, this::ended);
+  private String startNode(LocalNode node, Consumer<String> waiting) {
+    node.start(false, parts, classes, this::ended, waiting.andThen(console::waiting));
     await(
         () -> ask(node).join(),
         Optional::isPresent,

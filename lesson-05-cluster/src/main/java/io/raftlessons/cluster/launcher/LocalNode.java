@@ -114,12 +114,17 @@ final class LocalNode {
    * @param parts the student's parts that the node uses
    * @param classes the archive that the node uses or helps to create
    * @param ended called when the process has ended, for any reason
+   * @param waiting receives the reason if the start has to wait for a port
    */
   void start(
-      boolean bootstrap, StudentParts parts, ClassArchive classes, Consumer<LocalNode> ended) {
+      boolean bootstrap,
+      StudentParts parts,
+      ClassArchive classes,
+      Consumer<LocalNode> ended,
+      Consumer<String> waiting) {
     CompletableFuture<?> before = lastReport();
     before.join(); // Otherwise, the report would describe the new process.
-    PortCheck.requireFree(config, number);
+    PortCheck.requireFree(config, number, waiting);
     spawn(before, NodeCommand.node(config, number, bootstrap, parts, classes), ended);
   }
 

@@ -120,7 +120,7 @@ final class MemberCommands extends BaseCommand {
     RunningCluster cluster = cluster();
     if (address.isEmpty() && cluster.launcher().isPresent()) {
       target.index.ifPresent(index -> requireIndex(cluster, index));
-      report(cluster.requireLauncher("add").call("add", target.node));
+      report(cluster.requireLauncher("add").call("add", target.node, this::printWaiting));
     }
     String to = address.orElseGet(() -> address(cluster.status(), name));
     Duration limit = Duration.ofSeconds(seconds);

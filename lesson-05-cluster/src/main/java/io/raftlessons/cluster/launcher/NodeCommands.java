@@ -53,7 +53,7 @@ final class NodeCommands extends BaseCommand {
   }
 
   private void launch(String command, int node) {
-    report(cluster().requireLauncher(command).call(command, requireNode(node)));
+    report(cluster().requireLauncher(command).call(command, requireNode(node), this::printWaiting));
   }
 
   @Command(description = "Prints the last lines of a node's output.")

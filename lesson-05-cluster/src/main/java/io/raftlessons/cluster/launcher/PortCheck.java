@@ -15,9 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks whether a node's ports are free, and whether the node accepts connections. */
 final class PortCheck {
@@ -30,24 +29,28 @@ final class PortCheck {
   /** The state of a listening socket in /proc/net/tcp. */
   private static final String LISTENING = "0A";
 
-  private static final Logger LOG = LoggerFactory.getLogger(PortCheck.class);
-
   private PortCheck() {}
 
   /**
    * Checks the ports of a node. Waits for a port that only a client holds.
    *
+   * @param waiting receives a message for the user as soon as a wait begins
    * @throws CommandException if a port of the node is in use; the message says how to change the
    *     port
    */
-  static void requireFree(ClusterConfig config, int node) {
+  static void requireFree(ClusterConfig config, int node, Consumer<String> waiting) {
     config.requireDistinctPorts();
     for (Listener listener : Listener.values()) {
       int port = config.port(node, listener);
+      Setting<?> setting = Settings.port(node, listener);
+      String why =
+          "%s needs port %d, but an outgoing connection of another program holds it. 'ss -tanp sport = :%d' shows that connection. Waiting up to %d s for the port"
+              .formatted(ClusterConfig.nodeName(node), port, port, MAX_WAIT_SECONDS);
       try {
-        awaitFree(new InetSocketAddress(InetAddress.getByName(config.bindAddress()), port));
+        awaitFree(
+            new InetSocketAddress(InetAddress.getByName(config.bindAddress()), port),
+            () -> waiting.accept(why));
       } catch (BindException e) {
-        Setting<?> setting = Settings.port(node, listener);
         throw new CommandException(
             "port %d on %s is not free (%s): %s needs it as its %s port. Set another port with %s or %s."
                 .formatted(
@@ -78,8 +81,10 @@ final class PortCheck {
       // Linux keeps the client's port for a minute if the client closes the connection normally. It
       // may be a port that a node needs: those of node 3 are in the range for clients.
       socket.setSoLinger(true, 0);
+      socket.setReuseAddress(true);
       socket.connect(address, CONNECT_LIMIT_MILLIS);
-      return true;
+      // A socket connects to itself if no server listens, and the socket gets the server's port.
+      return !socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
     } catch (IOException e) {
       return false;
     }
@@ -91,7 +96,7 @@ final class PortCheck {
    *
    * @throws BindException if a server has the port, or if a client keeps it too long
    */
-  private static void awaitFree(InetSocketAddress address) throws IOException {
+  private static void awaitFree(InetSocketAddress address, Runnable beforeWait) throws IOException {
     for (int second = 0; ; second++) {
       // This comes before the bind, because the client may free the port right after the bind
       // fails.
@@ -107,10 +112,7 @@ final class PortCheck {
         }
       }
       if (second == 0) {
-        LOG.warn(
-            "a client holds port {} for an outgoing connection. Waiting up to {} s for the port",
-            address.getPort(),
-            MAX_WAIT_SECONDS);
+        beforeWait.run();
       }
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
     }

@@ -67,7 +67,7 @@ final class RunNodeCommand extends BaseCommand {
     }
     // Check these before the node joins. Otherwise the cluster would have a member that cannot run.
     ReachablePorts.warning(config);
-    PortCheck.requireFree(config, config.thisNode());
+    PortCheck.requireFree(config, config.thisNode(), why -> log().warn("{}", why));
     ClusterDirectory directory = directory();
     directory.create();
     Optional<PeerTls> tls = ClusterTls.of(config, config.clusterName()).map(ClusterTls::peers);

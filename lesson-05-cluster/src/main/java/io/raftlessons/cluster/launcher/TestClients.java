@@ -5,9 +5,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminHttp;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +43,7 @@ final class TestClients implements AutoCloseable {
 
   private final ClusterConfig config;
   private final List<URI> ingresses;
-  private final HttpClient http;
+  private final AdminHttp http;
   private final String run = UUID.randomUUID().toString();
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -64,7 +63,7 @@ final class TestClients implements AutoCloseable {
   TestClients(ClusterConfig config, List<Integer> nodes) {
     this.config = config;
     ingresses = nodes.stream().map(n -> URI.create(config.url(n, Listener.INGRESS))).toList();
-    http = new AdminHttp(config).client();
+    http = new AdminHttp(config);
     for (int i = 0; i < COUNT; i++) {
       int client = i;
       LocalNode.daemon(() -> write(client), "test-client-" + client);
@@ -160,12 +159,12 @@ final class TestClients implements AutoCloseable {
         .get(Settings.INGRESS_TOKEN)
         .ifPresent(token -> request.header("authorization", "Bearer " + token));
     try {
-      HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
+      HttpResponse<String> answer = http.exchange(request.build(), BodyHandlers.ofString()).get();
       // If a registered service has replaced the counter, its answer may be no number.
       if (answer.statusCode() == 200 && answer.body().strip().matches("[0-9]{1,18}")) {
         return OptionalLong.of(Long.parseLong(answer.body().strip()));
       }
-    } catch (IOException e) {
+    } catch (ExecutionException e) {
       LOG.debug("{} does not answer", ingress, e);
     }
     synchronized (this) {

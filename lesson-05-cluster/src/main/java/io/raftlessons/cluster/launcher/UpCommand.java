@@ -9,8 +9,11 @@ import io.raftlessons.cluster.node.OutputQueue;
 import io.raftlessons.cluster.security.ReachablePorts;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -115,7 +118,11 @@ final class UpCommand extends BaseCommand {
             .redirectOutput(directory.launcherOutput().toFile())
             .start();
     Optional<StatusReport> status = Optional.empty();
+    int printed = 0;
     while (status.isEmpty()) {
+      List<String> reasons = reasonsToWait(directory.launcherOutput());
+      reasons.stream().skip(printed).forEach(this::printWaiting);
+      printed = reasons.size();
       if (launcher.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         String output = Files.readString(directory.launcherOutput()).strip();
         // This process adds the prefix again.
@@ -131,6 +138,16 @@ final class UpCommand extends BaseCommand {
     out().println();
     out().print(status.get().urls(config));
     out().flush();
+  }
+
+  /** Returns all reasons for which the launcher has waited so far. */
+  private static List<String> reasonsToWait(Path output) throws IOException {
+    String text = new String(Files.readAllBytes(output), Charset.defaultCharset());
+    return text.substring(0, text.lastIndexOf('\n') + 1) // The last line may be incomplete.
+        .lines()
+        .filter(line -> line.startsWith(Launcher.Console.WAITING))
+        .map(line -> line.substring(Launcher.Console.WAITING.length()))
+        .toList();
   }
 
   private static Optional<StatusReport> readyStatus(ControlClient control, long launcher) {

@@ -87,6 +87,7 @@ public class NodeCalls implements AutoCloseable {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(Address.withoutBrackets(at.host()), at.port())
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+            .withOption(ChannelOption.SO_REUSEADDR, true) // NodePorts gives the reason.
             .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(PING_ANSWER_SECONDS, TimeUnit.SECONDS)
             .proxyDetector(any -> null);

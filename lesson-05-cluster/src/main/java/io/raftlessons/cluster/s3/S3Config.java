@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.s3;
 
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import java.io.IOException;
 import java.net.URI;
@@ -34,6 +35,7 @@ import software.amazon.awssdk.utils.AttributeMap;
  * @param embedded true for the {@link EmbeddedS3} of this cluster. The user's settings for Amazon's
  *     stores do not apply to it, and the SDK does not look for credentials
  * @param stallTimeout time without progress after which a request is aborted
+ * @param nodePorts the local ports that connections to the store must not take
  */
 record S3Config(
     URI endpoint,
@@ -41,10 +43,22 @@ record S3Config(
     String bucket,
     Optional<AwsBasicCredentials> credentials,
     boolean embedded,
-    Duration stallTimeout) {
+    Duration stallTimeout,
+    NodePorts nodePorts) {
   static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private static final int CONNECTIONS = 8;
+
+  /** Describes a bucket whose connections may take any local port. */
+  S3Config(
+      URI endpoint,
+      String region,
+      String bucket,
+      Optional<AwsBasicCredentials> credentials,
+      boolean embedded,
+      Duration stallTimeout) {
+    this(endpoint, region, bucket, credentials, embedded, stallTimeout, NodePorts.NONE);
+  }
 
   /**
    * Returns the configuration of the bucket for snapshots, which the settings must name.
@@ -58,7 +72,8 @@ record S3Config(
         config.snapshotDestination().orElseThrow().bucket(),
         config.embedsS3() ? EmbeddedS3.credentials(config) : config.s3Keys(),
         config.embedsS3(),
-        STALL_TIMEOUT);
+        STALL_TIMEOUT,
+        NodePorts.of(config));
   }
 
   String location() {
@@ -69,6 +84,7 @@ record S3Config(
   S3Client connect() {
     ClientOverrideConfiguration.Builder override =
         ClientOverrideConfiguration.builder()
+            .addExecutionInterceptor(new PortReserver(nodePorts))
             .retryStrategy(AwsRetryStrategy.standardRetryStrategy());
     S3ClientBuilder builder =
         S3Client.builder()

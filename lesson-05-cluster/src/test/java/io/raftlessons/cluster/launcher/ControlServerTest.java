@@ -17,7 +17,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ class ControlServerTest {
   @TempDir Path root;
 
   private final List<String> handled = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<String> told = new CompletableFuture<>();
   private ControlServer server;
   private ClusterDirectory directory;
 
@@ -47,7 +50,11 @@ class ControlServerTest {
     server.close();
   }
 
-  private ObjectNode handle(String command, int node) {
+  private ObjectNode handle(String command, int node, Consumer<String> waiting) {
+    if (command.equals("slow")) {
+      waiting.accept("a port is held");
+      told.join();
+    }
     if (command.equals("refuse")) {
       throw new CommandException("not today");
     }
@@ -79,6 +86,21 @@ class ControlServerTest {
   void commandIsExecutedAndAnswered() {
     assertThat(client().call("kill", 2).path("message").asString()).isEqualTo("done");
     assertThat(handled).containsExactly("kill 2");
+  }
+
+  @Test
+  void callerLearnsWhyACommandWaitsBeforeTheCommandEnds() {
+    assertThat(client().call("slow", 3, told::complete).path("message").asString())
+        .isEqualTo("done");
+    assertThat(told).isCompletedWithValue("a port is held");
+  }
+
+  @Test
+  void callerOfAnEarlierVersionGetsOnlyTheAnswer() throws IOException {
+    told.complete("");
+    JsonNode answer =
+        send("{\"token\":\"%s\",\"command\":\"slow\"}".formatted(server.file().token()));
+    assertThat(answer.path("ok").asBoolean()).isTrue();
   }
 
   @Test

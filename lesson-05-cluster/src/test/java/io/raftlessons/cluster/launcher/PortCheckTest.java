@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigLoader;
@@ -12,8 +13,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -37,16 +36,14 @@ class PortCheckTest {
     client.setSoLinger(true, 0); // Otherwise Linux keeps the port for a minute.
     try (ServerSocket server = new ServerSocket(0, 1, address.getAddress())) {
       client.connect(toItself ? address : server.getLocalSocketAddress());
-      CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
-          .execute(
-              () -> {
-                try {
-                  client.close();
-                } catch (IOException e) {
-                  throw new AssertionError(e);
-                }
-              });
-      PortCheck.requireFree(config, 3);
+      PortCheck.requireFree(
+          config,
+          3,
+          why -> {
+            assertThat(why)
+                .startsWith("node-3 needs port " + port + ", but an outgoing connection");
+            assertThatCode(client::close).doesNotThrowAnyException();
+          });
       assertThat(client.isClosed()).isTrue();
     }
   }
@@ -66,5 +63,13 @@ class PortCheckTest {
       node.setReuseAddress(true);
       node.bind(own);
     }
+  }
+
+  @Test
+  void socketThatConnectsToItselfIsNotTakenForAServer() throws IOException {
+    Socket client = new Socket();
+    client.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    assertThat(PortCheck.accepts(client, (InetSocketAddress) client.getLocalSocketAddress()))
+        .isFalse();
   }
 }

@@ -80,7 +80,8 @@ final class ScriptedCluster implements AutoCloseable {
 
   ScriptedCluster(ClusterDirectory directory) throws IOException {
     directory.create();
-    launcher = new ControlServer(Duration.ofSeconds(5), this::launch);
+    launcher =
+        new ControlServer(Duration.ofSeconds(5), (command, node, waiting) -> launch(command, node));
     launcher.file().write(directory.controlFile());
     node =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
