@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToLongFunction;
 
 /**
  * The messages that wait to be sent to a peer. Their number and their size are limited. Any thread
@@ -50,8 +51,12 @@ final class EnvelopeQueue {
     return queue.isEmpty();
   }
 
-  /** Removes the messages of the next frame. */
-  Frame nextFrame() {
+  /**
+   * Removes the messages of the next frame.
+   *
+   * @param marks returns the mark for a frame of a given size; see {@link Backlog}
+   */
+  Frame nextFrame(IntToLongFunction marks) {
     Frame.Builder frame = Frame.newBuilder();
     int size = 0;
     for (Envelope next = queue.peek(); next != null; next = queue.peek()) {
@@ -64,7 +69,7 @@ final class EnvelopeQueue {
       size += cost;
       frame.addEnvelopes(next);
     }
-    return frame.build();
+    return frame.setMark(marks.applyAsLong(size)).build();
   }
 
   /** Removes all messages, and returns how many there were. */

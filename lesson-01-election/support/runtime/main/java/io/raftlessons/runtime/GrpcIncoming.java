@@ -52,7 +52,7 @@ final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLay
   @Override
   public void accept(long process) {
     call.sendHeaders(GrpcHeaders.answer(process));
-    call.sendMessage(FrameAck.getDefaultInstance());
+    call.sendMessage(ACCEPTED);
     call.request(2);
   }
 
@@ -60,6 +60,13 @@ final class GrpcIncoming extends ServerCall.Listener<Frame> implements StreamLay
   public void sendKeepAlive() {
     if (call.isReady()) {
       call.sendMessage(FrameAck.getDefaultInstance());
+    }
+  }
+
+  @Override
+  public void confirm(long mark) {
+    if (call.isReady()) {
+      call.sendMessage(FrameAck.newBuilder().setMark(mark).build());
     }
   }
 

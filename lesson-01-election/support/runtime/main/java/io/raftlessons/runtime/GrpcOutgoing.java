@@ -137,7 +137,7 @@ final class GrpcOutgoing implements StreamLayer.Outgoing {
 
     @Override
     public void onMessage(FrameAck ack) {
-      listener.alive();
+      listener.alive(ack);
       source.request(1);
     }
 

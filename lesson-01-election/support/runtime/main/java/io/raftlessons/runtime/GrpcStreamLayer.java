@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 final class GrpcStreamLayer implements StreamLayer {
   /**
    * The window of HTTP/2 flow control, per stream and connection. A fixed size keeps gRPC from
-   * measuring the bandwidth.
+   * measuring the bandwidth. The receiver renews the window when half of it is used, and that half
+   * must cover a round trip: 100 Mbit/s with 100 ms need 1.25 MB.
    */
-  static final int WINDOW_BYTES = 1 << 20;
+  static final int WINDOW_BYTES = 4 << 20;
 
   private final GrpcOptions options;
   private final NettyThread thread;

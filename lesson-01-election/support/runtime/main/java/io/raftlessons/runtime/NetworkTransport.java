@@ -32,9 +32,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects servers over a network, as {@link TcpTransport} or as {@link GrpcTransport}. All servers
- * of a group need the same one of the two. A server listens on one port and opens two ordered
- * streams to each peer: one for the chunks of snapshots, one for all other messages. Messages that
- * are queued while a frame is being sent go into the next frame.
+ * of a group need the same one of the two. A server listens on one port and opens three ordered
+ * streams to each peer: one for the chunks of snapshots, one for all other messages, and the {@link
+ * ControlLane}, on which heartbeats, votes and replies overtake a backlog. Messages that are queued
+ * while a frame is being sent go into the next frame.
  *
  * <p>One daemon thread sends to all peers and receives from all. A handler that blocks therefore
  * stops all receiving. The queues of the peers fill up, the peers drop messages, and after {@code
@@ -57,25 +58,6 @@ public abstract class NetworkTransport implements Transport {
   /** How many different reasons for lost messages are logged. */
   private static final int MAX_REASONS = 100;
 
-  /** The connections to one peer, one for each {@link Lane}. */
-  private record Peer(PeerLink messages, PeerLink snapshots) {
-    List<PeerLink> links() {
-      return List.of(messages, snapshots);
-    }
-
-    boolean isAt(Address address) {
-      return messages.address().equals(address);
-    }
-
-    boolean uses(Predicate<Address> which) {
-      return messages.uses(which) || snapshots.uses(which);
-    }
-
-    void close() {
-      links().forEach(PeerLink::close);
-    }
-  }
-
   private final Logger log = LoggerFactory.getLogger(getClass());
   private final TcpOptions options;
 
@@ -88,13 +70,13 @@ public abstract class NetworkTransport implements Transport {
   private final PeerService service;
 
   /** Connections to the peers that were added with {@link #addPeer}. */
-  private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+  private final Map<String, PeerLanes> peers = new ConcurrentHashMap<>();
 
   /**
    * Connections to peers that were not added: they advertised their address, or it is in the
    * configuration.
    */
-  private final LinkedHashMap<String, Peer> learned = new LinkedHashMap<>();
+  private final LinkedHashMap<String, PeerLanes> learned = new LinkedHashMap<>();
 
   /** The addresses in the newest configuration, by server. */
   private volatile Map<String, Address> members = Map.of();
@@ -212,11 +194,11 @@ public abstract class NetworkTransport implements Transport {
     StreamHeader.checkId(id);
     Address at = Address.parse(address);
     synchronized (lifecycle) {
-      Peer old = peers.get(id);
+      PeerLanes old = peers.get(id);
       if (closed || id.equals(options.localId()) || (old != null && old.isAt(at))) {
         return;
       }
-      Peer peer = newPeer(id, at, true);
+      PeerLanes peer = newPeer(id, at, true);
       peers.put(id, peer);
       // In the other order, a message sent in between would open a second connection.
       disconnectLearned(id);
@@ -233,7 +215,7 @@ public abstract class NetworkTransport implements Transport {
   /** Removes the address of a peer. Messages that wait for it are dropped. */
   public void removePeer(String id) {
     synchronized (lifecycle) {
-      Peer peer = peers.remove(id);
+      PeerLanes peer = peers.remove(id);
       if (peer != null) {
         peer.close();
         followAddress(id);
@@ -278,7 +260,7 @@ public abstract class NetworkTransport implements Transport {
 
   /** Ends the connections that a peer's address no longer justifies. Needs {@link #lifecycle}. */
   private void followAddress(String id) {
-    Peer added = peers.get(id);
+    PeerLanes added = peers.get(id);
     Address now = added != null ? added.messages().address() : members.get(id);
     if (!history.set(id, now)) {
       return;
@@ -313,15 +295,15 @@ public abstract class NetworkTransport implements Transport {
         return;
       }
       synchronized (learned) {
-        Peer known = learned.get(id);
+        PeerLanes known = learned.get(id);
         if (known != null && known.uses(isReplaced)) {
           learned.remove(id);
           known.close();
         }
       }
-      Peer added = peers.get(id);
+      PeerLanes added = peers.get(id);
       if (added != null && added.uses(isReplaced)) {
-        Peer fresh = newPeer(id, added.messages().address(), true);
+        PeerLanes fresh = newPeer(id, added.messages().address(), true);
         peers.put(id, fresh);
         added.close();
         fresh.messages().start();
@@ -388,7 +370,7 @@ public abstract class NetworkTransport implements Transport {
       return;
     }
     noticeLeadership();
-    Peer peer = peer(to);
+    PeerLanes peer = peer(to);
     if (peer == null) {
       undeliverable(
           to,
@@ -409,7 +391,7 @@ public abstract class NetworkTransport implements Transport {
             layer.optionsName());
       }
     } else {
-      (envelope.hasInstallSnapshot() ? peer.snapshots() : peer.messages()).send(envelope);
+      peer.send(envelope);
     }
   }
 
@@ -431,21 +413,13 @@ public abstract class NetworkTransport implements Transport {
    * {@code refused} (streams) and {@code learned} (peers that were not added with {@link
    * #addPeer}). For each peer there are {@code peer.ID.connected} (0 or 1), {@code connects},
    * {@code sent}, {@code dropped} and {@code queued}, and the same under {@code peer.ID.snapshots.}
-   * for the stream of snapshots.
+   * for the stream of snapshots and under {@code peer.ID.control.} for the control lane.
    */
   public SortedMap<String, Long> stats() {
     SortedMap<String, Long> stats = new TreeMap<>();
-    long sent = 0;
-    long dropped = undeliverable.get();
-    for (Peer peer : allPeers()) {
-      String prefix = "peer." + peer.messages().id() + ".";
-      peer.messages().stats(prefix, stats);
-      peer.snapshots().stats(prefix + "snapshots.", stats);
-      sent += peer.messages().sent() + peer.snapshots().sent();
-      dropped += peer.messages().dropped() + peer.snapshots().dropped();
-    }
-    stats.put("sent", sent);
-    stats.put("dropped", dropped);
+    allPeers().forEach(peer -> peer.stats(stats));
+    stats.put("sent", links().stream().mapToLong(PeerLink::sent).sum());
+    stats.put("dropped", undeliverable.get() + links().stream().mapToLong(PeerLink::dropped).sum());
     stats.put("received", received.get());
     stats.put("unhandled", unhandled.get());
     stats.put("misdirected", service.misdirected());
@@ -468,7 +442,7 @@ public abstract class NetworkTransport implements Transport {
 
   private SortedMap<String, String> reasons(Function<PeerLink, @Nullable String> ofLink) {
     SortedMap<String, String> reasons = new TreeMap<>();
-    for (Peer peer : allPeers()) {
+    for (PeerLanes peer : allPeers()) {
       String reason = ofLink.apply(peer.messages());
       if (reason != null) {
         reasons.put(peer.messages().id(), reason);
@@ -517,7 +491,7 @@ public abstract class NetworkTransport implements Transport {
 
   private SortedSet<String> peers(Predicate<PeerLink> which) {
     return allPeers().stream()
-        .map(Peer::messages)
+        .map(PeerLanes::messages)
         .filter(which)
         .map(PeerLink::id)
         .collect(Collectors.toCollection(TreeSet::new));
@@ -584,13 +558,11 @@ public abstract class NetworkTransport implements Transport {
    * @param added whether the address was set with {@link #addPeer}. If so, messages do not have to
    *     wait for a connection
    */
-  private Peer newPeer(String id, Address at, boolean added) {
-    return new Peer(
-        newLink(id, at, added, Lane.MESSAGES, added),
-        newLink(id, at, added, Lane.SNAPSHOTS, false));
+  private PeerLanes newPeer(String id, Address at, boolean added) {
+    return new PeerLanes(lane -> newLink(id, at, added, lane));
   }
 
-  private PeerLink newLink(String id, Address at, boolean added, Lane lane, boolean eager) {
+  private PeerLink newLink(String id, Address at, boolean added, Lane lane) {
     return new PeerLink(
         options,
         layer,
@@ -600,7 +572,7 @@ public abstract class NetworkTransport implements Transport {
         id,
         at,
         () -> otherAddress(id, at, added),
-        eager);
+        added && lane == Lane.MESSAGES);
   }
 
   /** Returns where a peer may be if it does not answer at an address. */
@@ -612,7 +584,7 @@ public abstract class NetworkTransport implements Transport {
   /** Returns the address that a peer has advertised, or the given one if it has not. */
   private Address advertised(String id, Address otherwise) {
     synchronized (learned) {
-      Peer known = learned.get(id);
+      PeerLanes known = learned.get(id);
       return known == null ? otherwise : known.messages().address();
     }
   }
@@ -620,13 +592,13 @@ public abstract class NetworkTransport implements Transport {
   private Optional<PeerProcess> peerProcess(StreamHeader hello) {
     String id = hello.from();
     Address from = Address.parse(hello.address());
-    Peer before = peer(id);
+    PeerLanes before = peer(id);
     if (before != null
         && history.isCurrent(id, from)
         && before.uses(at -> history.isReplaced(id, at))) {
       leaveReplacedAddresses(id); // The machine at the old address must not keep the new one out.
     }
-    Peer peer = peer(id);
+    PeerLanes peer = peer(id);
     if (peer == null) {
       return Optional.empty();
     }
@@ -637,26 +609,26 @@ public abstract class NetworkTransport implements Transport {
         : Optional.empty();
   }
 
-  private @Nullable Peer peer(String id) {
-    Peer told = peers.get(id);
+  private @Nullable PeerLanes peer(String id) {
+    PeerLanes told = peers.get(id);
     if (told != null) {
       return told;
     }
     synchronized (learned) {
       // Read again: if the peer has just been added, a second connection to it would be refused.
-      Peer added = peers.get(id);
+      PeerLanes added = peers.get(id);
       return added != null ? added : learned.computeIfAbsent(id, this::toMember);
     }
   }
 
   /** Creates the connections to a member whose address is only in the configuration. */
-  private @Nullable Peer toMember(String id) {
+  private @Nullable PeerLanes toMember(String id) {
     Address at = members.get(id);
     return at == null ? null : newPeer(id, at, false);
   }
 
-  private List<Peer> allPeers() {
-    List<Peer> all = new ArrayList<>();
+  private List<PeerLanes> allPeers() {
+    List<PeerLanes> all = new ArrayList<>();
     synchronized (learned) {
       all.addAll(learned.values());
     }
@@ -674,7 +646,7 @@ public abstract class NetworkTransport implements Transport {
    */
   private void disconnectLearned(String id) {
     synchronized (learned) {
-      Peer old = learned.get(id);
+      PeerLanes old = learned.get(id);
       if (old != null) {
         learned.put(id, newPeer(id, old.messages().address(), false));
         old.close();
@@ -687,9 +659,9 @@ public abstract class NetworkTransport implements Transport {
     if (isBarred(id, at)) {
       return;
     }
-    List<Peer> forgotten = new ArrayList<>();
+    List<PeerLanes> forgotten = new ArrayList<>();
     synchronized (learned) {
-      Peer old = learned.remove(id);
+      PeerLanes old = learned.remove(id);
       if (old != null && !old.isAt(at)) {
         forgotten.add(old);
         old = null;
@@ -701,7 +673,7 @@ public abstract class NetworkTransport implements Transport {
         eldest.remove();
       }
     }
-    forgotten.forEach(Peer::close);
+    forgotten.forEach(PeerLanes::close);
   }
 
   private void receive(Envelope envelope) {

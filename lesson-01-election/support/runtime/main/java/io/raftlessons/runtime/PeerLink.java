@@ -2,6 +2,7 @@ package io.raftlessons.runtime;
 
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.FrameAck;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * The sending half of one {@link StreamHeader.Lane} of a {@link NetworkTransport} to one peer: a
@@ -28,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * otherwise.
  */
 final class PeerLink {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
-
   /**
    * How many different reasons are logged. Without a limit a peer could fill the log with new ones.
    */
@@ -105,6 +105,10 @@ final class PeerLink {
   private int failures;
 
   private long openedAt;
+
+  private volatile Runnable whenControlLaneOffered = () -> {};
+
+  private Logger log = LoggerFactory.getLogger(PeerLink.class);
 
   /**
    * @param hello creates the header of each new stream
@@ -187,6 +191,40 @@ final class PeerLink {
     if (eager) {
       thread.post(this::connectIfIdle);
     }
+  }
+
+  /** Sets a task that runs whenever a peer that accepts the control lane reports on this link. */
+  void whenControlLaneOffered(Runnable task) {
+    whenControlLaneOffered = task;
+  }
+
+  /** Connects to the address at which another link has reached the peer, if this link is idle. */
+  void connectBeside(PeerLink other) {
+    if (state == State.IDLE) {
+      log = NOPLogger.NOP_LOGGER; // The other link already logs what happens to the peer.
+      target = other.target;
+      lastHost = other.lastHost;
+      connectIfIdle();
+    }
+  }
+
+  /**
+   * Returns whether this link is connected to the same process as another link. May be called from
+   * any thread.
+   */
+  boolean isOpenBeside(PeerLink other) {
+    return state == State.OPEN && latestProcess == other.latestProcess;
+  }
+
+  /** Returns whether a new message would wait behind others. May be called from any thread. */
+  boolean hasBacklog() {
+    Connection open = connection;
+    return state == State.OPEN && open != null && open.backlog.exists(System.nanoTime());
+  }
+
+  /** Returns whether half of the allowed messages are queued. May be called from any thread. */
+  boolean isHalfFull() {
+    return queue.size() > options.queueMessages() / 2;
   }
 
   /** Closes the connection and drops all messages. May be called from any thread. Idempotent. */
@@ -288,9 +326,9 @@ final class PeerLink {
       openedAt = System.nanoTime();
       refusal = null;
       if (connects.getAndIncrement() == 0 && failure != null) {
-        LOG.info("{} has reached {} at {}", options.localId(), id, target);
+        log.info("{} has reached {} at {}", options.localId(), id, target);
       } else {
-        LOG.debug("{} is connected to {} at {}", options.localId(), id, target);
+        log.debug("{} is connected to {} at {}", options.localId(), id, target);
       }
       failure = null;
       state = State.OPEN;
@@ -321,7 +359,7 @@ final class PeerLink {
       return false;
     }
     if (logged.size() < MAX_REASONS && logged.add(why)) {
-      LOG.warn("{} sends nothing to {} at {}: {}", options.localId(), id, target, why);
+      log.warn("{} sends nothing to {} at {}: {}", options.localId(), id, target, why);
     }
     ended(by, StreamEnd.cancelled(why));
     return true;
@@ -409,7 +447,7 @@ final class PeerLink {
   private void sendFrames() {
     Connection open = connection;
     while (open != null && open.stream.isReady() && !queue.isEmpty()) {
-      Frame frame = queue.nextFrame();
+      Frame frame = queue.nextFrame(open::mark);
       if (refuseVersion(open)) {
         return; // The frame may have an entry that was appended because such peers are refused.
       }
@@ -431,18 +469,18 @@ final class PeerLink {
       }
     }
     if (end.isRefusal()) {
-      LOG.warn("server {} at {} refuses {}: {}", id, target, options.localId(), reason);
+      log.warn("server {} at {} refuses {}: {}", id, target, options.localId(), reason);
     } else if (end.isInsecure()) {
-      LOG.warn(
+      log.warn(
           "{} has no secure connection to {} at {}: {}", options.localId(), id, target, reason);
     } else if (wasOpen) {
-      LOG.info("{} lost {} at {}: {}", options.localId(), id, target, reason);
+      log.info("{} lost {} at {}: {}", options.localId(), id, target, reason);
     } else if (connects.get() == 0 && failure == null) {
       // This is no warning, because the servers of a group never start at the same moment.
-      LOG.info(
+      log.info(
           "{} cannot reach {} at {}, and keeps trying: {}", options.localId(), id, target, reason);
     } else {
-      LOG.debug("{} cannot reach {} at {}: {}", options.localId(), id, target, reason);
+      log.debug("{} cannot reach {} at {}: {}", options.localId(), id, target, reason);
     }
   }
 
@@ -462,7 +500,11 @@ final class PeerLink {
   private final class Connection implements StreamLayer.Listener {
     private final long aliveTimeout = options.aliveTimeout().toNanos();
     private final StreamLayer.Outgoing stream = layer.newStream();
+    private final Backlog backlog = new Backlog();
     private EventLoop.Timer watch = () -> {};
+
+    /** Whether the peer confirms marks and accepts the control lane. */
+    private boolean offersControlLane;
 
     /** When the peer last reported that it is alive, in nanoseconds of {@link System#nanoTime}. */
     private volatile long heardAt = System.nanoTime();
@@ -513,6 +555,11 @@ final class PeerLink {
       }
     }
 
+    /** Returns the mark for a frame that is being sent, or 0. */
+    long mark(int bytes) {
+      return offersControlLane ? backlog.sent(bytes, System.nanoTime()) : 0;
+    }
+
     /** Closes the stream. Idempotent. */
     void close(String why) {
       watch.cancel();
@@ -538,12 +585,17 @@ final class PeerLink {
     }
 
     @Override
-    public void alive() {
+    public void alive(FrameAck ack) {
       heardAt = System.nanoTime();
       silentChecks = 0;
       answered = true;
       lastHost = host;
+      offersControlLane |= ack.getControlLane();
+      backlog.confirmed(ack.getMark());
       opened(this);
+      if (offersControlLane && connection == this && state == State.OPEN) {
+        whenControlLaneOffered.run();
+      }
     }
 
     @Override

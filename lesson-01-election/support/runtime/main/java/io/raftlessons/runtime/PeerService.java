@@ -40,7 +40,7 @@ final class PeerService {
    * The largest number of open streams. The limit protects against unknown clients. A cluster needs
    * far fewer streams.
    */
-  private static final int MAX_STREAMS = 256;
+  private static final int MAX_STREAMS = 128 * StreamHeader.Lane.values().length;
 
   /**
    * A copy that has not tried to connect for this time is no longer reported. The time is fixed,
@@ -351,6 +351,9 @@ final class PeerService {
     void receive(Frame frame) {
       if (streams.get(key) != this) {
         return;
+      }
+      if (frame.getMark() != 0) {
+        call.confirm(frame.getMark());
       }
       for (Envelope envelope : frame.getEnvelopesList()) {
         if (envelope.getFrom().equals(from)

@@ -1,5 +1,7 @@
 package io.raftlessons.runtime;
 
+import java.util.Locale;
+
 /**
  * What a server says about itself when it opens a stream.
  *
@@ -30,7 +32,9 @@ record StreamHeader(
    */
   enum Lane {
     MESSAGES,
-    SNAPSHOTS;
+    SNAPSHOTS,
+    /** See {@link ControlLane}. Servers up to version 0.6 refuse this lane. */
+    CONTROL;
 
     /**
      * @throws IllegalArgumentException if there is no such lane
@@ -42,11 +46,11 @@ record StreamHeader(
         }
       }
       throw new IllegalArgumentException(
-          "unknown lane; this server has the lanes messages and snapshots");
+          "unknown lane; this server has the lanes messages, snapshots and control");
     }
 
     String text() {
-      return this == SNAPSHOTS ? "snapshots" : "messages";
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.raftlessons.runtime;
 
 import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.FrameAck;
 import java.io.IOException;
 import java.net.InetAddress;
 
@@ -35,8 +36,8 @@ interface StreamLayer {
     /** The peer has named its process and its content version; see {@link StreamHeader}. */
     void identified(long process, long content);
 
-    /** The peer has accepted the stream, or reports again that it is alive. */
-    void alive();
+    /** The peer has accepted the stream, reports again that it is alive, or confirms a mark. */
+    void alive(FrameAck ack);
 
     /** The stream has room for another frame. */
     void ready();
@@ -46,11 +47,17 @@ interface StreamLayer {
 
   /** The receiving end of a stream. Only the network thread uses it. */
   interface Incoming {
+    /** The first answer on each accepted stream. */
+    FrameAck ACCEPTED = FrameAck.newBuilder().setControlLane(true).build();
+
     /** Tells the sender that the stream is accepted, and which process accepts it. */
     void accept(long process);
 
     /** Tells the sender that this server is alive, unless the sender does not read. */
     void sendKeepAlive();
+
+    /** Tells the sender that the frame with a mark has arrived, unless the sender does not read. */
+    void confirm(long mark);
 
     /**
      * Ends the stream, and tells the sender why.

@@ -3,6 +3,7 @@ package io.raftlessons.runtime;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.runtime.StreamHeader.Lane;
 import io.raftlessons.wire.Frame;
+import io.raftlessons.wire.FrameAck;
 import io.raftlessons.wire.TcpAnswer;
 import io.raftlessons.wire.TcpHello;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
   public void accept(long process) {
     listener.hasStream(this);
     socket.maxMessageBytes(options.maxFrameBytes());
-    socket.send(answer(process).build());
+    socket.send(answer(process).setAck(ACCEPTED).build());
   }
 
   @Override
@@ -96,6 +97,13 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
       disconnect();
     }
     wasSilent = silent;
+  }
+
+  @Override
+  public void confirm(long mark) {
+    if (socket.isReady()) {
+      socket.send(TcpAnswer.newBuilder().setAck(FrameAck.newBuilder().setMark(mark)).build());
+    }
   }
 
   /** Leaves the connection open for a moment, because a close could destroy the unread answer. */

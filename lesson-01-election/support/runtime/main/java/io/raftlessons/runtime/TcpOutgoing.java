@@ -93,8 +93,8 @@ final class TcpOutgoing implements StreamLayer.Outgoing {
         listener.ended(new StreamEnd(answer.getCode(), answer.getReason()));
         return;
       }
-      listener.alive();
-      if (isReady()) {
+      listener.alive(answer.getAck());
+      if (answer.getAck().getMark() == 0 && isReady()) {
         send(Frame.getDefaultInstance()); // The receiver closes a connection that stays silent.
       }
     }

@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 /**
  * Sends messages between servers. A message may be lost, delayed or duplicated, and the protocol
  * must tolerate all three. Messages to one peer keep their order unless a connection breaks between
- * them.
+ * them, with two exceptions. Chunks of snapshots keep their order only among themselves. And while
+ * messages wait for a thin link, votes, replies and additional heartbeats may overtake them; see
+ * {@link ControlLane}.
  *
  * <p>Thread-safe. No method blocks.
  */

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 
 /** Starts transports, closes them after the test, and creates messages for them. */
@@ -51,8 +52,18 @@ abstract class NetworkFixture {
 
   static List<Envelope> collect(Transport transport) {
     List<Envelope> received = new CopyOnWriteArrayList<>();
-    transport.handle(received::add);
+    handle(transport, received::add);
     return received;
+  }
+
+  /** Sets a handler that does not get the heartbeats which a busy machine may add to messages. */
+  static void handle(Transport transport, Consumer<Envelope> handler) {
+    transport.handle(
+        message -> {
+          if (!message.hasAppendEntries() || message.getAppendEntries().getEntriesCount() > 0) {
+            handler.accept(message);
+          }
+        });
   }
 
   static void connect(NetworkTransport from, String to, NetworkTransport peer) {

@@ -59,7 +59,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
     NetworkTransport a = start(options("a").queue(1000, 64 << 20));
     NetworkTransport b = start("b");
     List<Long> received = new CopyOnWriteArrayList<>();
-    b.handle(m -> received.add(m.getTerm()));
+    handle(b, m -> received.add(m.getTerm()));
     connect(a, "b", b);
     List<Long> expected = new ArrayList<>();
     for (long i = 0; i < 100; i++) {
