@@ -116,7 +116,9 @@ public abstract class AbstractLogServer implements LogServer {
       copies.put(segment, StoredCopy.trimmed(change.getTrim(), now, config.maxMessageBytes()));
     } else if (change.hasBegin()) {
       // LS-7: this node may have heard the writer just before it stopped
-      copies.putIfAbsent(segment, new StoredCopy(change.getBegin(), now, config.maxMessageBytes()));
+      StoredCopy begun = new StoredCopy(change.getBegin(), now, config.maxMessageBytes());
+      begun.persisted(begun.tail());
+      copies.putIfAbsent(segment, begun);
     } else if (change.hasDelete()) {
       copies.remove(segment);
     } else if (copy != null) {

@@ -26,7 +26,7 @@ final class CopyProgress {
   /** When the last message was sent. */
   long sentAt = NEVER;
 
-  /** When the copy last made progress. Only solutions for version 0.2 read this field. */
+  /** When {@link #acknowledged} rose last, or when the first unanswered records were sent. */
   long progressAt;
 
   /** When the writer last went back to an earlier record, because the copy had a gap. */

@@ -261,6 +261,13 @@ class LogServerTest {
   }
 
   @Test
+  void emptyCopyReportsAGapAfterARestart() {
+    storedBy(store("a", 1, 1));
+    restart();
+    assertThat(storedBy(store("a", 2, 1)).getGap()).isTrue();
+  }
+
+  @Test
   void writerMaySealItsCopyAtAnyTime() {
     storedBy(store("a", 1, 1, "x"));
     assertThat(sealedFor("n1").getSealed()).isTrue();

@@ -147,6 +147,16 @@ class SequencerTest {
   }
 
   @Test
+  void emptyCopyOfAnEarlierVersionGetsItsRecordsAgainWithoutReportingAGap() {
+    append("x");
+    sentTo("n2");
+    step.now = 301;
+    answer("n1", 2);
+    answer("n2", 1);
+    assertThat(sentTo("n2")).extracting(Store::getRecordsList).containsExactly(records("x"));
+  }
+
+  @Test
   void severalReportsOfOneGapRepeatTheRecordsOnce() {
     append("x");
     sentTo("n2");
