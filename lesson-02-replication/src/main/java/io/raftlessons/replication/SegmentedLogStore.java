@@ -349,6 +349,9 @@ public final class SegmentedLogStore implements LogStore {
   }
 
   private void roll() throws IOException {
+    if (!segments.isEmpty()) {
+      segments.active().file().endAppends();
+    }
     long sequence = segments.isEmpty() ? firstSegment : segments.active().header().sequence() + 1;
     SegmentHeader header = new SegmentHeader(sequence, pendingFrom, tail);
     String path = path(header.name());

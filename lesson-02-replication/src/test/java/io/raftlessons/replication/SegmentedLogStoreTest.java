@@ -1,7 +1,12 @@
 package io.raftlessons.replication;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.wire.Entry;
 import java.io.IOException;
+import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class SegmentedLogStoreTest implements LogStoreContract {
   private final SimStorage storage = new SimStorage(1);
@@ -19,5 +24,18 @@ class SegmentedLogStoreTest implements LogStoreContract {
     }
     store.close();
     return storage.open();
+  }
+
+  @Test
+  void onlyTheActiveSegmentHoldsADescriptorForUncachedAppends() throws IOException {
+    storage.largeBatchBytes = 1;
+    try (LogStore store = storage.open()) {
+      for (long index = 1; storage.segments().size() < 4; index++) {
+        store.write(index, List.of(Entry.newBuilder().setIndex(index).setTerm(1).build()));
+        store.sync();
+      }
+      assertThat(storage.segmentKinds()).isEqualTo("GGGG");
+      assertThat(storage.probed.uncachedFiles()).isOne();
+    }
   }
 }

@@ -90,5 +90,11 @@ public interface Disk {
 
     /** Makes the content and the size durable. */
     void sync() throws IOException;
+
+    /**
+     * Releases what a file from {@link Disk#openUncached} holds for its large appends. The file
+     * stays open, and later writes work as in any other file.
+     */
+    default void endAppends() throws IOException {}
   }
 }

@@ -37,6 +37,9 @@ final class UncachedFile implements Disk.File {
   private final Disk.File cached;
   private final FileChannel direct;
 
+  /** Whether {@link #endAppends} has closed {@link #direct}. */
+  private boolean appendsHaveEnded;
+
   private UncachedFile(Disk.File cached, FileChannel direct) {
     this.cached = cached;
     this.direct = direct;
@@ -65,7 +68,7 @@ final class UncachedFile implements Disk.File {
   @Override
   public void writeAt(long position, ByteBuffer source) throws IOException {
     long end = position + source.remaining();
-    if (source.remaining() >= MIN_DIRECT_BYTES) {
+    if (source.remaining() >= MIN_DIRECT_BYTES && !appendsHaveEnded) {
       cached.writeAt(position, take(source, Math.floorMod(-position, BLOCK_BYTES)));
       while (source.remaining() >= BLOCK_BYTES) {
         ByteBuffer blocks = ALIGNED.get().clear();
@@ -103,6 +106,12 @@ final class UncachedFile implements Disk.File {
   @Override
   public void sync() throws IOException {
     cached.sync();
+  }
+
+  @Override
+  public void endAppends() throws IOException {
+    appendsHaveEnded = true;
+    direct.close();
   }
 
   @Override

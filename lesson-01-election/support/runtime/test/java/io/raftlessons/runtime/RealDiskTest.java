@@ -61,6 +61,19 @@ class RealDiskTest extends DiskContract {
   }
 
   @Test
+  void uncachedFileTakesLargeWritesAfterTheEndOfItsAppends() throws IOException {
+    byte[] content = new byte[1 << 17];
+    new Random(1).nextBytes(content);
+    int half = content.length / 2;
+    try (Disk.File file = new RealDisk(directory).openUncached("f")) {
+      file.writeAt(0, ByteBuffer.wrap(content, 0, half));
+      file.endAppends();
+      file.writeAt(half, ByteBuffer.wrap(content, half, half));
+    }
+    assertThat(directory.resolve("f")).hasBinaryContent(content);
+  }
+
+  @Test
   void uncachedFileUsesDirectIoOnlyOnExt4AndXfs() throws IOException {
     FileStore store = Files.getFileStore(directory);
     boolean supported = store.type().matches("ext4|xfs") && store.getBlockSize() == 4096;

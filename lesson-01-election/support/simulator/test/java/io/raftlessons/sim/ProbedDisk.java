@@ -84,6 +84,9 @@ public final class ProbedDisk implements Disk {
   /** The calls since {@link #watch}; null if they are not recorded. */
   private @Nullable List<Call> recorded;
 
+  /** The files from {@link #openUncached} that are open, and whose appends have not ended. */
+  private final List<File> uncached = new ArrayList<>();
+
   private int calls;
 
   /** The number of the call that fails; 0 if none does. */
@@ -219,12 +222,17 @@ public final class ProbedDisk implements Disk {
     return call("open", !disk.exists(name), () -> new ProbedFile(disk.open(name)), Change.NOTHING);
   }
 
+  /** Returns how many files would hold a second descriptor on a real disk. */
+  public int uncachedFiles() {
+    return uncached.size();
+  }
+
   @Override
   public File openUncached(String name) throws IOException {
     return call(
         "openUncached",
         !disk.exists(name),
-        () -> new ProbedFile(disk.openUncached(name)),
+        () -> new ProbedFile(disk.openUncached(name)).uncached(),
         Change.NOTHING);
   }
 
@@ -280,6 +288,17 @@ public final class ProbedDisk implements Disk {
       this.file = file;
     }
 
+    ProbedFile uncached() {
+      uncached.add(this);
+      return this;
+    }
+
+    @Override
+    public void endAppends() throws IOException {
+      uncached.remove(this);
+      file.endAppends();
+    }
+
     @Override
     public long size() throws IOException {
       return look("size", file::size);
@@ -311,6 +330,7 @@ public final class ProbedDisk implements Disk {
 
     @Override
     public void close() throws IOException {
+      uncached.remove(this);
       file.close();
     }
   }
