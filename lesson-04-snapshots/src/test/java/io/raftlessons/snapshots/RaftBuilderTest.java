@@ -11,6 +11,7 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FreePorts;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
+@SuppressWarnings("deprecation") // The direct mode must keep working.
 class RaftBuilderTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final byte[] COMMAND = new byte[0];
@@ -112,8 +114,14 @@ class RaftBuilderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.0.0.0:7001", "[::]:7001", "[0:0:0:0:0:0:0:0]:7001"})
-  void serverThatListensOnAllAddressesNeedsAnAdvertisedAddress(String all) {
+  @ValueSource(strings = {"[::]", "[0:0:0:0:0:0:0:0]", "::0"})
+  void spellingsOfAllAddressesThatVersion05AcceptsNeedNoAdvertisedAddress(String all) {
+    assertThat(TcpOptions.builder("a", 0).bind(all, 7001).build().bindHost()).isEqualTo(all);
+  }
+
+  @Test
+  void serverThatListensOnAllAddressesNeedsAnAdvertisedAddress() {
+    String all = "0.0.0.0:7001";
     assertThatThrownBy(() -> builder("a").listen(all).open(directory, new Count()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("advertisedAddress must be set");

@@ -156,6 +156,17 @@ public abstract class NetworkTransport implements Transport {
       starting = false;
       thread.release(CLOSE_WAIT_SECONDS);
     }
+    warnOfWildcardAddress();
+  }
+
+  private void warnOfWildcardAddress() {
+    String address = advertisedAddress();
+    if (Address.of(address).filter(own -> Address.isWildcard(own.host())).isPresent()) {
+      log.warn(
+          "{} advertises {}, which means all addresses, so servers on other machines cannot reach it there. Advertise an address of this machine",
+          options.localId(),
+          address);
+    }
   }
 
   /** Begins to send. Returns false if the transport was closed while it bound its port. */

@@ -42,11 +42,12 @@ public record TcpOptions(
   public TcpOptions {
     StreamHeader.checkId(localId);
     if (advertisedAddress.isEmpty()) {
+      // Version 0.5 accepts other spellings of these addresses, so they get only a warning.
       check(
-          !Address.isWildcard(bindHost),
+          !bindHost.equals("0.0.0.0") && !bindHost.equals("::"),
           "advertisedAddress must be set if bindHost means all addresses (0.0.0.0 or ::)");
     } else {
-      checkAdvertised(advertisedAddress);
+      Address.parse(advertisedAddress);
     }
     check(bindPort >= 0 && bindPort <= 65535, "bindPort must be between 0 and 65535");
     check(
@@ -70,14 +71,6 @@ public record TcpOptions(
   /** Returns the size of the largest frame that a peer with these settings sends. */
   int maxFrameBytes() {
     return Math.max(maxMessageBytes, EnvelopeQueue.FRAME_BYTES) + EnvelopeQueue.ENVELOPE_OVERHEAD;
-  }
-
-  private static void checkAdvertised(String address) {
-    check(
-        !Address.isWildcard(Address.parse(address).host()),
-        "advertisedAddress is "
-            + address
-            + ", which means all addresses. Set the one at which other servers reach this server");
   }
 
   private static void check(boolean holds, String what) {

@@ -572,6 +572,25 @@ abstract class NetworkTransportContract extends NetworkFixture {
             second -> assertThat(second).contains("to b", "configuration as host:port"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0:7001", "[::]:7001"})
+  void transportThatAdvertisesAllAddressesStartsWithAWarning(String all) throws IOException {
+    NetworkTransport a = create(options("a").advertisedAddress(all).build());
+    Logger logger = (Logger) LoggerFactory.getLogger(a.getClass());
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try (a) {
+      a.start();
+      assertThat(a.advertisedAddress()).isEqualTo(all);
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anySatisfy(line -> assertThat(line).contains(all, "other machines"));
+  }
+
   @Test
   void oldestLearnedPeerIsForgottenAtTheLimit() {
     NetworkTransport b = start(options("b").learnedPeers(2));

@@ -258,7 +258,8 @@ public final class ClusterConfig {
 
   private void checkAdvertisedAddress() {
     String address = get(Settings.ADVERTISED_ADDRESS);
-    if (Address.isWildcard(address)) {
+    // Version 0.5 accepts other spellings of these addresses, so the transport only warns of them.
+    if (address.equals("0.0.0.0") || address.equals("::")) {
       throw new ConfigException(
           "%s is %s, which is no address to connect to; set it to an address of this machine"
               .formatted(Settings.ADVERTISED_ADDRESS.name(), address));

@@ -64,10 +64,16 @@ class NodeSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"[::]", "::0"})
+  @ValueSource(strings = {"[::]", "::"})
   void allIpv6AddressesCannotBeAdvertised(String host) {
     environment.put("RAFT_ADVERTISED_ADDRESS", host);
     assertThatThrownBy(this::load).hasMessageContaining("no address to connect to");
+  }
+
+  @Test
+  void spellingOfAllAddressesThatVersion05AdvertisesIsAccepted() {
+    environment.put("RAFT_ADVERTISED_ADDRESS", "::0");
+    assertThat(load().advertised(1, Settings.Listener.NODE)).isEqualTo("[::0]:5122");
   }
 
   @Test
