@@ -6,12 +6,9 @@ package io.raftlessons.replication;
  */
 final class BatchLimit {
   /**
-   * The highest limit. A measurement says nothing about later commands, which may be much slower,
-   * so even a fast machine gets small batches.
+   * The highest limit of a {@link BatchingStateMachine}, which gains from large batches. Any other
+   * machine gets single entries, because a measurement says nothing about later commands.
    */
-  private static final int MAX_ENTRIES = 64;
-
-  /** The highest limit of a {@link BatchingStateMachine}, which gains from large batches. */
   private static final int MAX_ENTRIES_IF_BATCHING = 1_024;
 
   /** How many slices of a call may count as its fixed cost. */
@@ -29,7 +26,7 @@ final class BatchLimit {
 
   BatchLimit(long sliceNanos, StateMachine machine) {
     this.sliceNanos = sliceNanos;
-    maxEntries = machine instanceof BatchingStateMachine ? MAX_ENTRIES_IF_BATCHING : MAX_ENTRIES;
+    maxEntries = machine instanceof BatchingStateMachine ? MAX_ENTRIES_IF_BATCHING : 1;
   }
 
   /** Returns the limit for the next call, which is at least 1. */

@@ -68,14 +68,17 @@ class TimeSliceTest {
   private long nanosPerCall;
   private long nanosPerCommand = 30 * MICRO;
   private int calls;
-  private final Applier applier =
-      new Applier(
-          new SharedLoop(),
-          () -> onRaftLoop,
-          SLICE,
-          new Machine(),
-          batch -> batch.entries().forEach(entry -> reported.add(entry.getIndex())),
-          failures::add);
+  private final Applier applier = applierOf(new Machine());
+
+  private Applier applierOf(StateMachine machine) {
+    return new Applier(
+        new SharedLoop(),
+        () -> onRaftLoop,
+        SLICE,
+        machine,
+        batch -> batch.entries().forEach(entry -> reported.add(entry.getIndex())),
+        failures::add);
+  }
 
   private static List<Long> indexes(long last) {
     return LongStream.rangeClosed(1, last).boxed().toList();
@@ -117,6 +120,23 @@ class TimeSliceTest {
     nanosPerCommand = 100 * MICRO;
     longestHold(() -> applier.apply(entries(5_001, 6_024)));
     assertThat(longestHold(() -> applier.apply(entries(6_025, 9_000)))).isLessThan(3 * SLICE);
+  }
+
+  @Test
+  void slowCommandsAfterQuickOnesHoldTheLoopForOneSliceIfTheMachineDoesNotBatch() {
+    Applier plain =
+        applierOf(
+            new TestMachine() {
+              @Override
+              public List<byte[]> apply(List<Command> batch) {
+                return new Machine().applyBatch(batch);
+              }
+            });
+    nanosPerCommand = 0;
+    longestHold(() -> plain.apply(entries(1, 12_000)));
+    nanosPerCommand = 5_000 * MICRO;
+    assertThat(longestHold(() -> plain.apply(entries(12_001, 12_200)))).isLessThan(2 * SLICE);
+    assertThat(applied).isEqualTo(indexes(12_200));
   }
 
   @Test

@@ -72,7 +72,8 @@ public final class RaftBuilder {
 
   /**
    * Sets the "host:port" at which the others reach a server that uses {@link #listen}. A server
-   * that listens on all addresses ({@code 0.0.0.0} or {@code [::]}) needs this call.
+   * that listens on all addresses ({@code 0.0.0.0} or {@code [::]}) needs this call to be reached
+   * from other machines.
    *
    * @throws IllegalArgumentException if the address has another form
    */
@@ -118,10 +119,13 @@ public final class RaftBuilder {
   }
 
   /**
-   * Runs the state machine, callbacks and observers on the raft loop. They must never block. This
-   * saves the waking of threads, which is not faster under every load. {@link RealHost#direct} has
-   * the rules.
+   * Runs the state machine, callbacks and observers on the raft loop. They must never block. {@link
+   * RealHost#direct} has the rules and the limit.
+   *
+   * @deprecated Omit this call. The default threads are at least as fast, and a slow state machine
+   *     does not cost them the leadership.
    */
+  @Deprecated(since = "0.7")
   public RaftBuilder direct() {
     direct = true;
     return this;
@@ -136,7 +140,8 @@ public final class RaftBuilder {
    * @throws IOException if the directory or the port is in use, if the directory belongs to another
    *     server or cluster, or if the data cannot be read. The message says what to do
    * @throws IllegalArgumentException if the first configuration is invalid, if the settings
-   *     contradict those of the transport, or if the server would advertise all addresses
+   *     contradict those of the transport, or if the server listens on {@code 0.0.0.0} without an
+   *     advertised address
    */
   public Raft open(Path directory, StateMachine machine) throws IOException {
     OwnedResources owned = new OwnedResources(id);
@@ -150,6 +155,7 @@ public final class RaftBuilder {
     }
   }
 
+  @SuppressWarnings("deprecation") // The direct mode must keep working.
   private Raft open(Path directory, StateMachine machine, OwnedResources owned) throws IOException {
     Transport transport = transports.get();
     owned.add(transport::close);

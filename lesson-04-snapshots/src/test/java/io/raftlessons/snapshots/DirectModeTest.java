@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a server whose state machine and callbacks run on the raft loop. */
 @Timeout(60)
+@SuppressWarnings("deprecation") // The direct mode must keep working.
 class DirectModeTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final byte[] COMMAND = new byte[0];

@@ -100,8 +100,14 @@ public final class RealHost implements Host, AutoCloseable {
    * <p>Callbacks run in order, between the steps of the server. They may call the server, and they
    * may close this host. Snapshots are written and restored on other threads, so they may be large.
    *
+   * <p>The server cannot interrupt a call of the state machine. A batching machine gets up to 1,024
+   * commands in one call, so these must take much less than an election timeout together.
+   *
    * @param name the beginning of the names of its threads
+   * @deprecated Use {@link #RealHost(String, Transport)}. Its threads are at least as fast, and a
+   *     slow state machine does not cost them the leadership.
    */
+  @Deprecated(since = "0.7")
   public static RealHost direct(String name, Transport transport) {
     return new RealHost(new SecureRandom().nextLong(), name, transport, null, true);
   }

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests the loops and the callbacks of {@link RealHost#direct}. */
 @Timeout(60)
+@SuppressWarnings("deprecation") // The direct mode must keep working.
 class DirectHostTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -58,6 +58,7 @@ public final class LessonsEngine implements Engine {
             .build());
   }
 
+  @SuppressWarnings("deprecation") // The benchmark compares the direct mode with its successor.
   private static Engine start(
       ReplicaConfig config, Register register, NetworkTransport transport, boolean direct)
       throws IOException {
