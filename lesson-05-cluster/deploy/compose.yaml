@@ -5,8 +5,9 @@ x-node: &node
   image: ${NODE_IMAGE:?copy .env.example to .env}
   user: ${NODE_UID:?set it in .env}:0 # The volumes belong to group 0.
   restart: unless-stopped
-  # A node gives its running handlers up to 10 s, hands over its leadership, and stops within 16 s.
-  stop_grace_period: 20s
+  # A node gives its running handlers up to 10 s, hands over its leadership, and stops within 22 s plus
+  # eight election timeouts. This period is enough for an election timeout of up to 1 s.
+  stop_grace_period: 30s
   # There is no CPU limit, because a throttled node sends its heartbeats too late.
   mem_limit: 768m
   read_only: true

@@ -25,8 +25,9 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: {app.kubernetes.io/name: raft}
-      # The preStop hook takes 5 s, and a node with running handlers needs up to 16 s to stop.
-      terminationGracePeriodSeconds: 30
+      # The preStop hook takes 5 s, and a node stops within 22 s plus eight election timeouts.
+      # This period is enough for an election timeout of up to 1 s.
+      terminationGracePeriodSeconds: 35
       automountServiceAccountToken: false
       enableServiceLinks: false # They would add variables such as RAFT_PORT.
       securityContext:

@@ -7,9 +7,11 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.Setting;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.config.StopLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -79,6 +81,27 @@ class DeployFilesTest {
               "- name: %s\\n *containerPort: %d\\n"
                   .formatted(listener.label(), config.port(node, listener)));
     }
+  }
+
+  /** The manual recommends an election timeout of 1 s for slow machines. */
+  @Test
+  void serviceManagersWaitForTheLongestStop() throws IOException {
+    long stop = new StopLimits(Duration.ofSeconds(1)).total().toSeconds();
+    String nodes = read("kubernetes/nodes.yaml");
+    String manual = Files.readString(Repository.root().resolve("docs/operations.md"));
+
+    assertThat(number(read("compose.yaml"), "stop_grace_period: (\\d+)s"))
+        .isGreaterThanOrEqualTo(stop);
+    assertThat(number(nodes, "terminationGracePeriodSeconds: (\\d+)"))
+        .isGreaterThanOrEqualTo(stop + number(nodes, "\\[sleep, \"(\\d+)"));
+    assertThat(number(manual, "`docker stop` needs\\s`-t (\\d+)")).isGreaterThanOrEqualTo(stop);
+    assertThat(number(manual, "systemd's default of (\\d+)")).isGreaterThanOrEqualTo(stop);
+    assertThat(number(manual, "(\\d+) seconds plus eight election timeouts") + 8).isEqualTo(stop);
+  }
+
+  private static long number(String text, String pattern) {
+    return Long.parseLong(
+        Pattern.compile(pattern).matcher(text).results().findFirst().orElseThrow().group(1));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.admin;
 
+import com.google.common.collect.Comparators;
 import io.grpc.StatusRuntimeException;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
@@ -7,6 +8,7 @@ import io.javalin.http.Handler;
 import io.javalin.http.HttpResponseException;
 import io.raftlessons.cluster.backup.BackupWriter;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
@@ -14,10 +16,8 @@ import io.raftlessons.cluster.operator.OperatorException;
 import io.raftlessons.cluster.operator.wire.Changed;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
-import io.raftlessons.cluster.services.invoker.Invoker;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -50,10 +50,12 @@ public final class MemberAdmin implements AdminRoutes {
   /** Each request occupies a thread of the admin server until the leader has answered. */
   private static final int MAX_REQUESTS = 6;
 
-  /** Limit for a change whose request has no parameter {@code seconds}. */
+  /**
+   * Limit for a change whose request has no parameter {@code seconds}, unless a handover may take
+   * longer.
+   */
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(30);
 
-  private static final Duration HAND_OVER_LIMIT = Invoker.DRAIN_LIMIT.plusSeconds(2);
   private static final long MAX_SECONDS = 600;
   private static final Logger log = LoggerFactory.getLogger(MemberAdmin.class);
   private static final JsonMapper JSON = AdminJson.MAPPER;
@@ -61,6 +63,7 @@ public final class MemberAdmin implements AdminRoutes {
   private final ClusterIdentity cluster;
   private final NodeView node;
   private final NodeCalls calls;
+  private final Duration handOverLimit;
   private final Semaphore changes = new Semaphore(MAX_REQUESTS);
 
   /** Any web page can send these requests, so they must not keep others waiting. */
@@ -69,10 +72,11 @@ public final class MemberAdmin implements AdminRoutes {
   /**
    * @param calls sends requests to the leader
    */
-  public MemberAdmin(ClusterIdentity cluster, NodeView node, NodeCalls calls) {
+  public MemberAdmin(ClusterIdentity cluster, NodeView node, NodeCalls calls, StopLimits limits) {
     this.cluster = cluster;
     this.node = node;
     this.calls = calls;
+    handOverLimit = limits.remoteHandOver();
   }
 
   /** Carries out a request at the leader. */
@@ -150,7 +154,7 @@ public final class MemberAdmin implements AdminRoutes {
 
   private ObjectNode change(Context request, OperatorClient leader) throws InterruptedException {
     String name = request.pathParam("name");
-    Duration time = seconds(request, CHANGE_LIMIT);
+    Duration time = seconds(request, Comparators.max(CHANGE_LIMIT, handOverLimit));
     long index = number(request, "if_index", 0);
     switch (request.pathParam("change")) {
       case "add" -> {
@@ -223,8 +227,7 @@ public final class MemberAdmin implements AdminRoutes {
     for (var member : list.getMembersList()) {
       if (member.getId().equals(name) && (member.getVoter() || !isDemotion)) {
         try {
-          client.handOverPartitions(
-              member.getAddress(), Collections.min(List.of(time, HAND_OVER_LIMIT)));
+          client.handOverPartitions(member.getAddress(), Comparators.min(time, handOverLimit));
         } catch (StatusRuntimeException e) {
           // A node that is down must be removable, too.
           log.warn(

@@ -34,6 +34,9 @@ public final class ClusterConfig {
     if (third < get(Settings.HEARTBEAT_INTERVAL).toMillis()) {
       this.values.putIfAbsent(Settings.HEARTBEAT_INTERVAL.name(), third + "ms");
     }
+    this.values.putIfAbsent(
+        Settings.STOP_TIMEOUT.name(),
+        new StopLimits(get(Settings.ELECTION_TIMEOUT)).total().toSeconds() + "s");
     checkTimes();
     checkAdvertisedAddress();
     checkCredentials();

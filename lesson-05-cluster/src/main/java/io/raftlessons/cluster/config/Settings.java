@@ -262,9 +262,10 @@ public final class Settings {
   public static final Setting<Duration> STOP_TIMEOUT =
       add(
           "stop-timeout",
-          "20s",
-          ValueType.time("100ms", "1m"),
-          "How long a node may take to stop, including up to 10 s for its running handlers. Then it is killed.");
+          "25s",
+          ValueType.time("100ms", StopLimits.LONGEST.toMinutes() + "m"),
+          "How long a node may take to stop, including up to 10 s for its running handlers. Then it is killed."
+              + " By default 22 s plus eight election timeouts.");
 
   public static final Setting<Long> LOG_FILE_SIZE =
       add(

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.ingress;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftlessons.cluster.config.Reads;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.http.HttpConnector;
 import io.raftlessons.cluster.http.HttpSecurity;
@@ -70,9 +71,9 @@ public final class Ingress implements AutoCloseable {
   private static final int ACCEPT_QUEUE = 128;
 
   /** The times of a stop are fixed, because a supervisor kills a node that stops too slowly. */
-  private static final Duration STOP = Duration.ofSeconds(5);
+  private static final Duration STOP = StopLimits.INGRESS;
 
-  private static final Duration STOP_CALLS = Duration.ofSeconds(4);
+  private static final Duration STOP_CALLS = STOP.minusSeconds(1);
 
   /**
    * How long a client may take to read its answer. The settings say nothing about the networks of

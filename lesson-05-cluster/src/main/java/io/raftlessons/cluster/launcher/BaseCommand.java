@@ -4,7 +4,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.SettingFlags;
 import io.raftlessons.cluster.config.Settings;
-import io.raftlessons.cluster.services.invoker.Invoker;
+import io.raftlessons.cluster.config.StopLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,7 +118,7 @@ abstract class BaseCommand {
                 out()
                     .printf(
                         "waiting: handlers that are running get up to %d s to finish their steps%n",
-                        Invoker.DRAIN_LIMIT.toSeconds())
+                        StopLimits.HANDLERS.toSeconds())
                     .flush();
               }
             });

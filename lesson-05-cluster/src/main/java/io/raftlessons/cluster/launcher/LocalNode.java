@@ -49,6 +49,9 @@ final class LocalNode {
 
   private volatile boolean isolated;
 
+  /** The last step of its stop that the last process has reported; "" if there is none. */
+  private volatile String stopStep = "";
+
   /** Completes when the node confirms the last {@link #drain}. */
   private volatile CompletableFuture<Boolean> draining = new CompletableFuture<>();
 
@@ -151,6 +154,7 @@ final class LocalNode {
       Process started = command.redirectErrorStream(true).start();
       endReason = "";
       isolated = false;
+      stopStep = "";
       process = started;
       CompletableFuture<?> output =
           CompletableFuture.runAsync(() -> read(started), task -> daemon(task, name() + "-output"));
@@ -181,6 +185,8 @@ final class LocalNode {
           default -> {
             if (line.startsWith(NodeMain.STEP)) {
               step.complete(line.substring(NodeMain.STEP.length()));
+            } else if (line.startsWith(NodeMain.STOP_STEP)) {
+              stopStep = line.substring(NodeMain.STOP_STEP.length());
             } else {
               write(line);
             }
@@ -271,8 +277,21 @@ final class LocalNode {
             .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (!stopped) {
-      noteEnd(current, "did not stop within " + timeout.toMillis() + " ms and was killed");
-      current.destroyForcibly().onExit().join();
+      String step = stopStep;
+      String late =
+          "did not stop within %d ms and was killed %s"
+              .formatted(
+                  timeout.toMillis(),
+                  step.isEmpty() ? "before it had begun to stop" : "while " + step);
+      noteEnd(current, late);
+      current.destroyForcibly();
+      write("launcher: " + name() + " " + late);
+      current.onExit().join();
+    } else if (current.exitValue() != 0 && endReason.equals("stopped")) {
+      noteEnd(
+          current,
+          "ended with exit code %d; 'cluster logs %d' shows why"
+              .formatted(current.exitValue(), number));
     }
     String reason = endReason;
     return reason.isEmpty() ? "stopped" : reason; // Another command may have started it again.

@@ -3,8 +3,10 @@ package io.raftlessons.cluster.launcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.StopLimits;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Optional;
@@ -219,7 +221,7 @@ final class MemberCommands extends BaseCommand {
         "'cluster add N' makes it a voter again."
       })
   void demote(@Mixin Target target) {
-    report(afterHandlers(() -> cluster().manage("POST", target.path("demote"), CHANGE_LIMIT)));
+    report(afterHandlers(() -> cluster().manage("POST", target.path("demote"), departureLimit())));
   }
 
   @Command(
@@ -228,7 +230,7 @@ final class MemberCommands extends BaseCommand {
   void remove(@Mixin Target target) throws InterruptedException {
     String name = target.name();
     RunningCluster cluster = cluster();
-    report(afterHandlers(() -> cluster.manage("POST", target.path("remove"), CHANGE_LIMIT)));
+    report(afterHandlers(() -> cluster.manage("POST", target.path("remove"), departureLimit())));
     awaitCopies(name, cluster);
     cluster
         .launcher()
@@ -265,5 +267,10 @@ final class MemberCommands extends BaseCommand {
       @Parameters(paramLabel = "N", description = "The number of the next leader.") int node) {
     String target = ClusterConfig.nodeName(requireNode(node));
     report(cluster().manage("POST", "/members/" + target + "/transfer", CHANGE_LIMIT));
+  }
+
+  /** Returns the limit for a change before which the node hands over its partitions. */
+  private Duration departureLimit() {
+    return Comparators.max(CHANGE_LIMIT, StopLimits.of(config()).remoteHandOver());
   }
 }

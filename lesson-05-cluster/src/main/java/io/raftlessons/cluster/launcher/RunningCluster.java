@@ -6,6 +6,7 @@ import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.MemberList;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.LocalFiles;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.control.ControlClient;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
@@ -40,8 +41,11 @@ import tools.jackson.databind.node.ObjectNode;
  * ports of the nodes.
  */
 final class RunningCluster {
-  /** Maximum time until the launcher answers. No setting lets the launcher take longer. */
-  private static final Duration LAUNCHER_LIMIT = Duration.ofMinutes(11);
+  /**
+   * Maximum time until the launcher answers. 'down' takes longest: it waits for the handlers, and
+   * then for the nodes.
+   */
+  private static final Duration LAUNCHER_LIMIT = StopLimits.LONGEST.multipliedBy(2).plusMinutes(1);
 
   /** Maximum time until a node answers. */
   private static final Duration LIMIT = Duration.ofSeconds(25);

@@ -125,7 +125,7 @@ public final class NodeBuilder {
 
     snapshots = new NodeSnapshots(files, machine.keys()::lastWritten, archive);
     raft = Raft.create(setup.raft(), machine, log, stable, snapshots, transport.on(host));
-    open.add(() -> raft.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+    open.add("Raft", () -> raft.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
   }
 
   private SegmentedLogStore openLog(String directory, String loop) throws IOException {
@@ -192,7 +192,7 @@ public final class NodeBuilder {
     Router router =
         new Router(
             host.loop("router"), List.of(group), operation -> 0, Router.MAX_CALLS, electionTimeout);
-    open.add(router::close);
+    open.add("Router", router::close);
     Metadata metadata = new GroupMetadata(router, metadataTimeoutNanos());
     capacity.publish(metadata, new MemberNames(raft)::all, host.loop("router"));
     ClusterVersion version = watchVersion(metadata);
@@ -208,7 +208,7 @@ public final class NodeBuilder {
     PartitionedServices registered =
         new PartitionedServices(
             host, raft, group, partitions, machine.services(), client, setup.attempts());
-    open.add(registered::close);
+    open.add("Services", registered::close);
 
     // The calls of clients
     Router calls =
@@ -256,7 +256,7 @@ public final class NodeBuilder {
             copies,
             options.parts().server().create(options.log()),
             failed);
-    open.add(() -> logs.stop().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+    open.add("PartitionLogs", () -> logs.stop().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
     return logs;
   }
 }

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 
 /**
  * The main program of one node. Exit codes: 0 after a clean stop, 1 if the node could not start, 2
- * for wrong usage, 3 if the node stopped because of a fault, 4 if its launcher died.
+ * for wrong usage, 3 if the node stopped because of a fault or its stop ran out of time, 4 if its
+ * launcher died.
  */
 @Command(name = "node", description = "Runs one node of a cluster whose data directory exists.")
 public final class NodeMain implements Callable<Integer> {
@@ -61,6 +62,9 @@ public final class NodeMain implements Callable<Integer> {
   public static final String EXPLAIN = "explain";
 
   public static final String STEP = "step of the start: ";
+
+  /** The beginning of the lines with which a node tells its launcher each step of its stop. */
+  public static final String STOP_STEP = "step of the stop: ";
 
   /** The flag that lets a node write the first configuration of a new cluster. */
   public static final String BOOTSTRAP = "--bootstrap";
@@ -144,7 +148,7 @@ public final class NodeMain implements Callable<Integer> {
     if (!mine.isEmpty()) {
       log.info("lessons {} use the student's classes", mine);
     }
-    return node.run(stopAsked);
+    return node.run(stopAsked, this::reportStopStep);
   }
 
   /**
@@ -195,5 +199,12 @@ public final class NodeMain implements Callable<Integer> {
   /** Answers {@link #EXPLAIN} without the logger, as {@link #drain} does. */
   private void explain() {
     System.out.println(STEP + progress.explain().orElse("ready"));
+  }
+
+  /** Lets the launcher say what the node was doing, if the launcher has to kill the node. */
+  private void reportStopStep(String step) {
+    if (supervised) {
+      System.out.println(STOP_STEP + step);
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.ingress.Ingress;
@@ -36,13 +37,14 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node in this process, with its network ports. */
 final class NodeProcess implements AutoCloseable {
-  /** Exit code of a node that stopped because of a fault. */
+  /** Exit code of a node that stopped because of a fault, or whose stop ran out of time. */
   private static final int FAULT = 3;
 
   /** Time between two checks for a fault. It only delays the end of a node that has failed. */
@@ -220,7 +222,7 @@ final class NodeProcess implements AutoCloseable {
   private void connect(Raft raft, Runnable freePort) throws IOException {
     network.operators.serve(raft, archive);
     if (archive.isPresent()) {
-      open.add(archive.get()::close);
+      open.add("Archive", archive.get()::close);
       archive.get().begin(raft);
     }
     freePort.run();
@@ -321,7 +323,7 @@ final class NodeProcess implements AutoCloseable {
             view,
             metrics,
             admin,
-            new MemberAdmin(cluster, view, network.calls),
+            new MemberAdmin(cluster, view, network.calls, StopLimits.of(config)),
             new OldCommandRoutes(network.calls, network.addresses::contains),
             page));
     open.add(page); // closed before the server, which waits for its requests
@@ -346,10 +348,11 @@ final class NodeProcess implements AutoCloseable {
    * Waits until this node fails or {@code stop} reaches zero. When the process ends, also after a
    * signal, the node hands its leadership over and closes its files.
    *
+   * @param steps receives each step of the stop
    * @return the exit code of the process
    */
-  int run(CountDownLatch stop) throws InterruptedException {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::shutDown, "shutdown"));
+  int run(CountDownLatch stop, Consumer<String> steps) throws InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(steps), "shutdown"));
     int number = config.thisNode();
     log.info(
         "ready node={} ingress={} admin={} peers={}",
@@ -381,9 +384,15 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  private void shutDown() {
-    new NodeShutdown(node)
-        .run(handsOver, failure().isEmpty(), this::close, () -> Runtime.getRuntime().halt(FAULT));
+  private NodeShutdown stopper() {
+    return new NodeShutdown(node, StopLimits.of(config));
+  }
+
+  private void shutDown(Consumer<String> steps) {
+    StopWatchdog watchdog =
+        new StopWatchdog(
+            StopLimits.giveUpAfter(config), steps, () -> Runtime.getRuntime().halt(FAULT));
+    watchdog.watch(() -> stopper().run(handsOver, failure().isEmpty(), open, watchdog::begin));
     log.info("stopped");
     OutputQueue.drainStandardStreams();
   }
@@ -400,12 +409,12 @@ final class NodeProcess implements AutoCloseable {
 
   /** See {@link NodeShutdown#handOver}. */
   void handOver() {
-    new NodeShutdown(node).handOver();
+    stopper().handOver();
   }
 
   /** See {@link NodeShutdown#drain}. */
   void drain() {
-    new NodeShutdown(node).drain();
+    stopper().drain();
   }
 
   /** Drops all messages between this node and the others, or ends that. */

@@ -1,20 +1,20 @@
 package io.raftlessons.cluster.node;
 
-import io.raftlessons.cluster.partition.Partitions;
-import io.raftlessons.cluster.services.invoker.Invoker;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.core.Role;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stops a node cleanly: running handlers finish their steps, other nodes take over the leaderships,
  * waiting clients get their answers, and the node closes its ports and files. Each phase ends as
- * soon as its work is done, and has a time limit. Thread-safe.
+ * soon as its work is done, and {@link StopLimits} has its time limit. Thread-safe.
  */
 final class NodeShutdown {
   /**
@@ -23,30 +23,19 @@ final class NodeShutdown {
    */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Time after which closing the ports and files counts as hung. No other node takes part. */
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(2_500);
-
   private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
 
   private final Node node;
+  private final StopLimits limits;
 
-  /** Maximum time for the drain, for storing its last results, and for the successors to open. */
-  private final Duration partitionsLimit;
-
-  /** Maximum time for a transfer of the Raft group's leadership, including the election. */
-  private final Duration transferLimit;
-
-  NodeShutdown(Node node) {
+  NodeShutdown(Node node, StopLimits limits) {
     this.node = node;
-    Partitions partitions = node.partitions();
-    partitionsLimit =
-        Invoker.DRAIN_LIMIT.plus(partitions.electionTimeout()).plus(partitions.takeOverLimit());
-    transferLimit = partitions.electionTimeout().multipliedBy(2);
+    this.limits = limits;
   }
 
   /** Begins no more attempts, and waits until the running ones have ended or had their time. */
   void drain() {
-    await(node.partitions().stopAttempts(), partitionsLimit, "waiting for the handlers");
+    await(node.partitions().stopAttempts(), limits.handOver(), "waiting for the handlers");
   }
 
   /**
@@ -54,14 +43,16 @@ final class NodeShutdown {
    * then does not have to wait for an election timeout.
    */
   void handOver() {
-    handOver(partitionsLimit);
+    handOver(limits.handOver(), step -> {});
   }
 
-  private void handOver(Duration limit) {
+  private void handOver(Duration limit, Consumer<String> steps) {
     // The partitions come first, because their new leaders need the leader of the Raft group.
+    steps.accept("waiting for its handlers and handing over its partitions");
     await(node.partitions().handOver(), limit, "handing over the partitions");
     if (node.raft().state() == Role.LEADER) {
-      await(node.raft().leadershipTransfer(), transferLimit, "leadership transfer");
+      steps.accept("transferring the leadership of the Raft group");
+      await(node.raft().leadershipTransfer(), limits.transfer(), "leadership transfer");
     }
   }
 
@@ -70,25 +61,19 @@ final class NodeShutdown {
    *
    * @param handsOver whether other nodes remain that can take over
    * @param isHealthy whether the node can still store the results of closures
-   * @param close closes the ports and files, after the requests in progress are answered
-   * @param halt ends the process if a phase hangs
+   * @param open the ports and files, which close after the requests in progress are answered
+   * @param steps receives each step before it begins
    */
-  void run(boolean handsOver, boolean isHealthy, Runnable close, Runnable halt) {
-    Duration answers = handsOver && isHealthy ? ANSWER_LIMIT : Duration.ZERO;
-    Duration partitions = isHealthy ? partitionsLimit : node.partitions().electionTimeout();
-    CompletableFuture<Void> left = limit(partitions.plus(transferLimit).plus(CLOSE_LIMIT), halt);
+  void run(boolean handsOver, boolean isHealthy, Resources open, Consumer<String> steps) {
     if (handsOver) {
       node.partitions().stopAttempts();
-      handOver(partitions);
+      handOver(isHealthy ? limits.handOver() : limits.electionTimeout(), steps);
     }
-    left.complete(null);
-
-    CompletableFuture<Void> closed = limit(answers.plus(CLOSE_LIMIT), halt);
+    Duration answers = handsOver && isHealthy ? ANSWER_LIMIT : Duration.ZERO;
     // A handler may run for hours. Its callers get an error that says how to attach later.
     CompletableFuture<Void> answered = limit(answers, node.services()::close);
-    close.run();
+    open.close(name -> steps.accept("closing " + name));
     answered.complete(null);
-    closed.complete(null);
   }
 
   /** Runs a task after a time, unless the returned future is completed earlier. */

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,12 +10,19 @@ import org.slf4j.LoggerFactory;
 public final class Resources implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Resources.class);
 
-  private final Deque<AutoCloseable> open = new ArrayDeque<>();
+  private record Named(String name, AutoCloseable resource) {}
 
-  /** Adds a resource, and returns it. */
+  private final Deque<Named> open = new ArrayDeque<>();
+
+  /** Adds a resource under the name of its class, and returns it. */
   public <C extends AutoCloseable> C add(C resource) {
-    open.push(resource);
+    add(resource.getClass().getSimpleName(), resource);
     return resource;
+  }
+
+  /** Adds a resource whose class has no useful name. */
+  void add(String name, AutoCloseable resource) {
+    open.push(new Named(name, resource));
   }
 
   /**
@@ -22,12 +30,18 @@ public final class Resources implements AutoCloseable {
    */
   @Override
   public void close() {
+    close(name -> {});
+  }
+
+  /** Does the same as {@link #close()}, and announces each resource's name before closing it. */
+  void close(Consumer<String> next) {
     while (!open.isEmpty()) {
-      AutoCloseable resource = open.pop();
+      Named last = open.pop();
+      next.accept(last.name());
       try {
-        resource.close();
+        last.resource().close();
       } catch (Exception e) {
-        log.warn("closing {} failed", resource, e);
+        log.warn("closing {} failed", last.name(), e);
       }
     }
   }

@@ -53,7 +53,7 @@ public final class StandaloneNode {
     if (isFirst) {
       created.run(); // The first configuration is on the disk.
     }
-    return node.run(new CountDownLatch(1));
+    return node.run(new CountDownLatch(1), step -> {});
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.partition;
 
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.services.invoker.Invoker;
 import io.raftlessons.runtime.EventLoop;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Handover {
   /** How long a leader waits for its successor to open a segment, in election timeouts. */
-  static final int TAKE_OVER_LIMIT = 5;
+  private static final int TAKE_OVER_LIMIT = StopLimits.TAKE_OVER_TIMEOUTS;
 
   private final int partition;
   private final long electionTimeoutNanos;

@@ -346,11 +346,6 @@ public final class Partitions implements Partition.Siblings {
     return electionTimeout;
   }
 
-  /** Returns how long a leader waits for its successor to open a segment. */
-  public Duration takeOverLimit() {
-    return electionTimeout.multipliedBy(Handover.TAKE_OVER_LIMIT);
-  }
-
   /**
    * Returns a time limit of this number of election timeouts. A timeout below the default does not
    * shorten the limit, because it makes neither the disks nor the operator faster.

@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.Answer;
@@ -44,6 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** ChangeCommandsTest tests the requests that change the members. */
 class MemberAdminTest {
   private static final String OLD_COMMAND = "/operator/ReadSnapshot?node=node-1:5122&millis=60000";
+
+  private static final StopLimits LIMITS = new StopLimits(Duration.ofSeconds(1));
 
   private final FakeNode node = new FakeNode();
   private final Snapshots calls = new Snapshots();
@@ -106,7 +109,7 @@ class MemberAdminTest {
             HttpSecurity.NONE,
             node,
             metrics,
-            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), node, calls),
+            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), node, calls, LIMITS),
             new OldCommandRoutes(calls, "node-1:5122"::equals));
   }
 

@@ -261,6 +261,8 @@ class ChangeCommandsTest {
     cluster.thenSays(changed(12, true, Standing.NONVOTER));
     assertDone(commands.run(command, "4", "--if-index=8"), "(configuration 12)");
     assertThat(cluster.handovers).hasValue(1);
+    // The limit is 17 s with an election timeout of 1 s, and the request has used a part of it.
+    assertThat(cluster.handoverSeconds).isGreaterThan(12);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -11,6 +12,7 @@ import io.raftlessons.cluster.admin.FakeNode;
 import io.raftlessons.cluster.admin.MemberAdmin;
 import io.raftlessons.cluster.admin.NodeMetrics;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.AddServerRequest;
@@ -37,6 +39,7 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -59,6 +62,9 @@ final class ScriptedCluster implements AutoCloseable {
 
   /** Number of requests to hand over the partitions. */
   final AtomicInteger handovers = new AtomicInteger();
+
+  /** The time that the last of these requests has allowed, in seconds. */
+  volatile long handoverSeconds;
 
   volatile Answer members = NOBODY_LEADS;
 
@@ -99,7 +105,11 @@ final class ScriptedCluster implements AutoCloseable {
             HttpSecurity.NONE,
             view,
             metrics,
-            new MemberAdmin(new ClusterIdentity("test", 7, true, 1), view, calls));
+            new MemberAdmin(
+                new ClusterIdentity("test", 7, true, 1),
+                view,
+                calls,
+                new StopLimits(Duration.ofSeconds(1))));
   }
 
   private void setPartitionLeader(Optional<String> leader) {
@@ -164,6 +174,7 @@ final class ScriptedCluster implements AutoCloseable {
     @Override
     public void handOverPartitions(Question question, StreamObserver<HandedOver> caller) {
       handovers.incrementAndGet();
+      handoverSeconds = Context.current().getDeadline().timeRemaining(TimeUnit.SECONDS);
       caller.onNext(HandedOver.getDefaultInstance());
       caller.onCompleted();
     }

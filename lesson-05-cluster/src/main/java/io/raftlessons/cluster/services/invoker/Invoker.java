@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.invoker;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.Leadership;
 import io.raftlessons.cluster.services.ServiceCommands;
@@ -40,7 +41,7 @@ public final class Invoker {
   // another node, so they do not follow from the election timeout.
 
   /** How long running attempts may take before a planned handover. */
-  public static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
+  public static final Duration DRAIN_LIMIT = StopLimits.HANDLERS;
 
   /** How long a handover that only serves the balance may delay other calls. */
   private static final Duration BRIEF_DRAIN = Duration.ofSeconds(2);
