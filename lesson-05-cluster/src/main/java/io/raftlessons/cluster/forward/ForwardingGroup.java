@@ -11,17 +11,26 @@ import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Forward;
 import io.raftlessons.wire.ForwardReply;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes appends and reads at the leader. If another node is the leader, this node forwards
  * appends and reads in a message. If no leader is known, a call waits for a short time, which is
- * enough for a leadership transfer. If a message is lost or the leader crashes, the outcome is
- * unknown and the caller has to retry.
+ * enough for a leadership transfer. If the leader has not answered enough earlier calls, a call
+ * waits in a {@link SendWindow}.
+ *
+ * <p>A slow call is not given up before its deadline. Instead, this node asks the leader which
+ * requests it holds. The question travels behind the requests, and its answer behind the replies.
+ * So a request that is neither answered nor held is lost. Its outcome is then unknown, as after a
+ * change of the leader, and the caller has to retry.
  *
  * <p>All state belongs to one event loop. The public methods may be called from any thread.
  */
@@ -64,7 +73,7 @@ public final class ForwardingGroup implements Group {
     CompletableFuture<byte[]> read(byte[] query, boolean lease);
   }
 
-  private static final int MAX_FORWARDED = 4096;
+  private static final int MAX_UNSENT = 4096;
 
   /**
    * How long a call waits for a leader: about as long as a leadership transfer. The time need not
@@ -72,72 +81,137 @@ public final class ForwardingGroup implements Group {
    */
   private static final long LEADER_WAIT_NANOS = 200_000_000;
 
-  /**
-   * Time after which a forwarded query is dropped. The node that sent the query has stopped waiting
-   * by then.
-   */
-  private static final long LONGEST_FOR_OTHERS_NANOS = 10_000_000_000L;
+  /** The time between two questions to the leader. No answer has to arrive within it. */
+  private static final long QUESTION_NANOS = 500_000_000;
 
-  /**
-   * A command to append, or a query.
-   *
-   * @param lease whether the leader may answer the query by its lease
-   */
-  private record Operation(byte[] bytes, boolean isQuery, boolean lease) {
-    /** Returns the outcome if no answer arrives. */
-    Outcome unanswered() {
-      return isQuery ? Outcome.NOT_DONE : Outcome.PERHAPS_DONE;
+  /** The request id of all questions. No call has this id. */
+  private static final long QUESTION = 0;
+
+  /** The shortest time after which a request counts as lost at a leader of version 0.6. */
+  private static final long PRESUMED_LOST_NANOS = 2_000_000_000L;
+
+  /** The size up to which a request or a result is small. */
+  private static final int SMALL_BYTES = 16 << 10;
+
+  /** The room that a query reserves for a result of unknown size. */
+  private static final int UNKNOWN_RESULT_BYTES = 1 << 20;
+
+  /** The approximate size of a message without its command or query. */
+  private static final int HEADER_BYTES = 64;
+
+  /** A call of this node's clients. */
+  private final class Call implements SendWindow.Transfer {
+    final Operation operation;
+    final long timeoutNanos;
+    final long deadline;
+    final CompletableFuture<byte[]> answer;
+
+    /** The leader that the call is meant for; it is not known while the call waits for one. */
+    Leader leader = new Leader("", 0);
+
+    /** The window in which the call waits or has room; null if the call needs none. */
+    @Nullable SendWindow window;
+
+    /** The room that the call needs in its window. */
+    long bytes;
+
+    /** The size of a result that the leader has withheld; 0 if it has withheld none. */
+    int withheldBytes;
+
+    /** See {@link Forward#getMaxResultBytes}. */
+    int maxResultBytes;
+
+    long sentAt;
+    EventLoop.Timer timer = () -> {};
+
+    Call(Operation operation, long timeoutNanos, CompletableFuture<byte[]> answer) {
+      this.operation = operation;
+      this.timeoutNanos = timeoutNanos;
+      this.deadline = loop.now() + timeoutNanos;
+      this.answer = answer;
     }
 
-    Outcome outcome(Throwable failure) {
-      Outcome known = CallException.outcomeOf(failure);
-      return known == Outcome.PERHAPS_DONE ? unanswered() : known;
+    @Override
+    public long bytes() {
+      return bytes;
     }
 
-    /**
-     * Returns the outcome if the other node answers that it did nothing. A refused command may
-     * still have been appended: the message may have been duplicated, and the sender sees only one
-     * of the two answers.
-     */
-    Outcome refusedElsewhere(ForwardReply.Outcome refusal) {
-      return isQuery && refusal == ForwardReply.Outcome.BUSY ? Outcome.BUSY : unanswered();
+    @Override
+    public long nanosLeft() {
+      return Math.max(1, deadline - loop.now());
+    }
+
+    @Override
+    public void send() {
+      sendToLeader(this);
+    }
+
+    @Override
+    public void refuse() {
+      stopWaiting(this);
+      fail(
+          Outcome.OVERLOADED,
+          "more calls wait for the leader " + leader.node() + " than it can answer in time");
+    }
+
+    boolean isLocal() {
+      return leader.node().equals(self.node());
+    }
+
+    void fail(Outcome outcome, String why) {
+      answer.completeExceptionally(new CallException(outcome, why));
     }
   }
-
-  /**
-   * A call of this node's clients that waits for an answer, or for a leader.
-   *
-   * @param leader the leader that was asked; it is not known if the call waits for one
-   */
-  private record Waiting(
-      Operation operation,
-      long deadline,
-      Leader leader,
-      CompletableFuture<byte[]> answer,
-      EventLoop.Timer timeout) {}
 
   private final EventLoop loop;
   private final Address self;
   private final Consumer<Envelope> network;
   private final Member member;
-  private final Map<Long, Waiting> waiting = new TreeMap<>();
-  private long lastRequest;
-  private int takenForOthers;
+  private final SendWindows windows;
+  private final ForwardedCalls forOthers;
+
+  /** The calls that wait for a leader or for room in a window, in the order of their arrival. */
+  private final Set<Call> unsent = new LinkedHashSet<>();
 
   /**
-   * @param loop event loop that owns this object's state; must not be the raft loop
+   * The calls that a leader has not answered, by request id. A call stays here after its deadline,
+   * because its bytes still occupy the link or the leader. The windows limit the number.
+   */
+  private final NavigableMap<Long, Call> sent = new TreeMap<>();
+
+  private long lastRequest;
+
+  /** Whether {@link #askAgain} is scheduled. */
+  private boolean asking;
+
+  /**
+   * @param loop event loop that owns this object's state and the windows; must not be the raft loop
    * @param network sends messages to other nodes
-   * @param firstRequest request ids start above this number. The number must differ after each
-   *     restart of the node, so that an answer to an old request is not taken for the answer to a
-   *     new one
+   * @param firstRequest request ids start above this number, which is not negative. The number must
+   *     differ after each restart of the node, so that an answer to an old request is not taken for
+   *     the answer to a new one
    */
   public ForwardingGroup(
-      EventLoop loop, Address self, Consumer<Envelope> network, Member member, long firstRequest) {
+      EventLoop loop,
+      Address self,
+      Consumer<Envelope> network,
+      Member member,
+      SendWindows windows,
+      long firstRequest) {
     this.loop = loop;
     this.self = self;
     this.network = network;
     this.member = member;
+    this.windows = windows;
     this.lastRequest = firstRequest;
+    forOthers =
+        new ForwardedCalls(
+            loop,
+            member,
+            (to, reply) ->
+                send(
+                    to,
+                    Envelope.newBuilder().setForwardReply(reply.setGroup(self.place().number()))));
   }
 
   @Override
@@ -153,81 +227,188 @@ public final class ForwardingGroup implements Group {
 
   private CompletableFuture<byte[]> take(Operation operation, long timeoutNanos) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    loop.execute(() -> begin(operation, loop.now() + timeoutNanos, answer));
+    loop.execute(() -> begin(new Call(operation, timeoutNanos, answer)));
     return answer;
   }
 
-  private void begin(Operation operation, long deadline, CompletableFuture<byte[]> answer) {
-    Leader leader = member.leader();
-    boolean isHere = leader.node().equals(self.node());
-    if (!isHere && waiting.size() >= MAX_FORWARDED) {
-      fail(answer, Outcome.BUSY, MAX_FORWARDED + " calls are already waiting for the leader");
-      return;
+  private void begin(Call call) {
+    call.leader = member.leader();
+    call.window = null;
+    if (unsent.size() >= MAX_UNSENT) {
+      call.fail(Outcome.BUSY, MAX_UNSENT + " calls are already waiting for the leader");
+    } else if (!call.leader.isKnown()) {
+      // Wait for at most half of the time. The caller then still has time to learn that nothing
+      // was appended.
+      await(
+          call,
+          Math.min(LEADER_WAIT_NANOS, call.nanosLeft() / 2),
+          () -> {
+            stopWaiting(call);
+            call.fail(Outcome.NOT_DONE, "no leader is known");
+          });
+    } else if (call.isLocal() && call.operation.isQuery()) {
+      sendToLeader(call);
+    } else {
+      SendWindow window = chooseWindow(call);
+      call.window = window;
+      if (!window.hasRoom()) {
+        // The refusal must reach the caller before the deadline, when it assumes the worst.
+        await(call, call.nanosLeft() - call.nanosLeft() / 10, call::refuse);
+      }
+      window.add(call);
     }
+  }
+
+  /**
+   * Returns the window for a call, and notes how much room the call needs there. The size of a
+   * query's result is not known beforehand. While there is room, a query reserves enough for any
+   * result. Otherwise it asks only for a small result, and waits if the leader withholds a large
+   * one.
+   */
+  private SendWindow chooseWindow(Call call) {
+    SendWindows.ToLeader to = windows.to(call.leader.node());
+    call.bytes = HEADER_BYTES + call.operation.bytes().length;
+    call.maxResultBytes = 0;
+    if (call.bytes > SMALL_BYTES) {
+      return to.large();
+    }
+    if (call.operation.isQuery()) {
+      if (call.withheldBytes > 0 || to.results().hasRoom()) {
+        call.bytes = call.withheldBytes > 0 ? call.withheldBytes : UNKNOWN_RESULT_BYTES;
+        return to.results();
+      }
+      call.maxResultBytes = SMALL_BYTES;
+    }
+    return to.small();
+  }
+
+  private void await(Call call, long nanos, Runnable otherwise) {
+    unsent.add(call);
+    call.timer = loop.schedule(nanos, otherwise);
+  }
+
+  private void stopWaiting(Call call) {
+    if (unsent.remove(call)) {
+      call.timer.cancel();
+      if (call.window != null) {
+        call.window.withdraw(call);
+      }
+    }
+  }
+
+  private void sendToLeader(Call call) {
+    stopWaiting(call);
     long request = ++lastRequest;
-    long left = Math.max(1, deadline - loop.now());
-    // Without a leader, wait for at most half of the time. The caller then still has time to learn
-    // that nothing was appended.
-    EventLoop.Timer timeout =
-        leader.isKnown()
-            ? loop.schedule(
-                left,
-                () -> end(request, operation.unanswered(), leader.node() + " does not answer"))
-            : loop.schedule(
-                Math.min(LEADER_WAIT_NANOS, left / 2),
-                () -> end(request, Outcome.NOT_DONE, "no leader is known"));
-    waiting.put(request, new Waiting(operation, deadline, leader, answer, timeout));
-    if (isHere) {
-      executeAsLeader(operation)
+    sent.put(request, call);
+    call.sentAt = loop.now();
+    call.timer =
+        loop.schedule(
+            call.nanosLeft(),
+            () -> {
+              if (call.window == null) {
+                sent.remove(request);
+              }
+              call.fail(call.operation.unanswered(), call.leader.node() + " does not answer");
+            });
+    if (call.isLocal()) {
+      call.operation
+          .executeAt(member)
           .whenComplete(
               (result, failure) ->
                   loop.execute(
                       () -> {
                         if (result != null) {
-                          end(request, result);
+                          succeed(request, result);
                         } else {
                           String why = String.valueOf(failure.getMessage());
-                          end(request, operation.outcome(failure), why);
+                          fail(request, call.operation.outcome(failure), why);
                         }
                       }));
-    } else if (leader.isKnown()) {
-      forward(leader, request, operation);
+    } else {
+      forward(request, call);
+      scheduleQuestion();
     }
   }
 
-  /** Executes a call as the leader, for this node's clients or for another node. */
-  private CompletableFuture<byte[]> executeAsLeader(Operation operation) {
-    return operation.isQuery()
-        ? member.read(operation.bytes(), operation.lease())
-        : member.append(operation.bytes());
-  }
-
-  private void forward(Leader leader, long request, Operation operation) {
-    Forward.Builder forward =
-        Forward.newBuilder().setRequestId(request).setGroup(self.place().number());
-    ByteString bytes = UnsafeByteOperations.unsafeWrap(operation.bytes());
-    if (operation.isQuery()) {
-      forward.setQuery(bytes).setLease(operation.lease());
+  private void forward(long request, Call call) {
+    Forward.Builder forward = Forward.newBuilder().setRequestId(request);
+    ByteString bytes = UnsafeByteOperations.unsafeWrap(call.operation.bytes());
+    if (call.operation.isQuery()) {
+      forward.setQuery(bytes).setLease(call.operation.lease());
+      forward.setMaxResultBytes(call.maxResultBytes);
     } else {
       forward.setCommand(bytes);
     }
-    send(leader.node(), Envelope.newBuilder().setForward(forward));
+    send(call.leader.node(), forward);
   }
 
-  private void end(long request, byte[] result) {
-    Waiting call = waiting.remove(request);
-    if (call != null) {
-      call.timeout().cancel();
-      call.answer().complete(result);
+  private void scheduleQuestion() {
+    if (!asking) {
+      asking = true;
+      long upTo = lastRequest;
+      loop.schedule(QUESTION_NANOS, () -> askAgain(upTo));
     }
   }
 
-  private void end(long request, Outcome outcome, String why) {
-    Waiting call = waiting.remove(request);
-    if (call != null) {
-      call.timeout().cancel();
-      fail(call.answer(), outcome, why);
+  private void askAgain(long upTo) {
+    asking = false;
+    askAbout(upTo);
+    if (sent.values().stream().anyMatch(call -> !call.isLocal())) {
+      scheduleQuestion();
     }
+  }
+
+  /** Asks what has become of the requests up to this id, if any of them is unanswered. */
+  private void askAbout(long upTo) {
+    Forward.Builder question =
+        Forward.newBuilder().setRequestId(QUESTION).setQuery(ByteString.EMPTY).setAsksUpTo(upTo);
+    sent.headMap(upTo, true).values().stream()
+        .filter(call -> !call.isLocal())
+        .map(call -> call.leader.node())
+        .distinct()
+        .forEach(node -> send(node, question));
+  }
+
+  private void succeed(long request, byte[] result) {
+    Call call = sent.get(request);
+    if (call != null) {
+      if (call.window != null) {
+        call.window.measured(call, loop.now() - call.sentAt, call.timeoutNanos);
+      }
+      release(request, call);
+      call.answer.complete(result);
+    }
+  }
+
+  private void fail(long request, Outcome outcome, String why) {
+    Call call = sent.get(request);
+    if (call != null) {
+      release(request, call);
+      call.fail(outcome, why);
+    }
+  }
+
+  private void release(long request, Call call) {
+    sent.remove(request);
+    call.timer.cancel();
+    if (call.window != null) {
+      call.window.release(call);
+    }
+  }
+
+  /** Fails the requests to other nodes for which no answer will arrive. */
+  private void giveUp(BiPredicate<Long, Call> isLost, String why) {
+    new TreeMap<>(sent)
+        .forEach(
+            (request, call) -> {
+              if (!call.isLocal() && isLost.test(request, call)) {
+                fail(request, call.operation.unanswered(), call.leader.node() + " " + why);
+              }
+            });
+  }
+
+  private void send(String to, Forward.Builder forward) {
+    send(to, Envelope.newBuilder().setForward(forward.setGroup(self.place().number())));
   }
 
   private void send(String to, Envelope.Builder body) {
@@ -241,96 +422,55 @@ public final class ForwardingGroup implements Group {
 
   private void deliver(Envelope envelope) {
     if (envelope.hasForward()) {
-      takeFor(envelope.getFrom(), envelope.getForward());
+      forOthers.receive(envelope.getFrom(), envelope.getForward());
+    } else if (envelope.getForwardReply().getRequestId() == QUESTION) {
+      questionAnswered(envelope.getFrom(), envelope.getForwardReply());
     } else {
       answered(envelope.getFrom(), envelope.getForwardReply());
     }
   }
 
-  private void takeFor(String from, Forward forward) {
-    long request = forward.getRequestId();
-    if (takenForOthers >= MAX_FORWARDED) {
-      reply(from, request, ForwardReply.Outcome.BUSY, new byte[0]);
-      return;
-    }
-    takenForOthers++;
-    Operation operation =
-        forward.hasQuery()
-            ? new Operation(forward.getQuery().toByteArray(), true, forward.getLease())
-            : new Operation(forward.getCommand().toByteArray(), false, false);
-    CompletableFuture<byte[]> carriedOut = executeAsLeader(operation);
-    EventLoop.Timer timeout = operation.isQuery() ? endInTime(carriedOut) : () -> {};
-    carriedOut.whenComplete(
-        (result, failure) ->
-            loop.execute(
-                () -> {
-                  timeout.cancel();
-                  replyTo(from, request, operation, result, failure);
-                }));
-  }
-
-  /**
-   * Limits the time of a forwarded read. If this node was removed from the cluster, the read could
-   * wait forever and would count against the limit of forwarded calls.
-   */
-  private EventLoop.Timer endInTime(CompletableFuture<byte[]> read) {
-    CallException late = new CallException(Outcome.NOT_DONE, "the read timed out");
-    return loop.schedule(LONGEST_FOR_OTHERS_NANOS, () -> read.completeExceptionally(late));
-  }
-
-  private void replyTo(
-      String from,
-      long request,
-      Operation operation,
-      byte @Nullable [] result,
-      @Nullable Throwable failure) {
-    takenForOthers--;
-    if (result != null) {
-      reply(from, request, ForwardReply.Outcome.APPLIED, result);
-    } else if (failure != null) {
-      ForwardReply.Outcome outcome =
-          switch (operation.outcome(failure)) {
-            case NOT_DONE -> ForwardReply.Outcome.NOT_LEADER;
-            case BUSY -> ForwardReply.Outcome.BUSY;
-            case PERHAPS_DONE -> ForwardReply.Outcome.UNKNOWN;
-          };
-      reply(from, request, outcome, new byte[0]);
-    }
-  }
-
-  private void reply(String to, long request, ForwardReply.Outcome outcome, byte[] result) {
-    ForwardReply reply =
-        ForwardReply.newBuilder()
-            .setRequestId(request)
-            .setOutcome(outcome)
-            .setResult(UnsafeByteOperations.unsafeWrap(result))
-            .setGroup(self.place().number())
-            .build();
-    send(to, Envelope.newBuilder().setForwardReply(reply));
+  private void questionAnswered(String from, ForwardReply reply) {
+    Set<Long> held = Set.copyOf(reply.getHeld().getRequestIdsList());
+    // A node of 0.6 does not say what it holds, so only the age of a request hints at its loss.
+    BiPredicate<Long, Call> isLost =
+        reply.hasHeld()
+            ? (request, call) -> request <= reply.getHeld().getUpTo() && !held.contains(request)
+            : (request, call) ->
+                loop.now() - call.sentAt >= Math.max(PRESUMED_LOST_NANOS, call.timeoutNanos / 5);
+    giveUp(
+        isLost.and((request, call) -> call.leader.node().equals(from)),
+        "has not received the call, or its answer was lost");
   }
 
   private void answered(String from, ForwardReply reply) {
     long request = reply.getRequestId();
-    Waiting call = waiting.get(request);
-    if (call == null || !call.leader().node().equals(from)) {
+    Call call = sent.get(request);
+    if (call == null || !call.leader.node().equals(from)) {
       return; // The answer is late, a duplicate, or from a node that was not asked.
     }
+    if (call.maxResultBytes > 0 && reply.getWithheldBytes() > 0 && !call.answer.isDone()) {
+      release(request, call);
+      call.withheldBytes = reply.getWithheldBytes();
+      begin(call);
+      return;
+    }
     switch (reply.getOutcome()) {
-      case APPLIED -> end(request, reply.getResult().toByteArray());
+      case APPLIED -> succeed(request, reply.getResult().toByteArray());
       case NOT_LEADER, BUSY ->
-          end(
+          fail(
               request,
-              call.operation().refusedElsewhere(reply.getOutcome()),
+              call.operation.refusedElsewhere(reply.getOutcome()),
               from + " refused the call: " + reply.getOutcome());
       case UNKNOWN, UNRECOGNIZED ->
-          end(request, call.operation().unanswered(), from + " lost its leadership");
+          fail(request, call.operation.unanswered(), from + " lost its leadership");
     }
   }
 
   /**
-   * Tells this object who leads now. Calls that were sent to an earlier leader fail now, because
-   * that leader may never answer. Calls that were waiting for a leader are sent. May be called on
-   * any thread.
+   * Tells this object who leads now. Calls that were sent to another node fail now, because that
+   * node may never answer. Calls that were not sent yet go to the new leader. May be called on any
+   * thread.
    */
   public void leaderIs(Leader leader) {
     if (leader.isKnown()) {
@@ -339,22 +479,15 @@ public final class ForwardingGroup implements Group {
   }
 
   private void followLeader(Leader leader) {
-    new TreeMap<>(waiting)
-        .forEach(
-            (request, call) -> {
-              Leader asked = call.leader();
-              if (!asked.isKnown()) {
-                waiting.remove(request);
-                call.timeout().cancel();
-                begin(call.operation(), call.deadline(), call.answer());
-              } else if (!asked.equals(leader) && !asked.node().equals(self.node())) {
-                String why = asked.node() + " is no longer the leader";
-                end(request, call.operation().unanswered(), why);
-              }
-            });
-  }
-
-  private static void fail(CompletableFuture<byte[]> answer, Outcome outcome, String message) {
-    answer.completeExceptionally(new CallException(outcome, message));
+    // Withdraw the waiting calls first, or the freed room would send them to the old leader.
+    List<Call> redirected =
+        unsent.stream().filter(call -> !call.leader.node().equals(leader.node())).toList();
+    redirected.forEach(this::stopWaiting);
+    giveUp((request, call) -> !call.leader.node().equals(leader.node()), "is no longer the leader");
+    if (sent.values().stream().anyMatch(call -> call.leader.epoch() != leader.epoch())) {
+      // The leader may have restarted, or may only have replaced its segment.
+      askAbout(lastRequest);
+    }
+    redirected.forEach(this::begin);
   }
 }

@@ -13,11 +13,16 @@ public final class CallException extends RuntimeException {
 
   /** What the caller knows about the call after the failure. */
   public enum Outcome {
-    /** The call changed nothing and never will. Queries always end with this one or the next. */
+    /** The call changed nothing and never will. */
     NOT_DONE,
     /** The call changed nothing, because a node has too much to do. Try again later. */
     BUSY,
-    /** The call may have been executed, or may still be executed later. */
+    /**
+     * The call changed nothing. It has waited behind other calls until too little of its time was
+     * left, so the caller must not repeat it within the same deadline.
+     */
+    OVERLOADED,
+    /** The call may have been executed, or may still be executed later. Not for queries. */
     PERHAPS_DONE
   }
 

@@ -13,6 +13,9 @@ public interface Group {
    * state machine's result. Makes one attempt: the caller decides whether to retry. The future may
    * complete on any thread, and fails only with a {@link CallException}.
    *
+   * <p>The attempt fails as soon as the command or its answer is known to be lost. So the caller
+   * passes all the time that it has, and needs no timer to repeat the command.
+   *
    * @param command slightly more than 1 MiB at most; larger commands may be refused
    * @param timeoutNanos time after which the attempt fails with an unknown outcome
    */

@@ -32,7 +32,6 @@ import io.raftlessons.snapshots.SnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -188,10 +187,7 @@ public final class NodeBuilder {
     Group group =
         new RaftMember(raft, machine.group(), capacity)
             .group(host.loop("group"), transport, cluster, random.nextLong() >>> 1);
-    long electionTimeout = setup.raft().config().electionTimeoutNanos();
-    Router router =
-        new Router(
-            host.loop("router"), List.of(group), operation -> 0, Router.MAX_CALLS, electionTimeout);
+    Router router = new Router(host.loop("router"), group);
     open.add("Router", router::close);
     Metadata metadata = new GroupMetadata(router, metadataTimeoutNanos());
     capacity.publish(metadata, new MemberNames(raft)::all, host.loop("router"));
@@ -212,12 +208,7 @@ public final class NodeBuilder {
 
     // The calls of clients
     Router calls =
-        new Router(
-            host.loop("router"),
-            partitions.groups(),
-            division::of,
-            setup.maxCalls(),
-            electionTimeout);
+        new Router(host.loop("router"), partitions.groups(), division::of, setup.maxCalls());
     return new Node(
         log,
         machine,

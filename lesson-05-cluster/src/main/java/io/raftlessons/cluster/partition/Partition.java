@@ -7,6 +7,7 @@ import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.forward.ForwardingGroup;
 import io.raftlessons.cluster.forward.ForwardingGroup.Leader;
 import io.raftlessons.cluster.forward.ForwardingGroup.Member;
+import io.raftlessons.cluster.forward.SendWindows;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
@@ -128,6 +129,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   private volatile PartitionStatus status;
 
   private final Tenure tenure;
+  private final AppendQueue appends;
   private final Handover handover;
 
   /** How many attempts of registered services this node has started. */
@@ -165,10 +167,16 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   /**
    * @param apply the loop of the state machine
+   * @param windows shared by all partitions of this node
    * @param firstRequest see {@link ForwardingGroup}
    */
   Partition(
-      int number, PartitionContext context, EventLoop apply, long firstRequest, Siblings siblings) {
+      int number,
+      PartitionContext context,
+      EventLoop apply,
+      SendWindows windows,
+      long firstRequest,
+      Siblings siblings) {
     this.number = number;
     this.apply = apply;
     this.siblings = siblings;
@@ -205,6 +213,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
             loop,
             LONGEST_GAP * options.log().electionTimeoutNanos(),
             () -> apply.execute(siblings::applyAll));
+    appends = new AppendQueue(tenure);
     handover =
         new Handover(
             number,
@@ -218,6 +227,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
             new ForwardingGroup.Address(self.node(), self.cluster(), Place.of(number)),
             transport::send,
             this,
+            windows,
             firstRequest);
     transport.handleForwards(Place.of(number), calls::receive);
   }
@@ -410,17 +420,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     return status;
   }
 
+  /** Appends a command when the log has room. The future outlasts the segment of its record. */
   @Override
   public CompletableFuture<byte[]> append(byte[] command) {
-    return appendHere(command, false);
-  }
-
-  /** Appends a command of the leader itself. The future outlasts the segment of its record. */
-  CompletableFuture<byte[]> appendOwn(byte[] command) {
-    return appendHere(command, true);
-  }
-
-  private CompletableFuture<byte[]> appendHere(byte[] command, boolean isOwn) {
     Optional<byte[]> refusal = capacity.refusal(command);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
@@ -433,19 +435,26 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       return answer;
     }
     ByteString record = stamps.record(command, time.getAsLong());
+    if (record.size() > options.log().maxMessageBytes()) {
+      // The log would never take the record, and all later records would wait behind it.
+      fail(answer, Outcome.NOT_DONE, "a record of " + record.size() + " bytes is too large");
+      return answer;
+    }
     logs.call(
         number,
         call -> {
-          OptionalLong lsn = call.log().append(record);
-          if (lsn.isPresent()) {
-            tenure.appended(lsn.getAsLong(), answer, isOwn);
-          } else if (call.log().leads()) {
-            fail(answer, Outcome.BUSY, "the partition has too many uncommitted records");
-          } else {
-            fail(answer, Outcome.NOT_DONE, "this node does not lead the partition");
-          }
+          appends.add(record, answer);
+          appendWaiting(call.log());
         });
     return answer;
+  }
+
+  private void appendWaiting(PartitionLog own) {
+    if (own.leads()) {
+      appends.drainTo(own::append);
+    } else {
+      appends.refuseAll();
+    }
   }
 
   @Override
@@ -511,6 +520,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
         call -> {
           call.log().skipTo(applied);
           tenure.skipTo(applied);
+          appendWaiting(call.log());
         });
   }
 
@@ -531,6 +541,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       long lsn = first + batch.size();
       batch.add(new Committed(lsn, record, tenure.takeCaller(lsn)));
       waitingBytes.addAndGet(record.size());
+    }
+    if (!appends.isEmpty()) {
+      logs.call(number, call -> appendWaiting(call.log()));
     }
     apply.execute(
         () -> {
@@ -595,6 +608,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   @Override
   public void deposed() {
     tenure.deposed();
+    appends.refuseAll();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.partition;
 
+import io.raftlessons.cluster.forward.SendWindows;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.OpeningDelay;
@@ -118,10 +119,11 @@ public final class Partitions implements Partition.Siblings {
     this.snapshots = snapshots;
     this.others = others;
     apply = new FailStopLoop(host.loop("apply"), failed);
+    SendWindows windows = new SendWindows();
     long firstRequest = random.nextLong() >>> 1;
     partitions =
         IntStream.range(0, options.count())
-            .mapToObj(number -> new Partition(number, context, apply, firstRequest, this))
+            .mapToObj(number -> new Partition(number, context, apply, windows, firstRequest, this))
             .toList();
     recovering = ChainRecovery.isRequested(host.disk());
     context.transport().handleSegments(this::receive);

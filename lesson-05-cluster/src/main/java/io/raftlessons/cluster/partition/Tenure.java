@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,21 +19,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The loop {@code log} owns this object's state.
  */
 final class Tenure {
-  /**
-   * The caller of a record that is not committed yet.
-   *
-   * @param isOwn whether the leader itself has made the command. Such a command cannot be repeated,
-   *     so its caller waits until the next segment shows whether the log contains the record
-   */
-  private record Caller(CompletableFuture<byte[]> answer, boolean isOwn) {}
-
   private final String self;
   private final EventLoop loop;
   private final long longestGapNanos;
   private final Runnable changed;
 
-  /** The callers by the LSN of their record. */
-  private final Map<Long, Caller> callers = new TreeMap<>();
+  /** The callers of the records that are not committed yet, by LSN. */
+  private final Map<Long, CompletableFuture<byte[]>> callers = new TreeMap<>();
 
   /** The chain with which the tenure has begun; null if this node has no tenure. */
   private volatile @Nullable Chain first;
@@ -77,50 +69,51 @@ final class Tenure {
     }
   }
 
-  /** Notes that this node's segment accepts no more records. Clients need not wait for the next. */
+  /**
+   * Notes that this node's segment accepts no more records. The callers wait until the next segment
+   * shows whether the log contains their records, so that no command is appended twice.
+   */
   void deposed() {
-    fail(
-        (lsn, caller) -> first == null || !caller.isOwn(),
-        Outcome.PERHAPS_DONE,
-        "this node lost its leadership");
+    if (first == null) {
+      end();
+    }
     gap.cancel();
     gap = loop.schedule(longestGapNanos, this::end);
   }
 
   private void end() {
-    fail((lsn, caller) -> true, Outcome.PERHAPS_DONE, "this node lost its leadership");
+    fail(lsn -> true, Outcome.PERHAPS_DONE, "this node lost its leadership");
     if (first != null) {
       first = null;
       changed.run();
     }
   }
 
-  void appended(long lsn, CompletableFuture<byte[]> answer, boolean isOwn) {
-    callers.put(lsn, new Caller(answer, isOwn));
+  void appended(long lsn, CompletableFuture<byte[]> answer) {
+    callers.put(lsn, answer);
   }
 
   /** Returns and forgets the caller of a committed record; null if no caller waits for it. */
   @Nullable CompletableFuture<byte[]> takeCaller(long lsn) {
-    Caller caller = callers.remove(lsn);
-    return caller == null ? null : caller.answer();
+    return callers.remove(lsn);
   }
 
   /** Fails the callers of the records from this LSN on, which the new segment does not contain. */
   void discardFrom(long tail) {
-    fail((lsn, caller) -> lsn >= tail, Outcome.NOT_DONE, "the new segment lacks the record");
+    fail(lsn -> lsn >= tail, Outcome.NOT_DONE, "the new segment lacks the record");
   }
 
   /** Fails the callers of the records below this LSN, because a snapshot has their effects. */
   void skipTo(long next) {
-    fail((lsn, caller) -> lsn < next, Outcome.PERHAPS_DONE, "a snapshot has replaced the state");
+    fail(lsn -> lsn < next, Outcome.PERHAPS_DONE, "a snapshot has replaced the state");
   }
 
-  private void fail(BiPredicate<Long, Caller> which, Outcome outcome, String why) {
+  private void fail(LongPredicate which, Outcome outcome, String why) {
     for (long lsn : List.copyOf(callers.keySet())) {
-      Caller caller = callers.get(lsn);
-      if (caller != null && which.test(lsn, caller)) {
+      CompletableFuture<byte[]> caller = callers.get(lsn);
+      if (caller != null && which.test(lsn)) {
         callers.remove(lsn);
-        caller.answer().completeExceptionally(new CallException(outcome, why));
+        caller.completeExceptionally(new CallException(outcome, why));
       }
     }
   }

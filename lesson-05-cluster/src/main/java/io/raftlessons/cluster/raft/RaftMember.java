@@ -4,6 +4,7 @@ import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.forward.ForwardingGroup;
 import io.raftlessons.cluster.forward.ForwardingGroup.Leader;
 import io.raftlessons.cluster.forward.ForwardingGroup.Member;
+import io.raftlessons.cluster.forward.SendWindows;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
@@ -37,6 +38,7 @@ public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) 
             new ForwardingGroup.Address(raft.id(), cluster, Place.GROUP),
             transport::send,
             this,
+            new SendWindows(),
             firstRequest);
     transport.handleForwards(Place.GROUP, calls::receive);
     raft.observe(status -> calls.leaderIs(new Leader(status.leader(), 0)));

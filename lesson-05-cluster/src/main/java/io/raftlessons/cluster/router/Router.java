@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The client of the replicated key-value machines. Executes each call exactly once, although single
  * attempts may be lost, late or duplicated (thesis, section 6.3). The router opens a session with
  * the partition of the key, numbers its calls, and repeats a call with the same number until there
- * is an answer or the deadline is over.
+ * is an answer or the deadline is over. It repeats a call only after the group has reported the
+ * attempt as failed, because a slow attempt may still be on its way.
  *
  * <p>If the state machine has dropped the session, the router opens a new one and moves those calls
  * to it that can be repeated safely: calls that were never appended, calls that only read, and
@@ -49,12 +50,6 @@ public final class Router {
 
   /** Maximum total size of the operations in progress. A single one may be larger. */
   private static final long MAX_BYTES = 32L << 20;
-
-  /** The shortest time after which an attempt without an answer is repeated. */
-  private static final long ATTEMPT_NANOS = Duration.ofSeconds(2).toNanos();
-
-  /** An attempt may take this many election timeouts, if that is longer than the shortest time. */
-  private static final int ATTEMPT_TIMEOUTS = 3;
 
   /**
    * The pause after the first failed attempt. It doubles after each further one. The pauses only
@@ -139,12 +134,6 @@ public final class Router {
     /** What the call appends. Set when the call is added to a session. */
     byte[] command = {};
 
-    /**
-     * Number of the newest attempt. A late answer to an earlier attempt is still used, but a late
-     * failure starts no new attempt.
-     */
-    long attempt;
-
     int failures;
 
     /** Number of attempts that may have been appended. */
@@ -155,7 +144,7 @@ public final class Router {
 
     Timer deadlineTimer = () -> {};
 
-    /** The timer of the current attempt, or of the pause after it. */
+    /** The timer of the pause after a failed attempt. */
     Timer nextTimer = () -> {};
 
     Call(Target target, Request operation, Reads reads, long deadline) {
@@ -190,10 +179,15 @@ public final class Router {
 
     /** Fails the call. The caller learns whether it may have been executed. */
     void fail(String what) {
+      fail(Outcome.NOT_DONE, what);
+    }
+
+    /** Fails the call, with this outcome if it has certainly changed nothing. */
+    void fail(Outcome ifUnchanged, String what) {
       boolean changedNothing = perhapsAppended == 0 || readsOnly();
       answer.completeExceptionally(
           changedNothing
-              ? new CallException(Outcome.NOT_DONE, what + "; it was not done")
+              ? new CallException(ifUnchanged, what + "; it was not done")
               : new CallException(Outcome.PERHAPS_DONE, what + "; whether it was done is unknown"));
     }
 
@@ -206,7 +200,6 @@ public final class Router {
   private final List<Target> targets;
   private final ToIntFunction<Request> partitionOf;
   private final int maxCalls;
-  private final long attemptNanos;
   private final Set<Call> calls = new LinkedHashSet<>();
 
   /** The total size of {@link #calls}. */
@@ -226,21 +219,7 @@ public final class Router {
    */
   public Router(
       EventLoop loop, List<Group> partitions, ToIntFunction<Request> partitionOf, int maxCalls) {
-    this(loop, partitions, partitionOf, maxCalls, 0);
-  }
-
-  /**
-   * Creates a router whose attempts may take longer if the election timeout is long. Operators
-   * raise that timeout for slow networks and disks.
-   */
-  public Router(
-      EventLoop loop,
-      List<Group> partitions,
-      ToIntFunction<Request> partitionOf,
-      int maxCalls,
-      long electionTimeoutNanos) {
     this.loop = loop;
-    attemptNanos = Math.max(ATTEMPT_NANOS, ATTEMPT_TIMEOUTS * electionTimeoutNanos);
     this.targets = partitions.stream().map(Target::new).toList();
     this.partitionOf = partitionOf;
     this.maxCalls = maxCalls;
@@ -286,8 +265,7 @@ public final class Router {
       return;
     }
     if (calls.size() >= maxCalls || (!calls.isEmpty() && bytes + call.bytes > MAX_BYTES)) {
-      call.answer.completeExceptionally(
-          new CallException(Outcome.BUSY, "too many calls are in progress; it was not done"));
+      call.fail(Outcome.BUSY, "too many calls are in progress");
       return;
     }
     long left = call.deadline - loop.now();
@@ -334,8 +312,8 @@ public final class Router {
    */
   private void openSession(Target target) {
     if (target.opening == null && !target.waiting.isEmpty()) {
-      long never = loop.now() + Long.MAX_VALUE / 2;
-      Call opening = new Call(target, Request.getDefaultInstance(), Reads.LEADER, never);
+      long deadline = target.waiting.getLast().deadline;
+      Call opening = new Call(target, Request.getDefaultInstance(), Reads.LEADER, deadline);
       opening.command = KeyValueCommands.openSession();
       target.opening = opening;
       attempt(opening);
@@ -356,17 +334,11 @@ public final class Router {
   }
 
   private void attempt(Call call) {
-    Session in = call.session;
-    long number = ++call.attempt;
     long sentAt = loop.now();
-    long timeout = Math.max(1, Math.min(attemptNanos, call.deadline - sentAt));
     call.perhapsAppended++;
-    call.nextTimer.cancel();
-    call.nextTimer = loop.schedule(timeout, () -> repeat(call, number));
-    send(call, timeout)
+    send(call, Math.max(1, call.deadline - sentAt))
         .whenComplete(
-            (answer, failure) ->
-                loop.execute(() -> attempted(call, in, number, sentAt, answer, failure)));
+            (answer, failure) -> loop.execute(() -> attempted(call, sentAt, answer, failure)));
   }
 
   private CompletableFuture<byte[]> send(Call call, long timeout) {
@@ -383,29 +355,30 @@ public final class Router {
   }
 
   private void attempted(
-      Call call,
-      @Nullable Session in,
-      long number,
-      long sentAt,
-      byte @Nullable [] result,
-      @Nullable Throwable failure) {
+      Call call, long sentAt, byte @Nullable [] result, @Nullable Throwable failure) {
     if (call.ended) {
       return;
     }
+    boolean isOpening = call.equals(call.target.opening);
     if (result == null) {
-      if (CallException.outcomeOf(failure) != Outcome.PERHAPS_DONE) {
+      Outcome outcome = CallException.outcomeOf(failure);
+      if (outcome != Outcome.PERHAPS_DONE) {
         call.perhapsAppended--;
       }
-      repeat(call, number);
+      if (outcome == Outcome.OVERLOADED && !isOpening) {
+        end(call);
+        call.fail(Outcome.BUSY, String.valueOf(CallException.causeOf(failure).getMessage()));
+      } else {
+        repeat(call);
+      }
       return;
     }
-    boolean isOpening = call.equals(call.target.opening);
     Reply reply;
     try {
       reply = Reply.parseFrom(result);
     } catch (InvalidProtocolBufferException e) {
       if (isOpening) {
-        repeat(call, number);
+        repeat(call);
       } else {
         fail(call, "the answer cannot be read");
       }
@@ -415,7 +388,7 @@ public final class Router {
       if (reply.getNumber() > 0) {
         sessionOpened(call.target, reply.getNumber(), sentAt);
       } else {
-        repeat(call, number);
+        repeat(call);
       }
       return;
     }
@@ -431,6 +404,7 @@ public final class Router {
       }
       return;
     }
+    Session in = call.session;
     if (in != null) {
       if (reply.getStatus() == Reply.Status.SESSION_REFUSED) {
         refused(call, in);
@@ -446,9 +420,6 @@ public final class Router {
     if (refused.equals(call.target.session)) {
       call.target.session = null;
     }
-    if (!refused.equals(call.session)) {
-      return;
-    }
     if (call.movable()) {
       move(call);
     } else {
@@ -459,29 +430,23 @@ public final class Router {
   /** Removes the call from its session and queues it for the next one. */
   private void move(Call call) {
     leaveSession(call);
-    call.attempt++;
-    call.nextTimer.cancel();
     call.target.waiting.add(call);
     dispatch(call.target);
   }
 
-  /** Schedules the next attempt after a pause, unless this attempt has already been replaced. */
-  private void repeat(Call call, long number) {
-    if (number == call.attempt) {
-      call.attempt++;
-      call.failures++;
-      // The longest pause is reached after four failures. More than 20 doublings would overflow.
-      long pause = FIRST_PAUSE_NANOS << Math.min(call.failures - 1, 20);
-      call.nextTimer.cancel();
-      call.nextTimer =
-          loop.schedule(Math.min(pause, LONGEST_PAUSE_NANOS), () -> attemptAgain(call));
-    }
+  /** Schedules the next attempt after a pause. */
+  private void repeat(Call call) {
+    call.failures++;
+    // The longest pause is reached after four failures. More than 20 doublings would overflow.
+    long pause = FIRST_PAUSE_NANOS << Math.min(call.failures - 1, 20);
+    call.nextTimer = loop.schedule(Math.min(pause, LONGEST_PAUSE_NANOS), () -> attemptAgain(call));
   }
 
   private void attemptAgain(Call call) {
     Target target = call.target;
-    if (call.equals(target.opening) && target.waiting.isEmpty()) {
+    if (call.equals(target.opening) && (target.waiting.isEmpty() || loop.now() >= call.deadline)) {
       stopOpening(target);
+      openSession(target);
     } else if (call.session != null && !call.session.equals(target.session) && call.movable()) {
       move(call);
     } else {

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.cluster.forward.SendWindows;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.ReferenceLogServer;
 import io.raftlessons.cluster.log.TestedLog;
@@ -34,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,42 +100,77 @@ class PartitionTest {
     return ClusterMachine.read(new ByteArrayInputStream(snapshot.toByteArray()));
   }
 
+  /** Returns the partition when this node leads it. */
+  private static Partition lead(RealHost host, ClusterMachine machines) throws Exception {
+    LogConfig config = LogConfig.defaults();
+    LogNode logs =
+        new LogNode(
+            config,
+            new LogNode.Identity("n1", 0, 1),
+            host,
+            message -> {},
+            new Values(),
+            new InmemLogStore(),
+            new ReferenceLogServer(config),
+            failure -> {});
+    PartitionContext context =
+        new PartitionContext(
+            SimulatedPartitions.options(1, TestedLog.PARTS),
+            host,
+            new SharedTransport(host.transport()),
+            logs,
+            machines,
+            SimulatedPartitions.capacity("n1", Long.MAX_VALUE, () -> 0));
+    Partition partition =
+        new Partition(0, context, host.loop("apply"), new SendWindows(), 1, new NoSiblings());
+    logs.start(1, TestedLog.onN1(config, List.of("n1"), partition)).get(10, TimeUnit.SECONDS);
+    await().until(() -> partition.led() != null);
+    return partition;
+  }
+
+  @Test
+  void commandsWaitForRoomInTheLogAndOnlyThoseBeyondTheQueueAreRefused() throws Exception {
+    int taken = LogConfig.defaults().maxUncommittedRecords() + AppendQueue.MAX_RECORDS;
+    try (RealHost host = new RealHost("n1", new InmemTransport("n1"), new RealDisk(directory))) {
+      Partition partition = lead(host, begun());
+      host.loop("apply").execute(partition::changed);
+      await().until(() -> partition.next() > 0);
+
+      // All commands arrive in one task, so the log commits none of them in between.
+      List<CompletableFuture<byte[]>> answers =
+          CompletableFuture.supplyAsync(
+                  () ->
+                      Stream.concat(
+                              Stream.of(new byte[LogConfig.defaults().maxMessageBytes()]),
+                              Stream.generate(KeyValueCommands::openSession).limit(taken + 1))
+                          .map(partition::append)
+                          .toList(),
+                  host.loop("log")::execute)
+              .get(10, TimeUnit.SECONDS);
+
+      await()
+          .until(
+              () -> {
+                partition.publish(0, Optional.empty());
+                return partition.status().committedLsn() == taken;
+              });
+      assertThat(answers)
+          .filteredOn(CompletableFuture::isCompletedExceptionally)
+          .as("the command that is too large, and the last one")
+          .containsExactly(answers.get(0), answers.get(taken + 1));
+    }
+  }
+
   /**
    * A leader that lacks older records catches up with a snapshot. If this snapshot also contains a
    * record that the leader has appended, nobody knows the result of that record any more.
    */
   @Test
   void writeThatOnlyASnapshotContainsHasAnUnknownResult() throws Exception {
-    LogConfig config = LogConfig.defaults();
     ClusterMachine machines = begun();
     try (RealHost host = new RealHost("n1", new InmemTransport("n1"), new RealDisk(directory))) {
       EventLoop apply = host.loop("apply");
-      LogNode.Identity self = new LogNode.Identity("n1", 0, 1);
-      LogNode logs =
-          new LogNode(
-              config,
-              self,
-              host,
-              message -> {},
-              new Values(),
-              new InmemLogStore(),
-              new ReferenceLogServer(config),
-              failure -> {});
-      Partition partition =
-          new Partition(
-              0,
-              new PartitionContext(
-                  SimulatedPartitions.options(1, TestedLog.PARTS),
-                  host,
-                  new SharedTransport(host.transport()),
-                  logs,
-                  machines,
-                  SimulatedPartitions.capacity("n1", Long.MAX_VALUE, () -> 0)),
-              apply,
-              1,
-              new NoSiblings());
-      logs.start(1, TestedLog.onN1(config, List.of("n1"), partition)).get(10, TimeUnit.SECONDS);
-      await().until(() -> partition.leader().node().equals("n1"));
+      Partition partition = lead(host, machines);
 
       byte[] record = KeyValueCommands.openSession();
       CompletableFuture<byte[]> answer = partition.append(record);

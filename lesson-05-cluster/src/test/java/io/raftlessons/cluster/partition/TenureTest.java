@@ -27,9 +27,9 @@ class TenureTest {
   @BeforeEach
   void endFirstSegmentWithUncommittedRecords() {
     open(1, 1);
-    tenure.appended(1, client, false);
-    tenure.appended(2, copied, true);
-    tenure.appended(3, lost, true);
+    tenure.appended(1, client);
+    tenure.appended(2, copied);
+    tenure.appended(3, lost);
     tenure.deposed();
   }
 
@@ -61,8 +61,10 @@ class TenureTest {
   }
 
   @Test
-  void clientDoesNotWaitForTheNextSegment() {
-    assertThat(outcome(client)).isEqualTo(Outcome.PERHAPS_DONE);
+  void callerWaitsForTheNextSegmentInsteadOfRepeatingItsCommand() {
+    assertThat(client).isNotDone();
+    open(2, 3);
+    assertThat(tenure.takeCaller(1)).isSameAs(client);
   }
 
   @Test

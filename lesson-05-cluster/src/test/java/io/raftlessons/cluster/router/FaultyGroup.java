@@ -14,8 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * A group with a single state machine, in virtual time. Depending on a random seed it loses,
- * delays, duplicates or refuses commands and queries, loses their answers, or does not answer at
- * all.
+ * delays, duplicates or refuses commands and queries, or loses their answers.
  */
 final class FaultyGroup implements Group {
   /** The probability of each fault, in percent of the attempts. */
@@ -73,11 +72,7 @@ final class FaultyGroup implements Group {
       return answer;
     }
     if (hits(faults.lost())) {
-      // The caller hears nothing of half of the lost attempts, because a group need not enforce
-      // timeouts.
-      if (random.nextBoolean()) {
-        refuse(answer, Outcome.PERHAPS_DONE);
-      }
+      refuse(answer, Outcome.PERHAPS_DONE);
       return answer;
     }
     deliver(carryOut, answer);
@@ -106,9 +101,7 @@ final class FaultyGroup implements Group {
           byte[] result = carryOut.get();
           if (hits(faults.answerLost())) {
             lostAnswers++;
-            if (random.nextBoolean()) {
-              refuse(answer, Outcome.PERHAPS_DONE);
-            }
+            refuse(answer, Outcome.PERHAPS_DONE);
           } else {
             loop.schedule(delay(), () -> answer.complete(result));
           }
@@ -126,7 +119,7 @@ final class FaultyGroup implements Group {
   }
 
   private long delay() {
-    // Most delays are short. A few delays are longer than an attempt, so that answers arrive late.
+    // Most delays are short. A few take seconds, so that duplicates arrive late.
     long longest = random.nextInt(20) == 0 ? 1_000 * longestDelayNanos : longestDelayNanos;
     return faults.equals(Faults.NONE) ? longestDelayNanos : (long) (random.nextDouble() * longest);
   }

@@ -75,13 +75,12 @@ class RouterTest {
 
   @Test
   void queryIsRetriedUntilItIsAnswered() {
-    Script script =
-        new Script(Fate.NOT_DONE, Fate.PERHAPS_DONE, Fate.BUSY, Fate.NO_ANSWER, Fate.PERHAPS_DONE);
+    Script script = new Script(Fate.NOT_DONE, Fate.PERHAPS_DONE, Fate.BUSY, Fate.PERHAPS_DONE);
     Router router = router(script);
     CompletableFuture<Reply> call = call(router, KeyValueCommands.get("k"), Optional.empty());
     loop.advance(5 * SECOND);
     assertThat(call).isCompleted();
-    assertThat(queries).hasSize(6);
+    assertThat(queries).hasSize(5);
     assertThat(loop.pending()).as("no timer is left").isZero();
   }
 
@@ -109,14 +108,19 @@ class RouterTest {
   }
 
   @Test
-  void attemptMayTakeThreeElectionTimeouts() {
-    Router router =
-        new Router(loop, List.of(new Script(Fate.NO_ANSWER)), operation -> 0, 1, SECOND);
-    CompletableFuture<Reply> call = call(router, KeyValueCommands.get("k"), Optional.empty());
-    loop.advance(3 * SECOND - 1);
-    assertThat(call).isNotDone();
-    loop.advance(SECOND / 2);
-    assertThat(call).isCompleted();
+  void attemptWithoutAnAnswerIsNotRepeated() {
+    add(router(new Script(Fate.NO_ANSWER)), 1);
+    loop.advance(DEADLINE);
+    assertThat(requests()).hasSize(1);
+  }
+
+  @Test
+  void refusalForOverloadIsFinalAndSaysWhetherAnEarlierAttemptMayCount() {
+    CompletableFuture<Reply> refused = add(router(new Script(Fate.OVERLOADED)), 1);
+    CompletableFuture<Reply> lost = add(router(new Script(Fate.PERHAPS_DONE, Fate.OVERLOADED)), 1);
+    loop.advance(SECOND);
+    assertThat(failure(refused).outcome()).isEqualTo(Outcome.BUSY);
+    assertThat(failure(lost).outcome()).isEqualTo(Outcome.PERHAPS_DONE);
   }
 
   private static CompletableFuture<byte[]> full() {
@@ -139,7 +143,7 @@ class RouterTest {
   /** The first attempt may have been appended before the cluster was full. */
   @Test
   void writeThatIsRefusedOnlyInALaterAttemptHasAnUnknownOutcome() {
-    Script first = new Script(Fate.NO_ANSWER);
+    Script first = new Script(Fate.PERHAPS_DONE);
     Router router =
         router(
             (command, timeout) ->
@@ -196,24 +200,13 @@ class RouterTest {
 
   @Test
   void retriesSendTheSameBytesUntilThereIsAnAnswer() {
-    Script script = new Script(Fate.NOT_DONE, Fate.PERHAPS_DONE, Fate.BUSY, Fate.NO_ANSWER);
+    Script script = new Script(Fate.NOT_DONE, Fate.PERHAPS_DONE, Fate.BUSY, Fate.PERHAPS_DONE);
     Router router = router(script);
     CompletableFuture<Reply> call = add(router, 7);
     loop.advance(5 * SECOND);
     assertThat(call.join().getNumber()).isEqualTo(7);
     assertThat(requests()).hasSize(5);
     assertThat(requests().stream().distinct()).hasSize(1);
-  }
-
-  @Test
-  void answerToAnEarlierAttemptIsUsed() {
-    group.longestDelayNanos = 1500 * MILLI;
-    Router router = router(group);
-    CompletableFuture<Reply> call = add(router, 7);
-    loop.advance(DEADLINE);
-    assertThat(call.join().getNumber()).isEqualTo(7);
-    assertThat(requests()).hasSizeGreaterThan(1);
-    assertThat(get(router).getText()).isEqualTo("7");
   }
 
   @Test
@@ -352,7 +345,8 @@ class RouterTest {
               if (request(command).hasAdd() && group.appended < 3) {
                 group.apply(command);
                 evictAllSessions();
-                return new CompletableFuture<>();
+                return CompletableFuture.failedFuture(
+                    new CallException(Outcome.PERHAPS_DONE, "lost"));
               }
               return group.append(command, timeout);
             });
@@ -405,6 +399,7 @@ class RouterTest {
   private enum Fate {
     NOT_DONE,
     BUSY,
+    OVERLOADED,
     PERHAPS_DONE,
     NO_ANSWER
   }

@@ -7,6 +7,7 @@ import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
@@ -76,11 +77,11 @@ public final class ServiceCalls {
    */
   public record Output(OutputCommand command, long expiry) {}
 
-  /** The shortest time limit of an attempt. It leaves room for a slow sync. */
-  private static final long SHORTEST_ATTEMPT_NANOS = 3_000_000_000L;
+  /** The shortest time limit of a read. It leaves room for a slow sync. */
+  private static final long SHORTEST_READ_NANOS = 3_000_000_000L;
 
-  /** The time limit of an attempt in election timeouts. It leaves room for a new leader. */
-  private static final int ELECTIONS_PER_ATTEMPT = 10;
+  /** The time limit of a read in election timeouts. It leaves room for a new leader. */
+  private static final int ELECTIONS_PER_READ = 10;
 
   /** The pause before a retry. It is no time limit: it only keeps the loop from spinning. */
   private static final long PAUSE_NANOS = 50_000_000;
@@ -94,8 +95,8 @@ public final class ServiceCalls {
   /** The pause between two checks of the number of callers. A late check rejects nobody early. */
   private static final long CHECK_NANOS = 1_000_000_000;
 
-  /** The time limit for the first attempt to append a command, and for a read of a partition. */
-  private final long attemptNanos;
+  /** The time limit for a read of a partition. */
+  private final long readNanos;
 
   /** How long the partitions may take to receive the deployments. */
   private final long deployNanos;
@@ -158,8 +159,8 @@ public final class ServiceCalls {
       LongSupplier logTime,
       IntPredicate isPreferred,
       long electionTimeoutNanos) {
-    attemptNanos = Math.max(SHORTEST_ATTEMPT_NANOS, ELECTIONS_PER_ATTEMPT * electionTimeoutNanos);
-    deployNanos = attemptNanos * 8 / 3;
+    readNanos = Math.max(SHORTEST_READ_NANOS, ELECTIONS_PER_READ * electionTimeoutNanos);
+    deployNanos = readNanos * 8 / 3;
     this.logTime = logTime;
     this.loop = loop;
     this.groups = List.copyOf(groups);
@@ -241,7 +242,7 @@ public final class ServiceCalls {
                         .read(place, query)
                         .handle((found, failure) -> Optional.ofNullable(found));
                 EventLoop.Timer late =
-                    loop.schedule(attemptNanos, () -> read.complete(Optional.empty()));
+                    loop.schedule(readNanos, () -> read.complete(Optional.empty()));
                 reads.add(read.whenComplete((found, failure) -> late.cancel()));
               }
               return allOf(reads)
@@ -437,20 +438,17 @@ public final class ServiceCalls {
     byte[] bytes = ServiceCommands.encode(command);
     CompletableFuture<ServiceReply> answer = new CompletableFuture<>();
     loop.execute(
-        () ->
-            attempt(
-                groups.get(place.number()),
-                bytes,
-                attemptNanos,
-                loop.now() + timeoutNanos,
-                answer));
+        () -> attempt(groups.get(place.number()), bytes, false, loop.now() + timeoutNanos, answer));
     return answer;
   }
 
+  /**
+   * @param perhapsAppended whether an earlier attempt may have been appended
+   */
   private void attempt(
       Group group,
       byte[] command,
-      long limit,
+      boolean perhapsAppended,
       long deadline,
       CompletableFuture<ServiceReply> answer) {
     long left = deadline - loop.now();
@@ -463,27 +461,35 @@ public final class ServiceCalls {
                   : "the cluster did not answer in time; the call may have been accepted"));
       return;
     }
-    long begin = loop.now();
+    Consumer<Boolean> again =
+        appended ->
+            loop.schedule(
+                PAUSE_NANOS,
+                () -> attempt(group, command, perhapsAppended || appended, deadline, answer));
     group
-        .append(command, Math.min(left, limit))
+        .append(command, left)
         .whenComplete(
             (reply, failure) ->
                 loop.execute(
                     () -> {
-                      boolean again =
-                          reply == null
-                              ? CallException.causeOf(failure) instanceof CallException
-                              : !answered(reply, answer);
-                      if (again) {
-                        // The limit grows, because a partition that always needs longer than the
-                        // first limit would otherwise fail every attempt.
-                        long next = Math.max(limit, 2 * (loop.now() - begin));
-                        loop.schedule(
-                            PAUSE_NANOS, () -> attempt(group, command, next, deadline, answer));
-                      } else if (reply == null) {
+                      if (reply != null) {
+                        if (!answered(reply, answer)) {
+                          again.accept(false);
+                        }
+                      } else if (!(CallException.causeOf(failure) instanceof CallException known)) {
                         answer.completeExceptionally(failure);
+                      } else if (known.outcome() == Outcome.OVERLOADED) {
+                        answer.completeExceptionally(overloaded(known, perhapsAppended));
+                      } else {
+                        again.accept(known.outcome() == Outcome.PERHAPS_DONE);
                       }
                     }));
+  }
+
+  private static ServiceCallException overloaded(CallException refusal, boolean perhapsAppended) {
+    return perhapsAppended
+        ? new ServiceCallException(503, refusal.getMessage() + "; the call may have been accepted")
+        : new ServiceCallException(429, refusal.getMessage() + "; it was not done");
   }
 
   /** Completes the answer and returns true, unless the partition has not begun. */

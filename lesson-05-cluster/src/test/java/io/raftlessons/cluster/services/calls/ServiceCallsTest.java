@@ -94,18 +94,38 @@ class ServiceCallsTest {
     loop.advance(0);
   }
 
-  @Test
-  void attemptTakesTenElectionTimeoutsAndTwiceAsLongAfterATimeout() {
+  private CompletableFuture<ServiceReply> kill() {
     calls.registered(ServiceDirectory.EMPTY, new Placement(1, 1, new TreeSet<>()));
     ServiceCommand kill = ServiceCommand.newBuilder().setKill(Kill.newBuilder().setId(ID)).build();
     CompletableFuture<ServiceReply> reply = calls.append(kill, 60 * SECOND);
-    loop.advance(5 * SECOND);
-    assertThat(limitNanos).isEqualTo(5 * SECOND);
-    appended.completeExceptionally(new CallException(Outcome.PERHAPS_DONE, "no answer"));
+    loop.advance(0);
+    return reply;
+  }
+
+  private void failAttempt(Outcome outcome) {
+    appended.completeExceptionally(new CallException(outcome, "failed"));
     loop.advance(SECOND);
-    assertThat(limitNanos).isEqualTo(10 * SECOND);
+  }
+
+  @Test
+  void attemptMayTakeAllOfTheCallsTimeAndIsRepeatedIfItFails() {
+    CompletableFuture<ServiceReply> reply = kill();
+    assertThat(limitNanos).isEqualTo(60 * SECOND);
+    failAttempt(Outcome.PERHAPS_DONE);
     accept();
     assertThat(reply).isCompleted();
+  }
+
+  @Test
+  void refusalForOverloadIsFinalAndSaysWhetherAnEarlierAttemptMayCount() {
+    CompletableFuture<ServiceReply> refused = kill();
+    failAttempt(Outcome.OVERLOADED);
+    assertThatThrownBy(() -> refused.getNow(null)).hasMessageEndingWith("it was not done");
+
+    CompletableFuture<ServiceReply> lost = kill();
+    failAttempt(Outcome.PERHAPS_DONE);
+    failAttempt(Outcome.OVERLOADED);
+    assertThatThrownBy(() -> lost.getNow(null)).hasMessageEndingWith("may have been accepted");
   }
 
   @Test
