@@ -130,6 +130,7 @@ public final class PartitionedServices {
             this::read,
             () -> all.logTime().orElseGet(host::wallClockMillis),
             this::isPreferred,
+            maxAttempts,
             electionTimeoutNanos);
     apply.execute(() -> all.observe(this::changed));
   }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.partition;
 
+import static java.util.Collections.frequency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -88,6 +89,9 @@ class PartitionedServicesTest {
   /** The settings of the logs on the nodes that start from now on. */
   private LogConfig logs = LogConfig.defaults();
 
+  /** The settings of the attempts on the nodes that start from now on. */
+  private AttemptOptions attempts = AttemptOptions.DEFAULTS;
+
   @BeforeEach
   void startCluster() {
     FIRST.forEach(this::boot);
@@ -146,6 +150,22 @@ class PartitionedServicesTest {
   @Test
   void callsOfOneNodeUseAllPartitionsWhenItsOwnIsBusy() {
     assertThat(partitionsOf(greet("n2", 120))).containsOnly(0, 1, 2, 3);
+  }
+
+  /** No call is applied before the last one is placed, so the partitions all seem to be idle. */
+  @Test
+  void simultaneousCallsOfOneNodeUseTheSlotsOfAllPartitions() {
+    int slots = 5;
+    attempts = attempts.withMaxAttempts(slots * PARTITIONS);
+    world.crash("n2");
+    boot("n2");
+    world.runUntil(world.now() + 20 * SECOND); // Partition 1 returns to n2.
+    assertThat(partitionsOf(greet("n2", 1))).containsExactly(1);
+
+    List<Integer> partitions = partitionsOf(greet("n2", slots * PARTITIONS - 1));
+
+    assertThat(IntStream.range(0, PARTITIONS).map(each -> frequency(partitions, each)))
+        .containsExactly(slots, slots - 1, slots, slots);
   }
 
   @Test
@@ -335,7 +355,7 @@ class PartitionedServicesTest {
             options(),
             ReferenceSuspensionRules::new,
             Router.MAX_CALLS,
-            AttemptOptions.DEFAULTS,
+            attempts,
             256L << 20,
             PartitionedServicesTest::segments);
     nodes.put(

@@ -2,8 +2,9 @@ package io.raftlessons.cluster.services.calls;
 
 import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.wire.Invoke;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.OptionalInt;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Chooses the partition of a call whose client waits at this node. A call without a key may run in
@@ -22,42 +23,54 @@ final class PartitionChoice {
 
   private final IntPredicate isPreferred;
 
-  /** The number of this node's clients that wait for a call, by partition. */
-  private final AtomicIntegerArray clients;
+  /** The most calls that one partition runs at the same time in a deployment. */
+  private final int slots;
 
   /**
-   * @param isPreferred says whether this node leads a partition and can start a call there at once
+   * The number of this node's clients that wait for a call, by partition. Unlike the state machine,
+   * it includes the calls that are not applied yet.
    */
-  PartitionChoice(int partitions, IntPredicate isPreferred) {
+  private final int[] clients;
+
+  /**
+   * @param isPreferred says whether this node leads a partition and can start a call there at once;
+   *     must not block
+   */
+  PartitionChoice(int partitions, int slots, IntPredicate isPreferred) {
     this.isPreferred = isPreferred;
-    clients = new AtomicIntegerArray(partitions);
+    this.slots = slots;
+    clients = new int[partitions];
   }
 
   /** Returns the call with its final id. The caller must pass that id to {@link #release}. */
-  Invoke place(Placement placement, Invoke call) {
+  synchronized Invoke place(Placement placement, Invoke call) {
     Invoke placed = placement.placed(call);
     int partition = placement.of(placed.getId());
     if (call.getKey().isEmpty() && call.getIdempotencyKey().isEmpty()) {
-      partition = preferredOr(partition);
+      partition = choose(partition);
       placed = placement.movedTo(partition, placed);
     }
-    clients.incrementAndGet(partition);
+    clients[partition]++;
     return placed;
   }
 
   /** Notes that the client of a call no longer waits. */
-  void release(Placement placement, String id) {
-    clients.decrementAndGet(placement.of(id));
+  synchronized void release(Placement placement, String id) {
+    clients[placement.of(id)]--;
   }
 
-  /** Searches from a random partition, so that a node uses all partitions that it leads. */
-  private int preferredOr(int random) {
-    for (int step = 0; step < clients.length(); step++) {
-      int partition = (random + step) % clients.length();
-      if (clients.get(partition) < BUSY && isPreferred.test(partition)) {
-        return partition;
-      }
-    }
-    return random;
+  /** Returns a preferred partition, or else one with a free slot, or else the random one. */
+  private int choose(int random) {
+    int busy = Math.min(BUSY, slots);
+    return find(random, partition -> clients[partition] < busy && isPreferred.test(partition))
+        .orElseGet(() -> find(random, partition -> clients[partition] < slots).orElse(random));
+  }
+
+  /** Searches from a random partition, so that a node uses all partitions that qualify. */
+  private OptionalInt find(int random, IntPredicate qualifies) {
+    return IntStream.range(0, clients.length)
+        .map(step -> (random + step) % clients.length)
+        .filter(qualifies)
+        .findFirst();
   }
 }

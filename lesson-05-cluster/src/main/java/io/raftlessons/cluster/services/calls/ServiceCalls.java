@@ -151,6 +151,7 @@ public final class ServiceCalls {
    * @param logTime returns log time in milliseconds; called by any thread
    * @param isPreferred says whether this node leads the partition with a number and can start a
    *     call there at once; called by any thread
+   * @param slots the most calls that one partition runs at the same time in a deployment
    */
   public ServiceCalls(
       EventLoop loop,
@@ -158,6 +159,7 @@ public final class ServiceCalls {
       Reader reader,
       LongSupplier logTime,
       IntPredicate isPreferred,
+      int slots,
       long electionTimeoutNanos) {
     readNanos = Math.max(SHORTEST_READ_NANOS, ELECTIONS_PER_READ * electionTimeoutNanos);
     deployNanos = readNanos * 8 / 3;
@@ -166,7 +168,7 @@ public final class ServiceCalls {
     this.groups = List.copyOf(groups);
     partitions = Place.partitions(groups.size() - 1);
     this.reader = reader;
-    choice = new PartitionChoice(partitions.size(), isPreferred);
+    choice = new PartitionChoice(partitions.size(), slots, isPreferred);
   }
 
   /**

@@ -46,6 +46,7 @@ class ServiceCallsTest {
           machine,
           () -> 0,
           partition -> false,
+          1,
           SECOND / 2);
 
   /** The time limit of the last attempt to append a command. */

@@ -26,6 +26,7 @@ class WaitingCallersTest {
           new SilentReader(),
           () -> 0,
           partition -> false,
+          1,
           300_000_000);
 
   private static final class SilentGroup implements Group {

@@ -73,7 +73,13 @@ public final class LocalPartitions {
     }
     calls[0] =
         new ServiceCalls(
-            loop, groups, this::read, System::currentTimeMillis, partition -> false, 300_000_000);
+            loop,
+            groups,
+            this::read,
+            System::currentTimeMillis,
+            partition -> false,
+            1,
+            300_000_000);
     tell(calls[0]);
     return calls[0];
   }
