@@ -214,6 +214,9 @@ class FrameFuzzTest {
     public void sendKeepAlive() {}
 
     @Override
+    public void confirm(long bytes) {}
+
+    @Override
     public void close(StreamEnd end, long process) {
       throw new AssertionError("the stream was refused: " + end);
     }
