@@ -5,9 +5,12 @@ import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslClosedEngineException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import java.net.SocketException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -15,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -32,6 +36,10 @@ public final class PeerTls {
 
   /** The type of a DNS name in {@link X509Certificate#getSubjectAlternativeNames}. */
   private static final int DNS_NAME = 2;
+
+  /** The JDK has no types for these failures, so only their messages tell them from a refusal. */
+  private static final Pattern INTERRUPTION =
+      Pattern.compile("close_notify|user_canceled|terminated the handshake");
 
   private final SslContext server;
   private final SslContext client;
@@ -96,7 +104,8 @@ public final class PeerTls {
   }
 
   /**
-   * Returns why a TLS handshake failed; null if the connection ended for another reason.
+   * Returns why a TLS handshake failed; null if the connection ended for another reason, also if
+   * the handshake {@linkplain #wasInterrupted was only interrupted}.
    *
    * @param cause the failure of the connection; null if there was none
    */
@@ -113,7 +122,23 @@ public final class PeerTls {
         failure = "no TLS connection (" + each.getMessage() + "), see the log at the other end";
       }
     }
-    return failure;
+    return wasInterrupted(cause) ? null : failure;
+  }
+
+  /**
+   * Returns whether a TLS connection has failed because it was closed or too slow, as when the
+   * other end restarts. Such a failure says nothing about certificates or settings.
+   */
+  public static boolean wasInterrupted(@Nullable Throwable cause) {
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof SslClosedEngineException
+          || each instanceof SslHandshakeTimeoutException
+          || each instanceof SocketException
+          || INTERRUPTION.matcher(String.valueOf(each.getMessage())).find()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the DNS names of a certificate, sorted. */

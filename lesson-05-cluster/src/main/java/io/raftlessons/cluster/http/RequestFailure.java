@@ -2,6 +2,7 @@ package io.raftlessons.cluster.http;
 
 import com.google.common.base.Throwables;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
+import io.raftlessons.runtime.PeerTls;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
@@ -79,7 +80,7 @@ public record RequestFailure(Kind kind, String reason) {
     } else if (message.contains("No subject alternative") || message.contains("No name matching")) {
       return mismatch(
           "its certificate has the wrong name: it names neither this host nor a node of this cluster. Use a host name of the certificate, or set RAFT_CLUSTER_NAME to the name of the cluster");
-    } else if (has(causes, SSLHandshakeException.class) && !message.contains("terminated")) {
+    } else if (has(causes, SSLHandshakeException.class) && !PeerTls.wasInterrupted(causes.get(0))) {
       return mismatch("the TLS handshake failed: " + message);
     }
     return new RequestFailure(Kind.NO_CONNECTION, message);

@@ -29,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -316,6 +317,40 @@ class NodeConnectionsTest {
       send(tls, client);
       client.getOutputStream().write(HexFormat.of().parseHex("15030300020228")); // a fatal alert
       awaitWarning("node-1 refuses a client", "no TLS connection");
+    }
+  }
+
+  /**
+   * A server that stops during a handshake sends the alert {@code close_notify}, and perhaps {@code
+   * user_canceled} before it.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"15030300020100", "1503030002015a15030300020100", ""})
+  void serverThatStopsDuringTheHandshakeDoesNotRefuseThisNode(String alerts) throws Exception {
+    GrpcTransport one = start("node-1", authority.node("node-1").peers());
+    try (ServerSocket two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      one.addPeer("node-2", "127.0.0.1:" + two.getLocalPort());
+      try (Socket first = two.accept()) {
+        byte[] header = first.getInputStream().readNBytes(5);
+        first.getInputStream().readNBytes(ByteBuffer.wrap(header).getShort(3));
+        first.getOutputStream().write(HexFormat.of().parseHex(alerts));
+        first.shutdownOutput();
+        // A server connects again only after it has handled the end of the first connection.
+        two.setSoTimeout(10);
+        await().atMost(SOON).until(() -> connectsAgain(one, two));
+      }
+      assertThat(one.refusals()).isEmpty();
+      assertThat(warnings()).isEmpty();
+    }
+  }
+
+  private static boolean connectsAgain(GrpcTransport one, ServerSocket two) throws IOException {
+    one.send(message("node-1", "node-2"));
+    try {
+      two.accept().close();
+      return true;
+    } catch (SocketTimeoutException e) {
+      return false;
     }
   }
 
