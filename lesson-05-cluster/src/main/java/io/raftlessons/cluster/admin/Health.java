@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.raftlessons.cluster.archive.ArchiveStatus;
+import io.raftlessons.cluster.partition.CatchUpStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param problems one sentence for each problem that an operator should fix. The node keeps working
  *     despite these problems
  * @param notes one sentence for each fact that an operator should know, but need not fix
+ * @param catchingUp the progress of this node; empty unless it is catching up
  */
 public record Health(
     String status,
@@ -30,7 +32,8 @@ public record Health(
     @JsonInclude(Include.NON_ABSENT) Optional<Disk> disk,
     @JsonInclude(Include.NON_ABSENT) Optional<ArchiveStatus> archive,
     List<String> problems,
-    @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notes) {
+    @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notes,
+    @JsonInclude(Include.NON_ABSENT) Optional<CatchUpStatus> catchingUp) {
   /**
    * Space on the disk with the node's data.
    *

@@ -272,7 +272,7 @@ public final class MemberAdmin implements AdminRoutes {
 
   private void backup(Context request, OperatorClient leader)
       throws IOException, InterruptedException {
-    String id = leader.takeSnapshot().getId();
+    String id = leader.takeSnapshotWithoutUpload().getId();
     AdminServer.stream(
         request,
         "application/zip",

@@ -153,9 +153,15 @@ public final class NodeHistory implements AutoCloseable {
       add(Kind.MEMBERS, "The members are now " + String.join(", ", now.members));
     }
     now.archive.ifPresent(archive -> archive(before.archive, archive));
+    List<String> known = before.problems.stream().map(NodeHistory::withoutAmounts).toList();
     now.problems.stream()
-        .filter(problem -> !before.problems.contains(problem))
+        .filter(problem -> !known.contains(withoutAmounts(problem)))
         .forEach(problem -> add(Kind.PROBLEM, name + ": " + problem));
+  }
+
+  /** Removes amounts such as a progress from a problem, because they change with each sample. */
+  private static String withoutAmounts(String problem) {
+    return problem.replaceAll(" [0-9]+(\\.[0-9]+)?(?= )", "");
   }
 
   private void partition(Optional<PartitionStatus> before, PartitionStatus now) {

@@ -14,13 +14,13 @@ import io.raftlessons.cluster.partition.PartitionContext;
 import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.partition.PartitionedServices;
 import io.raftlessons.cluster.partition.Partitions;
+import io.raftlessons.cluster.partition.SnapshotFetcher;
 import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
-import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.runtime.FileStableStore;
@@ -34,10 +34,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Starts a {@link Node} in two steps. The constructor opens the stores and starts the Raft server,
@@ -174,14 +172,10 @@ public final class NodeBuilder {
   /**
    * Starts the partitions and the services. May be called once.
    *
-   * @param others reads the newest snapshot of another node; the future may complete on any thread
    * @param client opens the streams to registered services
    * @param failed is called when the node must stop, unless its Raft server has failed
    */
-  public Node build(
-      Function<String, CompletableFuture<Content>> others,
-      ServiceClient client,
-      Consumer<Throwable> failed)
+  public Node build(SnapshotFetcher others, ServiceClient client, Consumer<Throwable> failed)
       throws IOException {
     // The Raft group
     Group group =

@@ -232,8 +232,9 @@ final class NodeProcess implements AutoCloseable {
   private Node startPartitions(NodeBuilder builder) throws IOException {
     OtherSnapshots others =
         new OtherSnapshots(cluster.fingerprint(), network.addresses::of, network.calls, directory);
-    Node started = builder.build(others::newest, serviceClient, cause -> failure = cause);
-    network.operators.prepareSnapshots(started.partitions()::beforeSnapshot);
+    Node started = builder.build(others, serviceClient, cause -> failure = cause);
+    network.operators.prepareSnapshots(
+        started.partitions()::beforeSnapshot, started.partitions()::snapshotProgress);
     network.operators.handOverWith(started.partitions()::handOver);
     // The settings of any other store may be wrong, and the operator must learn that at once.
     if (config.embedsS3()) {

@@ -4,10 +4,13 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.grpc.Context;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
+import io.raftlessons.cluster.partition.SnapshotFetcher;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
+import io.raftlessons.snapshots.MetaJson;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -16,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Reads the snapshots of other nodes over the network, through a temporary file.
@@ -24,40 +28,62 @@ import java.util.concurrent.CompletableFuture;
  * @param calls calls the nodes
  * @param scratch the directory for the temporary file
  */
-record OtherSnapshots(long cluster, Addresses addresses, NodeCalls calls, Path scratch) {
+record OtherSnapshots(long cluster, Addresses addresses, NodeCalls calls, Path scratch)
+    implements SnapshotFetcher {
   /** Finds the address of a member by its name. */
   interface Addresses {
     String of(String member) throws IOException;
   }
 
-  /** Reads the newest snapshot of a node. The future completes on any thread. */
-  CompletableFuture<Content> newest(String node) {
+  @Override
+  public CompletableFuture<Content> newest(String node, Consumer<Progress> progress) {
     CompletableFuture<Content> content = new CompletableFuture<>();
+    // gRPC cancels the calls that were made in a context together with the context.
+    Context.CancellableContext context = Context.ROOT.withCancellation();
+    content.whenComplete((done, failure) -> context.cancel(null));
     Thread reader =
         new Thread(
-            () -> {
-              try {
-                content.complete(read(addresses.of(node)));
-              } catch (IOException | RuntimeException e) {
-                content.completeExceptionally(e);
-              }
-            },
+            context.wrap(
+                () -> {
+                  try {
+                    content.complete(read(addresses.of(node), progress));
+                  } catch (IOException | RuntimeException e) {
+                    content.completeExceptionally(e);
+                  }
+                }),
             "snapshot-of-" + node);
     reader.setDaemon(true);
     reader.start();
     return content;
   }
 
-  private Content read(String from) throws IOException {
+  private Content read(String from, Consumer<Progress> progress) throws IOException {
     OperatorClient client = new OperatorClient(cluster, List.of(from), calls);
     // The operating system deletes the file even if this process crashes.
     try (FileChannel file =
         FileChannel.open(
             Files.createTempFile(scratch, "snapshot", ".tmp"), READ, WRITE, DELETE_ON_CLOSE)) {
       OutputStream out = Channels.newOutputStream(file);
-      client.readSnapshot(OperatorClient.NEWEST, piece -> piece.getData().writeTo(out));
+      long[] size = {0};
+      client.readSnapshot(
+          OperatorClient.NEWEST,
+          piece -> {
+            if (piece.hasMeta()) {
+              size[0] = sizeIn(piece.getMeta().toByteArray(), from);
+            }
+            piece.getData().writeTo(out);
+            progress.accept(new Progress(file.position(), size[0]));
+          });
       file.position(0);
       return ClusterMachine.read(Channels.newInputStream(file));
+    }
+  }
+
+  private static long sizeIn(byte[] meta, String from) throws IOException {
+    try {
+      return MetaJson.decode(from, meta).getSize();
+    } catch (MetaJson.BrokenException e) {
+      throw new IOException("the metadata of the snapshot is damaged: " + e.getMessage(), e);
     }
   }
 }

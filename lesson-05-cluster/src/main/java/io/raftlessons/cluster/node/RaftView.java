@@ -13,6 +13,7 @@ import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.partition.CatchUpStatus;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.monitor.CallReport;
@@ -95,6 +96,7 @@ record RaftView(
 
   @Override
   public Health health() {
+    Optional<CatchUpStatus> catchingUp = node.partitions().catchingUp();
     return new Health(
         notReady().orElse("ok"),
         name(),
@@ -103,8 +105,9 @@ record RaftView(
         version,
         space.latest(),
         archive.map(Archive::status),
-        problems(),
-        calls().notes());
+        problems(catchingUp),
+        calls().notes(),
+        catchingUp);
   }
 
   @Override
@@ -145,11 +148,12 @@ record RaftView(
         .or(ingressNotReady);
   }
 
-  private List<String> problems() {
+  private List<String> problems(Optional<CatchUpStatus> catchingUp) {
     List<String> problems =
         new ArrayList<>(
             problems(raft().refusedMembers(), transport.copies(), transport.refusals()));
     hungDisk(pendingSync()).ifPresent(problems::add);
+    catchingUp.map(CatchUpStatus::warning).ifPresent(problems::add);
     problems.addAll(otherClusters.problems());
     problems.addAll(versions.problems());
     if (!config.get(Settings.LOG_FSYNC)) {

@@ -9,6 +9,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.stub.ClientCalls;
+import io.raftlessons.cluster.operator.wire.IdentifyRequest;
+import io.raftlessons.cluster.operator.wire.OperatorGrpc;
 import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.PeerTls;
 import java.net.ConnectException;
@@ -16,7 +18,9 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -35,6 +39,15 @@ public class NodeCalls implements AutoCloseable {
 
   /** Shorter than a request looks for a leader, so that the request also tries a new connection. */
   private static final int PING_ANSWER_SECONDS = 3;
+
+  /** The time between two signs of life. A node closes a connection after four silent seconds. */
+  private static final Duration ALIVE_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * How many bytes of a snapshot may be on their way. gRPC begins with 1 MiB, which limits a link
+   * with a round trip of 100 ms to less than 10 MB/s.
+   */
+  private static final int WINDOW_BYTES = 8 << 20;
 
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Optional<PeerTls> tls;
@@ -82,12 +95,34 @@ public class NodeCalls implements AutoCloseable {
     }
   }
 
+  /**
+   * Sends signs of life to a node during a download. On a thin link, the node's pings wait behind
+   * the data, so it would get no answer in time and close the connection.
+   */
+  void keepAlive(String address, Future<?> download) {
+    CompletableFuture.delayedExecutor(ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              ManagedChannel channel = channels.get(address);
+              if (download.isDone() || channel == null) {
+                return;
+              }
+              // Any request counts, so its answer and its failure do not matter.
+              var unused =
+                  OperatorGrpc.newFutureStub(channel)
+                      .withDeadlineAfter(ALIVE_INTERVAL)
+                      .identify(IdentifyRequest.getDefaultInstance());
+              keepAlive(address, download);
+            });
+  }
+
   private ManagedChannel connect(String address) {
     Address at = Address.parse(address);
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(Address.withoutBrackets(at.host()), at.port())
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .withOption(ChannelOption.SO_REUSEADDR, true) // NodePorts gives the reason.
+            .initialFlowControlWindow(WINDOW_BYTES)
             .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(PING_ANSWER_SECONDS, TimeUnit.SECONDS)
             .proxyDetector(any -> null);

@@ -18,12 +18,15 @@ import io.raftlessons.cluster.operator.wire.Question;
 import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
+import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.TransferRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
@@ -46,13 +49,13 @@ public final class OperatorClient {
       ". An earlier attempt may have succeeded or may still be running: check 'cluster members'";
 
   /**
-   * Limit for taking a snapshot. This limit is long, because the state may be large and the disk
-   * slow.
+   * The deadline of calls whose duration depends on the size of the state; in effect there is none.
+   * Such a call ends if it stalls, or if the pings of {@link NodeCalls} find the node dead.
    */
-  private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(1);
+  private static final Duration NO_LIMIT = Duration.ofDays(365);
 
-  /** Limit for a whole snapshot. The pings of {@link NodeCalls} notice a dead node sooner. */
-  private static final Duration READ_LIMIT = Duration.ofHours(1);
+  /** Limit for the next piece of a snapshot. Before the first, the node verifies the snapshot. */
+  private static final Duration STALL_LIMIT = Duration.ofMinutes(1);
 
   /** Time before the next node is asked. It only limits the load. */
   private static final long PAUSE_MILLIS = 100;
@@ -209,48 +212,71 @@ public final class OperatorClient {
   }
 
   /**
-   * Makes the leader take a snapshot of its state machine.
+   * Makes the leader take a snapshot of its state machine, and upload it if it has an archive.
    *
    * @throws OperatorException if no leader is found, or the snapshot fails
    */
   public SnapshotTaken takeSnapshot() throws InterruptedException {
-    Question question = Question.newBuilder().setCluster(cluster).build();
-    return ask(SNAPSHOT_LIMIT, true, OperatorGrpc.getTakeSnapshotMethod(), left -> question)
+    return takeSnapshot(TakeSnapshotRequest.newBuilder());
+  }
+
+  /** Does the same as {@link #takeSnapshot()}, but does not wait for an upload. */
+  public SnapshotTaken takeSnapshotWithoutUpload() throws InterruptedException {
+    return takeSnapshot(TakeSnapshotRequest.newBuilder().setWithoutUpload(true));
+  }
+
+  private SnapshotTaken takeSnapshot(TakeSnapshotRequest.Builder request)
+      throws InterruptedException {
+    request.setCluster(cluster);
+    return ask(NO_LIMIT, true, OperatorGrpc.getTakeSnapshotMethod(), left -> request.build())
         .getSnapshotTaken();
   }
 
   /**
-   * Reads a snapshot from the node that answered the last request. After {@link #takeSnapshot},
+   * Reads a snapshot from the node that answered the last request. After {@link #takeSnapshot()},
    * that node has the new snapshot. If it has already deleted it for newer ones, as under load, it
    * sends the newest one.
    *
    * @param receiver receives the pieces in order; the first one contains the metadata
-   * @throws OperatorException if the node has no snapshot, or fails while it sends it
+   * @throws OperatorException if the node has no snapshot, or fails or stalls while it sends it
    */
   public void readSnapshot(String id, PieceReceiver receiver) throws IOException {
+    readSnapshot(id, STALL_LIMIT, receiver);
+  }
+
+  void readSnapshot(String id, Duration stall, PieceReceiver receiver) throws IOException {
     ReadSnapshotRequest request =
         ReadSnapshotRequest.newBuilder().setCluster(cluster).setId(id).build();
     // Cancels the call if the receiver fails. Otherwise, the node would wait for it.
     Context.CancellableContext context = Context.current().withCancellation();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    AtomicLong received = new AtomicLong();
+    String stalled = "no data arrived for %d s".formatted(stall.toSeconds());
+    // gRPC gives the call the status of this cause.
+    Exception cause = Status.DEADLINE_EXCEEDED.withDescription(stalled).asException();
+    StallWatch.start(ended, received::get, stall, () -> context.cancel(cause));
+    calls.keepAlive(last, ended);
     Context outer = context.attach();
     try {
       Iterator<SnapshotPiece> pieces =
-          calls.call(last, OperatorGrpc.getReadSnapshotMethod(), request, READ_LIMIT);
+          calls.call(last, OperatorGrpc.getReadSnapshotMethod(), request, NO_LIMIT);
       while (pieces.hasNext()) {
         receiver.take(pieces.next());
+        received.incrementAndGet();
       }
+      return;
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == Status.Code.NOT_FOUND && !id.equals(NEWEST)) {
-        readSnapshot(NEWEST, receiver);
-        return;
+      if (e.getStatus().getCode() != Status.Code.NOT_FOUND || id.equals(NEWEST)) {
+        throw new OperatorException(
+            true,
+            "%s did not send snapshot %s: %s %s"
+                .formatted(last, id, e.getStatus().getCode(), e.getStatus().getDescription()));
       }
-      throw new OperatorException(
-          true,
-          "%s did not send snapshot %s: %s %s"
-              .formatted(last, id, e.getStatus().getCode(), e.getStatus().getDescription()));
     } finally {
+      ended.complete(null);
       context.detachAndCancel(outer, null);
     }
+    readSnapshot(NEWEST, stall, receiver);
   }
 
   /** Receives the pieces of a snapshot. */

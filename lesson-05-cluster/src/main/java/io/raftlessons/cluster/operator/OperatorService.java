@@ -22,6 +22,7 @@ import io.raftlessons.cluster.operator.wire.Question;
 import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
+import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.TransferRequest;
 import io.raftlessons.core.Role;
 import io.raftlessons.membership.ChangeResult;
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,9 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   /** Limit for verifying a snapshot, which fits into the heap. It depends only on the disk. */
   private static final long OPEN_SECONDS = 60;
 
+  /** How long a requested snapshot may make no progress. It depends only on the disk. */
+  private static final Duration STALL_LIMIT = Duration.ofMinutes(1);
+
   private static final int MAX_READERS = 2;
 
   private final Identity identity;
@@ -70,6 +75,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       () -> CompletableFuture.completedFuture(null);
   private volatile Supplier<CompletableFuture<?>> handOver =
       () -> CompletableFuture.completedFuture(null);
+  private volatile LongSupplier snapshotProgress = () -> 0;
   private volatile @Nullable Raft node;
 
   /**
@@ -94,8 +100,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
    * Sets the work that must finish before this node takes a snapshot that an operator requests.
    *
    * @param preparation starts the work; the future completes when the work has finished
+   * @param progress returns a number that changes while that work or the snapshot makes progress
    */
-  public void prepareSnapshots(Supplier<CompletableFuture<?>> preparation) {
+  public void prepareSnapshots(Supplier<CompletableFuture<?>> preparation, LongSupplier progress) {
+    snapshotProgress = progress;
     beforeSnapshot = preparation;
   }
 
@@ -265,25 +273,36 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   }
 
   @Override
-  public void takeSnapshot(Question request, StreamObserver<Answer> caller) {
+  public void takeSnapshot(TakeSnapshotRequest request, StreamObserver<Answer> caller) {
     answer(
         request.getCluster(),
         caller,
         raft ->
             raft.state() == Role.LEADER
-                ? beforeSnapshot
-                    .get()
-                    .thenCompose(ready -> raft.snapshot())
-                    .thenCompose(this::archived)
+                ? snapshot(raft).thenCompose(meta -> archived(meta, request.getWithoutUpload()))
                 : CompletableFuture.failedFuture(
                     new RaftException.NotLeader(raft.status().leader())));
   }
 
+  private CompletableFuture<SnapshotMeta> snapshot(Raft raft) {
+    CompletableFuture<SnapshotMeta> taken =
+        beforeSnapshot.get().thenCompose(ready -> raft.snapshot());
+    String why =
+        "the snapshot of %s has made no progress for %d s. Check the disk and the log of that node"
+            .formatted(raft.id(), STALL_LIMIT.toSeconds());
+    StallWatch.start(
+        taken,
+        snapshotProgress,
+        STALL_LIMIT,
+        () -> taken.completeExceptionally(new IOException(why)));
+    return taken;
+  }
+
   /**
-   * Uploads the new snapshot to the archive. Reports the snapshot as taken even if the upload
-   * fails.
+   * Uploads the new snapshot to the archive, which ends an upload that stalls. Reports the snapshot
+   * as taken even if the upload fails.
    */
-  private CompletableFuture<Answer> archived(SnapshotMeta meta) {
+  private CompletableFuture<Answer> archived(SnapshotMeta meta, boolean withoutUpload) {
     SnapshotTaken.Builder taken =
         SnapshotTaken.newBuilder()
             .setId(meta.getId())
@@ -291,6 +310,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
             .setTerm(meta.getTerm())
             .setSize(meta.getSize());
     return archive
+        .filter(present -> !withoutUpload)
         .map(
             present ->
                 present

@@ -17,7 +17,9 @@ import org.slf4j.LoggerFactory;
  * time.
  */
 final class SnapshotStream {
-  private static final int PIECE_BYTES = 256 << 10;
+  /** The receiver sees progress only in whole pieces, so they are small enough for thin links. */
+  private static final int PIECE_BYTES = 64 << 10;
+
   private static final Logger log = LoggerFactory.getLogger(SnapshotStream.class);
 
   private final SnapshotSource source;

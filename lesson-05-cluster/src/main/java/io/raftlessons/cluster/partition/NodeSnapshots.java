@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.partition;
 
 import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.cluster.partition.SnapshotFetcher.Progress;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
 import io.raftlessons.snapshots.DamagedSnapshot;
 import io.raftlessons.snapshots.SnapshotSink;
@@ -8,10 +9,15 @@ import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.snapshots.SnapshotStore;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots of a node. This store says which records of the partitions are in durable
@@ -25,6 +31,9 @@ public final class NodeSnapshots implements SnapshotStore {
   /** The last two snapshots that this node has written and published since its start. */
   private record Covered(Written newest, Written secondNewest) {}
 
+  /** A snapshot of the Raft group's leader that ends at this index. */
+  private record Incoming(long index, Progress progress) {}
+
   private final SnapshotStore store;
   private final Supplier<Written> written;
   private final Optional<Archive> archive;
@@ -36,6 +45,14 @@ public final class NodeSnapshots implements SnapshotStore {
 
   /** Up to where the latest snapshots cover the partitions, by the index of the snapshot. */
   private final ConcurrentSkipListMap<Long, long[]> byIndex = new ConcurrentSkipListMap<>();
+
+  /** The last snapshot that the leader has begun to send; null if none or if it was dropped. */
+  private volatile @Nullable Incoming incoming;
+
+  private final AtomicLong writtenBytes = new AtomicLong();
+
+  /** The snapshots that are open for reading. */
+  private final Set<Source> reading = ConcurrentHashMap.newKeySet();
 
   /**
    * @param written returns the snapshot that the state machine has written last
@@ -72,6 +89,28 @@ public final class NodeSnapshots implements SnapshotStore {
     return archive.map(present -> byIndex.get(present.status().newestIndex()));
   }
 
+  /**
+   * Returns the progress of the snapshot that the Raft group is receiving or restoring; empty if
+   * there is none. May be called on any thread.
+   *
+   * @param appliedIndex the last entry of the Raft log that the state machine contains
+   */
+  Optional<Progress> incoming(long appliedIndex) {
+    return Optional.ofNullable(incoming)
+        .filter(snapshot -> snapshot.index() > appliedIndex)
+        .map(Incoming::progress);
+  }
+
+  /** Returns how many bytes of snapshots this node has written. May be called on any thread. */
+  long writtenBytes() {
+    return writtenBytes.get();
+  }
+
+  /** Returns whether a snapshot is open, as it is while it is sent. May be called on any thread. */
+  boolean isBeingRead() {
+    return !reading.isEmpty();
+  }
+
   private void published(long index, Written snapshot) {
     covered = new Covered(snapshot, covered.newest());
     byIndex.put(index, snapshot.lsns());
@@ -89,7 +128,7 @@ public final class NodeSnapshots implements SnapshotStore {
   @Override
   public SnapshotSink create(SnapshotMeta meta) throws IOException {
     seen = written.get().number();
-    return new Sink(store.create(meta));
+    return new Sink(store.create(meta), meta);
   }
 
   @Override
@@ -104,14 +143,53 @@ public final class NodeSnapshots implements SnapshotStore {
 
   @Override
   public SnapshotSource open(String id) throws IOException {
-    return store.open(id);
+    Source source = new Source(store.open(id));
+    reading.add(source);
+    return source;
+  }
+
+  private final class Source implements SnapshotSource {
+    private final SnapshotSource source;
+
+    Source(SnapshotSource source) {
+      this.source = source;
+    }
+
+    @Override
+    public SnapshotMeta meta() {
+      return source.meta();
+    }
+
+    @Override
+    public InputStream stream() throws IOException {
+      return source.stream();
+    }
+
+    @Override
+    public void close() throws IOException {
+      reading.remove(this);
+      source.close();
+    }
   }
 
   private final class Sink extends SnapshotSink {
     private final SnapshotSink sink;
 
-    Sink(SnapshotSink sink) {
+    /** Has a size only if the snapshot comes from the leader. */
+    private final SnapshotMeta begun;
+
+    private boolean isPublished;
+
+    Sink(SnapshotSink sink, SnapshotMeta begun) {
       this.sink = sink;
+      this.begun = begun;
+    }
+
+    private void wrote(int bytes) {
+      writtenBytes.addAndGet(bytes);
+      if (begun.getSize() > 0) {
+        incoming = new Incoming(begun.getIndex(), new Progress(sink.offset(), begun.getSize()));
+      }
     }
 
     @Override
@@ -127,11 +205,13 @@ public final class NodeSnapshots implements SnapshotStore {
     @Override
     public void write(int oneByte) throws IOException {
       sink.write(oneByte);
+      wrote(1);
     }
 
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
       sink.write(bytes, from, length);
+      wrote(length);
     }
 
     @Override
@@ -141,6 +221,7 @@ public final class NodeSnapshots implements SnapshotStore {
       boolean isReceived = last.number() == seen;
       seen = last.number();
       SnapshotMeta meta = sink.publish();
+      isPublished = true;
       if (!isReceived) {
         published(meta.getIndex(), last);
       }
@@ -149,6 +230,9 @@ public final class NodeSnapshots implements SnapshotStore {
 
     @Override
     public void cancel() throws IOException {
+      if (begun.getSize() > 0 && !isPublished) {
+        incoming = null;
+      }
       sink.cancel();
     }
   }

@@ -33,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
@@ -76,6 +77,12 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** The size of the records that may wait for the state machine. */
   private static final long MAX_WAITING_BYTES = 8 << 20;
 
+  /**
+   * The size of the records that are fetched from other nodes while a snapshot is on its way. So a
+   * partition that lacks only a few records does not wait for the snapshot.
+   */
+  static final long MAX_FETCHED_BYTES = 64 << 10;
+
   /** After this number of election timeouts without a segment, a leader aborts its attempts. */
   private static final int LONGEST_GAP = 10;
 
@@ -96,10 +103,16 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     void applyAll();
 
     /**
-     * Reads the snapshot of a node that has what a partition lacks. Called on the loop {@code
-     * apply}.
+     * Asks for the snapshot of a node, because a partition lacks the record with this LSN. Called
+     * on the loop {@code log}.
      */
-    void catchUp(int partition, String node);
+    void catchUp(int partition, long lsn, String node);
+
+    /**
+     * Returns whether a snapshot is on its way, and no partition needs records before it arrives.
+     * Called on the loop {@code log}.
+     */
+    boolean awaitsSnapshot();
 
     /**
      * Returns the log time of the Raft group in milliseconds; empty until this node has learned it.
@@ -151,6 +164,21 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   private volatile long next;
 
   private final AtomicLong waitingBytes = new AtomicLong();
+
+  /** The log of this partition; null until it has started. Used only on the loop {@code log}. */
+  private @Nullable PartitionLog source;
+
+  /** The size of all records that the log has delivered. Used only on the loop {@code log}. */
+  private long deliveredBytes;
+
+  /**
+   * The size of the records that came from other nodes while this node has been waiting for a
+   * snapshot. Used only on the loop {@code log}.
+   */
+  private long fetchedBytes;
+
+  private final LagWatch lag = new LagWatch();
+  private volatile boolean isBehind;
 
   /** The records that wait for the state machine. Used only on the loop {@code apply}. */
   private final Queue<Committed> unapplied = new ArrayDeque<>();
@@ -367,6 +395,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
               since.isPresent() ? (call.step().now() - since.getAsLong()) / 1_000_000 : 0;
           long committed = own.committed() - 1;
           long applied = Math.max(0, next - 1);
+          isBehind = lag.isBehind(call.step().now(), committed, applied);
           status =
               new PartitionStatus(
                   number,
@@ -529,18 +558,59 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     return next;
   }
 
+  /** Sets the log whose listener this partition is. Called on the loop {@code log}. */
+  void listensTo(PartitionLog partitionLog) {
+    source = partitionLog;
+  }
+
+  /** Returns whether this node neither leads nor tries to lead. Called on the loop {@code log}. */
+  boolean follows() {
+    return source != null && !source.leads() && source.openingSince().isEmpty();
+  }
+
+  /** Returns whether this partition is catching up, as of the last publication. */
+  boolean isBehind() {
+    return isBehind;
+  }
+
+  long deliveredBytes() {
+    return deliveredBytes;
+  }
+
   @Override
   public boolean isReady() {
-    return begun && waitingBytes.get() < MAX_WAITING_BYTES;
+    if (!siblings.awaitsSnapshot()) {
+      fetchedBytes = 0;
+    }
+    // The snapshot probably contains the records, and they would share the link with it.
+    boolean waitsForSnapshot =
+        fetchedBytes >= MAX_FETCHED_BYTES && source != null && !isInOwnCopy(source.next());
+    return begun && waitingBytes.get() < MAX_WAITING_BYTES && !waitsForSnapshot;
+  }
+
+  private boolean isInOwnCopy(long lsn) {
+    return source != null
+        && source
+            .chain()
+            .segmentAt(lsn)
+            .flatMap(source::copy)
+            .filter(copy -> copy.tail() > lsn)
+            .isPresent();
   }
 
   @Override
   public void committed(long first, List<ByteString> records) {
     List<Committed> batch = new ArrayList<>(records.size());
+    long bytes = 0;
     for (ByteString record : records) {
       long lsn = first + batch.size();
       batch.add(new Committed(lsn, record, tenure.takeCaller(lsn)));
-      waitingBytes.addAndGet(record.size());
+      bytes += record.size();
+    }
+    waitingBytes.addAndGet(bytes);
+    deliveredBytes += bytes;
+    if (siblings.awaitsSnapshot() && !isInOwnCopy(first)) {
+      fetchedBytes += bytes;
     }
     if (!appends.isEmpty()) {
       logs.call(number, call -> appendWaiting(call.log()));
@@ -613,7 +683,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   @Override
   public void behind(String node) {
-    apply.execute(() -> siblings.catchUp(number, node));
+    siblings.catchUp(number, Objects.requireNonNull(source).next(), node);
   }
 
   private static void fail(CompletableFuture<byte[]> answer, Outcome outcome, String why) {

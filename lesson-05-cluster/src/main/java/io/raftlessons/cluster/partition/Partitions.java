@@ -17,6 +17,7 @@ import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +31,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The partitions of a node. */
 public final class Partitions implements Partition.Siblings {
@@ -47,16 +46,11 @@ public final class Partitions implements Partition.Siblings {
   /** The time between two publications while nothing happens. */
   private static final long IDLE_NANOS = 1_000_000_000;
 
-  /**
-   * Time after which a further node is asked for its snapshot. It depends on the size of snapshots
-   * and not on round trips, and the first transfer continues.
-   */
-  private static final long CATCH_UP_NANOS = 60_000_000_000L;
+  /** How long records stay at least after a snapshot was sent, in election timeouts. */
+  private static final int MIN_RETENTION = 33;
 
   /** How long a partition's leader may take to answer before a snapshot, in election timeouts. */
   private static final int SETTLE_LIMIT = 17;
-
-  private static final Logger log = LoggerFactory.getLogger(Partitions.class);
 
   private final Duration electionTimeout;
   private final Host host;
@@ -64,7 +58,8 @@ public final class Partitions implements Partition.Siblings {
   private final LogNode logs;
   private final ClusterMachine machine;
   private final NodeSnapshots snapshots;
-  private final Function<String, CompletableFuture<Content>> others;
+  private final CatchUp catchUp;
+  private final RecordRetention retention;
   private final EventLoop apply;
   private final List<Partition> partitions;
 
@@ -83,8 +78,8 @@ public final class Partitions implements Partition.Siblings {
   /** Runs after each batch of the Raft group or of a partition, on the loop {@code apply}. */
   private Runnable observer = () -> {};
 
-  /** Whether a snapshot of another node is being read. Used only on the loop {@code apply}. */
-  private boolean catchingUp;
+  /** The snapshot that this node is receiving, as of the last publication. */
+  private volatile Optional<CatchUpStatus.Snapshot> incoming = Optional.empty();
 
   /**
    * Whether a {@link ChainRecovery} runs. Meanwhile no node may open a segment, because a new
@@ -92,13 +87,9 @@ public final class Partitions implements Partition.Siblings {
    */
   private volatile boolean recovering;
 
-  /** Counts the attempts to read a snapshot of another node. */
-  private long attempts;
-
   /**
    * Starts the partitions.
    *
-   * @param others reads the newest snapshot of another node; the future may complete on any thread
    * @param random differs after each restart
    * @param failed is called when the node must stop
    */
@@ -106,7 +97,7 @@ public final class Partitions implements Partition.Siblings {
       PartitionContext context,
       Raft raft,
       NodeSnapshots snapshots,
-      Function<String, CompletableFuture<Content>> others,
+      SnapshotFetcher others,
       RandomGenerator random,
       Consumer<Throwable> failed)
       throws IOException {
@@ -117,7 +108,8 @@ public final class Partitions implements Partition.Siblings {
     machine = context.machine();
     this.raft = raft;
     this.snapshots = snapshots;
-    this.others = others;
+    catchUp = new CatchUp(host.loop("log"), others, this::snapshotFromLeader, this::restore);
+    retention = new RecordRetention(timeLimitNanos(MIN_RETENTION));
     apply = new FailStopLoop(host.loop("apply"), failed);
     SendWindows windows = new SendWindows();
     long firstRequest = random.nextLong() >>> 1;
@@ -159,20 +151,24 @@ public final class Partitions implements Partition.Siblings {
       RandomGenerator random) {
     return logs.start(
         options.count(),
-        (number, copies, now) ->
-            new PartitionLog(
-                options.log(),
-                options.parts(),
-                number,
-                logs.identity().node(),
-                logs.identity().disk(),
-                random,
-                delay,
-                copies,
-                () -> recovering ? List.of() : members.voters(),
-                partitions.get(number),
-                Math.max(1, next[number]),
-                now));
+        (number, copies, now) -> {
+          PartitionLog log =
+              new PartitionLog(
+                  options.log(),
+                  options.parts(),
+                  number,
+                  logs.identity().node(),
+                  logs.identity().disk(),
+                  random,
+                  delay,
+                  copies,
+                  () -> recovering ? List.of() : members.voters(),
+                  partitions.get(number),
+                  Math.max(1, next[number]),
+                  now);
+          partitions.get(number).listensTo(log);
+          return log;
+        });
   }
 
   private void recoverAfter(
@@ -249,6 +245,10 @@ public final class Partitions implements Partition.Siblings {
       }
     }
     observer.run();
+    publishSoon();
+  }
+
+  private void publishSoon() {
     if (!isActive.getAndSet(true)) {
       host.loop("log").execute(() -> publishAfter(PUBLISH_NANOS));
     }
@@ -270,44 +270,59 @@ public final class Partitions implements Partition.Siblings {
     return time.isPresent() ? OptionalLong.of(time.get().toEpochMilli()) : OptionalLong.empty();
   }
 
-  /** Replaces the state of the partitions by a snapshot of another node, where that is newer. */
   @Override
-  public void catchUp(int number, String other) {
-    if (catchingUp) {
-      return;
-    }
-    catchingUp = true;
-    long attempt = ++attempts;
-    apply.schedule(
-        CATCH_UP_NANOS,
+  public void catchUp(int partition, long lsn, String node) {
+    catchUp.request(partition, lsn, node);
+    publishSoon();
+  }
+
+  @Override
+  public boolean awaitsSnapshot() {
+    // A partition that this node leads may wait for a message in a record of any other partition.
+    return catchUp.isReceiving() && partitions.stream().allMatch(Partition::follows);
+  }
+
+  private Optional<SnapshotFetcher.Progress> snapshotFromLeader() {
+    return snapshots.incoming(raft.indexes().lastApplied());
+  }
+
+  /** Replaces the state of the partitions by a snapshot of another node, where that is newer. */
+  private CompletableFuture<Void> restore(Content snapshot) {
+    CompletableFuture<Void> restored = new CompletableFuture<>();
+    apply.execute(
         () -> {
-          if (attempt == attempts) {
-            catchingUp = false; // the other node may hang, so that another one must be asked
+          try {
+            machine.catchUp(snapshot);
+            changed();
+            partitions.forEach(Partition::skipAppliedRecords);
+            restored.complete(null);
+          } catch (IOException e) {
+            restored.completeExceptionally(e);
           }
         });
-    log.info("partition {} lacks old records: reading a snapshot of {}", number, other);
-    others
-        .apply(other)
-        .whenComplete(
-            (snapshot, failure) ->
-                apply.execute(
-                    () -> {
-                      if (attempt == attempts) {
-                        catchingUp = false;
-                      }
-                      try {
-                        if (snapshot != null) {
-                          machine.catchUp(snapshot);
-                        }
-                        changed();
-                        partitions.forEach(Partition::skipAppliedRecords);
-                      } catch (IOException e) {
-                        log.warn("cannot use the snapshot of {}", other, e);
-                      }
-                      if (failure != null) {
-                        log.warn("cannot read a snapshot of {}: {}", other, failure.toString());
-                      }
-                    }));
+    return restored;
+  }
+
+  /**
+   * Returns the progress of this node if it is catching up; empty if it keeps up with all
+   * partitions. May be called on any thread.
+   */
+  public Optional<CatchUpStatus> catchingUp() {
+    Optional<CatchUpStatus.Snapshot> snapshot = incoming;
+    if (snapshot.isEmpty() && partitions.stream().noneMatch(Partition::isBehind)) {
+      return Optional.empty();
+    }
+    long records = status().stream().mapToLong(PartitionStatus::lag).sum();
+    return Optional.of(new CatchUpStatus(records, snapshot));
+  }
+
+  /**
+   * Returns a number that changes while this node writes or receives a snapshot. May be called on
+   * any thread.
+   */
+  public long snapshotProgress() {
+    return snapshots.writtenBytes()
+        + incoming.map(CatchUpStatus.Snapshot::bytesReceived).orElse(0L);
   }
 
   private long applied() {
@@ -317,6 +332,8 @@ public final class Partitions implements Partition.Siblings {
   /** Publishes the state of the partitions and trims their logs at regular intervals. */
   private void publish() {
     isActive.set(false);
+    catchUp.check();
+    incoming = catchUp.status();
     long[] persisted = snapshots.newest();
     Optional<long[]> archived = snapshots.archived();
     for (int number = 0; number < partitions.size(); number++) {
@@ -327,12 +344,22 @@ public final class Partitions implements Partition.Siblings {
               persisted.length == 0 ? 0 : last(persisted, number),
               archived.map(lsns -> last(lsns, partition)));
     }
+    trim();
+    publishAfter(IDLE_NANOS);
+  }
+
+  private void trim() {
+    boolean keeps =
+        retention.keeps(
+            host.loop("log").now(),
+            snapshots.isBeingRead(),
+            partitions.stream().mapToLong(Partition::deliveredBytes).sum(),
+            raft.latestSnapshot().map(SnapshotMeta::getSize).orElse(0L));
     Written needed = snapshots.neededFrom();
-    if (needed.number() != trimmed) {
+    if (!keeps && needed.number() != trimmed) {
       trimmed = needed.number();
       logs.trim(needed.lsns());
     }
-    publishAfter(IDLE_NANOS);
   }
 
   private void publishAfter(long nanos) {

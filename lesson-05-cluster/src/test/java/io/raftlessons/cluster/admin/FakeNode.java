@@ -67,7 +67,8 @@ public final class FakeNode implements NodeView {
         Optional.of(new Disk(1 << 30, 4L << 30)),
         Optional.of(archive),
         problems,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.NotLeader;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
+import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,12 +65,14 @@ class MemberAdminTest {
     volatile long pieces = Long.MAX_VALUE;
 
     volatile Duration limit = Duration.ZERO;
+    final List<Message> requests = new CopyOnWriteArrayList<>();
 
     @Override
     @SuppressWarnings("unchecked")
     public <Q extends Message, A extends Message> Iterator<A> call(
         String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
       this.limit = limit;
+      requests.add(request);
       if (Set.of("Members", "RemoveServer").contains(method.getBareMethodName())) {
         return (Iterator<A>)
             List.of(Answer.newBuilder().setNotLeader(NotLeader.getDefaultInstance()).build())
@@ -111,6 +115,23 @@ class MemberAdminTest {
             metrics,
             new MemberAdmin(new ClusterIdentity("test", 7, true, 1), node, calls, LIMITS),
             new OldCommandRoutes(calls, "node-1:5122"::equals));
+  }
+
+  /** A slow upload to S3 would use up the time of the backup, and share the link with it. */
+  @Test
+  void backupWaitsForNoUploadAndHasNoLimitOnItsDuration() throws Exception {
+    post("/backup").body().close();
+    assertThat(calls.requests.get(0))
+        .isEqualTo(TakeSnapshotRequest.newBuilder().setCluster(7).setWithoutUpload(true).build());
+    assertThat(calls.limit).isGreaterThan(Duration.ofDays(1));
+  }
+
+  @Test
+  void snapshotWaitsForItsUploadHoweverLongThatTakes() throws Exception {
+    post("/snapshots").body().close();
+    assertThat(calls.requests)
+        .containsExactly(TakeSnapshotRequest.newBuilder().setCluster(7).build());
+    assertThat(calls.limit).isGreaterThan(Duration.ofDays(1));
   }
 
   @AfterEach

@@ -97,6 +97,17 @@ class NodeHistoryTest {
     assertThat(news()).isEmpty();
   }
 
+  @Test
+  void progressOfAKnownProblemIsNoEvent() {
+    news();
+    node.problems = List.of("it has received 0.5 of 40.0 MiB of node-2");
+    assertThat(news()).hasSize(1);
+    node.problems = List.of("it has received 12.0 of 40.0 MiB of node-2");
+    assertThat(news()).isEmpty();
+    node.problems = List.of("it has received 0.1 of 40.0 MiB of node-3");
+    assertThat(news()).hasSize(1);
+  }
+
   /** A busy node takes a snapshot every second. Other events would soon be forgotten. */
   @Test
   void snapshotThatStaysOnTheNodeIsNoEvent() {

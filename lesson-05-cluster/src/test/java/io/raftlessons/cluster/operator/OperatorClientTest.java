@@ -2,6 +2,7 @@ package io.raftlessons.cluster.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
@@ -9,6 +10,8 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftlessons.cluster.operator.wire.IdentifyRequest;
+import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
 import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -30,6 +34,7 @@ class OperatorClientTest {
 
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final NodeCalls calls = new NodeCalls(Optional.empty());
+  private final CountDownLatch signsOfLife = new CountDownLatch(1);
   private Server node;
 
   @BeforeEach
@@ -57,6 +62,11 @@ class OperatorClientTest {
       }
       ((ServerCallStreamObserver<SnapshotPiece>) caller).setOnCancelHandler(cancelled::countDown);
       caller.onNext(PIECE);
+    }
+
+    @Override
+    public void identify(IdentifyRequest request, StreamObserver<Identity> caller) {
+      signsOfLife.countDown();
     }
   }
 
@@ -90,6 +100,32 @@ class OperatorClientTest {
                       throw new IOException("a piece has arrived");
                     }))
         .hasMessage("a piece has arrived");
+  }
+
+  @Test
+  void downloadThatStallsFails() {
+    OperatorClient client = new OperatorClient(0, List.of(address()), calls);
+    assertThatThrownBy(
+            () -> client.readSnapshot(OperatorClient.NEWEST, Duration.ofMillis(100), piece -> {}))
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContaining("no data arrived for");
+  }
+
+  /** On a thin link, the node's pings arrive too late, so it needs other signs of life. */
+  @Test
+  void nodeHearsFromTheClientDuringADownload() {
+    OperatorClient client = new OperatorClient(0, List.of(address()), calls);
+    assertThatThrownBy(
+            () ->
+                client.readSnapshot(
+                    OperatorClient.NEWEST,
+                    piece -> {
+                      await()
+                          .atMost(Duration.ofSeconds(30))
+                          .until(() -> signsOfLife.getCount() == 0);
+                      throw new IOException("the node has heard from the client");
+                    }))
+        .hasMessage("the node has heard from the client");
   }
 
   /** A node sends only two snapshots at once, so an open call would block later backups. */

@@ -70,7 +70,12 @@ class PartitionTest {
     public void applyAll() {}
 
     @Override
-    public void catchUp(int partition, String node) {}
+    public void catchUp(int partition, long lsn, String node) {}
+
+    @Override
+    public boolean awaitsSnapshot() {
+      return false;
+    }
 
     @Override
     public OptionalLong logTime() {

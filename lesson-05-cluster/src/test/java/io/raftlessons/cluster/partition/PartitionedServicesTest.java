@@ -367,7 +367,8 @@ class PartitionedServicesTest {
                 Optional.empty(),
                 new Resources())
             .build(
-                other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
+                (other, progress) ->
+                    SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
                 PartitionedServicesTest::handle,
                 failed));
   }

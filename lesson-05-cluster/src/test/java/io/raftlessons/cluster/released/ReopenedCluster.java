@@ -182,7 +182,8 @@ final class ReopenedCluster implements AutoCloseable {
     host.loop("apply").execute(() -> builder.machine().inspect(this::applied));
     Node node =
         builder.build(
-            other -> CompletableFuture.failedFuture(new IOException("no snapshot is needed")),
+            (other, progress) ->
+                CompletableFuture.failedFuture(new IOException("no snapshot is needed")),
             service,
             failure -> {
               throw new AssertionError(failure);

@@ -205,7 +205,8 @@ final class ClusterScenario implements Scenario {
                   Optional.empty(),
                   new Resources())
               .build(
-                  other -> SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
+                  (other, progress) ->
+                      SimulatedPartitions.snapshotOf(nodes.get(other), world.reach()),
                   (uri, path, id, listener) -> {
                     throw new IllegalStateException("no service is registered");
                   },

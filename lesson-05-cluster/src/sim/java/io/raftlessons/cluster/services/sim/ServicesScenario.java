@@ -158,7 +158,8 @@ public final class ServicesScenario implements Scenario {
       check(host.id(), builder.machine());
       Node node =
           builder.build(
-              other -> SimulatedPartitions.snapshotOf(servers.get(other), world.reach()),
+              (other, progress) ->
+                  SimulatedPartitions.snapshotOf(servers.get(other), world.reach()),
               services.clientOf(host.id()),
               observer::failed);
       logs.restarted(
