@@ -3,9 +3,11 @@ package io.raftlessons.cluster.http;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.operator.StallWatch;
 import io.raftlessons.cluster.security.ClusterTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +23,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,6 +36,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class AdminHttp {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
   private static final JsonMapper JSON = JsonMapper.shared();
+
+  /** How often a node is asked for its health within the limit for one answer. */
+  private static final int PROBES = 5;
 
   /** An answer that is an error or no JSON. The message is for the user. */
   public static final class AnswerException extends RuntimeException {
@@ -55,7 +63,7 @@ public final class AdminHttp {
   }
 
   private final Optional<String> token;
-  private final HttpClient client;
+  private final AnyAddressClient client;
   private final NodePorts nodePorts;
 
   public AdminHttp(ClusterConfig config) {
@@ -67,33 +75,44 @@ public final class AdminHttp {
    */
   public AdminHttp(ClusterConfig config, Duration connectLimit) {
     token = config.get(Settings.ADMIN_TOKEN);
-    HttpClient.Builder builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connectLimit);
-    config
-        .authorities()
-        .ifPresent(file -> builder.sslContext(ClusterTls.httpClient(config.clusterName(), file)));
-    client = builder.build();
+    Optional<SSLContext> tls =
+        config.authorities().map(file -> ClusterTls.httpClient(config.clusterName(), file));
+    client = new AnyAddressClient(() -> builder(connectLimit, tls), InetAddress::getAllByName);
     nodePorts = NodePorts.of(config);
   }
 
+  private static HttpClient.Builder builder(Duration connectLimit, Optional<SSLContext> tls) {
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connectLimit);
+    tls.ifPresent(builder::sslContext);
+    return builder;
+  }
+
+  /** Returns the JDK's client, which uses only the first address of a name. */
   public HttpClient client() {
-    return client;
+    return client.plain();
   }
 
   /** Sends any request, over a connection that does not take the port of a node. */
   public <T> CompletableFuture<HttpResponse<T>> exchange(HttpRequest request, BodyHandler<T> body) {
     NodePorts.Reservation reservation = nodePorts.reserve();
-    CompletableFuture<HttpResponse<T>> response = client.sendAsync(request, body);
+    CompletableFuture<HttpResponse<T>> response = client.send(request, body);
     response.whenComplete((answer, failure) -> reservation.close());
     return response;
   }
 
-  /** Returns a request without a body that contains the token, if the settings have one. */
-  private HttpRequest request(String method, URI uri, Duration limit) {
+  /** Returns the port of a URL, also if the URL leaves it out. */
+  public static int port(URI uri) {
+    int usual = uri.getScheme().equals("https") ? 443 : 80;
+    return uri.getPort() < 0 ? usual : uri.getPort();
+  }
+
+  /** Begins a request without a body that contains the token, if the settings have one. */
+  private HttpRequest.Builder request(String method, URI uri) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri).timeout(limit).method(method, BodyPublishers.noBody());
+        HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody());
     token.ifPresent(secret -> request.header("authorization", "Bearer " + secret));
-    return request.build();
+    return request;
   }
 
   /**
@@ -105,8 +124,50 @@ public final class AdminHttp {
    * @param type a record in the format of {@link AdminJson}, or {@code ObjectNode}
    */
   public <T> CompletableFuture<T> send(String method, URI uri, Duration limit, Class<T> type) {
-    return exchange(request(method, uri, limit), BodyHandlers.ofString())
+    return exchange(request(method, uri).timeout(limit).build(), BodyHandlers.ofString())
         .thenApply(response -> read(response, type));
+  }
+
+  /**
+   * Sends a POST request like {@link #send}, but waits for as long as the node answers other
+   * requests. The node itself must end the work if it stalls.
+   *
+   * @param limit maximum time for each of these other requests
+   */
+  public <T> CompletableFuture<T> postAndWait(URI uri, Duration limit, Class<T> type) {
+    var request = exchange(request("POST", uri).build(), BodyHandlers.ofString());
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    request
+        .thenAccept(response -> answer.complete(read(response, type)))
+        .exceptionally(failure -> fail(answer, failure));
+    answer.whenComplete((done, failure) -> request.cancel(true));
+    watchNode(uri, limit, answer, answer);
+    return answer;
+  }
+
+  /**
+   * Fails an answer if the node stops answering {@code GET /health}: a machine that loses its power
+   * closes no connections.
+   *
+   * @param until ends the watch when it is done
+   */
+  private void watchNode(URI uri, Duration limit, Future<?> until, CompletableFuture<?> answer) {
+    HttpRequest health = request("GET", uri.resolve("/health")).timeout(limit).build();
+    CompletableFuture.delayedExecutor(limit.toNanos() / PROBES, TimeUnit.NANOSECONDS)
+        .execute(
+            () -> {
+              if (until.isDone() || answer.isDone()) {
+                return;
+              }
+              exchange(health, BodyHandlers.discarding())
+                  .thenRun(() -> watchNode(uri, limit, until, answer))
+                  .exceptionally(failure -> until.isDone() ? null : fail(answer, failure));
+            });
+  }
+
+  private static @Nullable Void fail(CompletableFuture<?> answer, Throwable failure) {
+    answer.completeExceptionally(failure);
+    return null;
   }
 
   private static <T> T read(HttpResponse<String> response, Class<T> type) {
@@ -145,7 +206,7 @@ public final class AdminHttp {
    * loses its power closes no connections. It fails with a {@link FileSystemException} if the file
    * cannot be written.
    *
-   * @param limit maximum time until the answer begins
+   * @param limit as for {@link #postAndWait}, until the answer begins
    * @param silence maximum time without new data, once the answer has begun
    */
   public CompletableFuture<Path> download(URI uri, Path file, Duration limit, Duration silence) {
@@ -158,7 +219,7 @@ public final class AdminHttp {
     CompletableFuture<Path> answer = new CompletableFuture<>();
     CompletableFuture<HttpResponse<Void>> request =
         exchange(
-            request("POST", uri, limit),
+            request("POST", uri).build(),
             head -> {
               begun.complete(null);
               return BodySubscribers.ofByteArrayConsumer(
@@ -172,13 +233,10 @@ public final class AdminHttp {
               }
               answer.complete(file);
             })
-        .exceptionally(
-            failure -> {
-              answer.completeExceptionally(failure);
-              return null;
-            });
+        .exceptionally(failure -> fail(answer, failure));
     answer.whenComplete((done, failure) -> request.cancel(true));
-    begun.thenRun(() -> watch(answer, file, 0, silence));
+    watchNode(uri, limit, begun, answer);
+    begun.thenRun(() -> watch(answer, file, silence));
     return answer;
   }
 
@@ -204,18 +262,10 @@ public final class AdminHttp {
     }
   }
 
-  private static void watch(CompletableFuture<?> answer, Path file, long before, Duration silence) {
-    CompletableFuture.delayedExecutor(silence.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              long now = file.toFile().length();
-              if (now == before) {
-                answer.completeExceptionally(
-                    new IOException("no data arrived for %d ms".formatted(silence.toMillis())));
-              } else if (!answer.isDone()) {
-                watch(answer, file, now, silence);
-              }
-            });
+  private static void watch(CompletableFuture<?> answer, Path file, Duration silence) {
+    String why = "no data arrived for %d ms".formatted(silence.toMillis());
+    StallWatch.start(
+        answer, file.toFile()::length, silence, () -> fail(answer, new IOException(why)));
   }
 
   /** Returns why the future of {@link #send} has failed, for the user. */

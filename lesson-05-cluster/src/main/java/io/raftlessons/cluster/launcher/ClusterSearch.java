@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.http.AddressRace;
 import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
@@ -12,8 +13,6 @@ import io.raftlessons.cluster.operator.OperatorException;
 import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.runtime.Address;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -184,7 +183,7 @@ final class ClusterSearch {
 
   private static boolean listens(String address) {
     Address at = Address.parse(address);
-    return PortCheck.accepts(new Socket(), new InetSocketAddress(at.host(), at.port()));
+    return AddressRace.accepts(at.host(), at.port(), PatientClient.CONNECT_LIMIT);
   }
 
   /**

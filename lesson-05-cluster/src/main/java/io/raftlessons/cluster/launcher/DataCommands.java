@@ -342,7 +342,7 @@ final class DataCommands extends BaseCommand {
 
   @Command(description = "Makes the leader take a snapshot now.")
   void snapshot() {
-    report(cluster().manage("POST", "/snapshots", SNAPSHOT_LIMIT));
+    report(cluster().snapshot(SNAPSHOT_LIMIT));
   }
 
   @Command(description = "Shows the snapshots in S3. The cluster may be running, stopped or lost.")

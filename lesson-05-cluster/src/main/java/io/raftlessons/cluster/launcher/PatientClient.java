@@ -1,10 +1,9 @@
 package io.raftlessons.cluster.launcher;
 
+import io.raftlessons.cluster.http.AddressRace;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +23,9 @@ final class PatientClient {
 
   /** Time that {@code status} and {@code doctor} give a node that has missed the usual limit. */
   static final Duration LONG_LIMIT = Duration.ofSeconds(15);
+
+  /** Limit for one round trip. The kernel accepts a connection even if the process is slow. */
+  static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
 
   /**
    * The result of a request. It has either a value or a failure.
@@ -119,8 +121,6 @@ final class PatientClient {
   }
 
   private static boolean accepts(URI node) {
-    int usual = node.getScheme().equals("https") ? 443 : 80;
-    int port = node.getPort() < 0 ? usual : node.getPort();
-    return PortCheck.accepts(new Socket(), new InetSocketAddress(node.getHost(), port));
+    return AddressRace.accepts(node.getHost(), AdminHttp.port(node), CONNECT_LIMIT);
   }
 }

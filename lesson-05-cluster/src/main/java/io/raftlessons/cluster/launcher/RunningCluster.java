@@ -56,9 +56,6 @@ final class RunningCluster {
   /** Time before all nodes are asked again. It only limits the load. */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** Maximum time until a backup begins, because the leader takes a snapshot and verifies it. */
-  private static final Duration BACKUP_LIMIT = Duration.ofMinutes(3);
-
   /** Maximum time without a leader, and without new data of a backup. */
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -167,13 +164,26 @@ final class RunningCluster {
         });
   }
 
+  /**
+   * Makes the leader take a snapshot, and waits for its upload as long as that makes progress.
+   *
+   * @param search maximum time for the search for a leader
+   */
+  JsonNode snapshot(Duration search) {
+    return firstAnswer(
+        oneCluster(),
+        "POST",
+        search,
+        node -> http.postAndWait(node.resolve("/snapshots"), LIMIT, ObjectNode.class));
+  }
+
   /** Writes a backup of the cluster to a file. Errors are those of {@link #manage}. */
   void backup(Path file) {
     firstAnswer(
         oneCluster(),
         "GET",
         SILENCE,
-        node -> http.download(node.resolve("/backup"), file, BACKUP_LIMIT, SILENCE));
+        node -> http.download(node.resolve("/backup"), file, LIMIT, SILENCE));
   }
 
   private StatusReport oneCluster() {

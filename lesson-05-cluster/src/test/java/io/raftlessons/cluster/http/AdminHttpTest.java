@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
@@ -13,12 +14,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +72,51 @@ class AdminHttpTest {
             () ->
                 assertThat(reason("https", "HTTP/1.1 400 Bad Request\r\n\r\n"))
                     .isEqualTo("this port does not use TLS: write http:// instead of https://"));
+  }
+
+  @Test
+  @Tag("slow")
+  void nodeThatStopsDuringTheHandshakeHasNoWrongSettings() {
+    String closeNotify = "\u0015\u0003\u0003\u0000\u0002\u0001\u0000";
+    // On a busy machine, the first handshakes take longer than a connection may take.
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () ->
+                assertThat(reason("https", closeNotify))
+                    .doesNotContain("timed out", "the TLS handshake failed"));
+  }
+
+  @Test
+  @Tag("slow")
+  void requestWaitsForAsLongAsTheNodeAnswersOthers() throws Exception {
+    CompletableFuture<HttpExchange> snapshot = new CompletableFuture<>();
+    node.createContext("/snapshots", snapshot::complete);
+    CountDownLatch probes = new CountDownLatch(6); // They take longer than the limit.
+    node.createContext(
+        "/health",
+        exchange -> {
+          exchange.sendResponseHeaders(200, -1);
+          probes.countDown();
+        });
+    var answer = http.postAndWait(uri("/snapshots"), Duration.ofSeconds(3), ObjectNode.class);
+    assertThat(probes.await(30, TimeUnit.SECONDS)).isTrue();
+    snapshot.join().sendResponseHeaders(200, -1);
+    assertThat(answer).succeedsWithin(LIMIT);
+  }
+
+  @Test
+  void requestToANodeThatAnswersNothingFails(@TempDir Path directory) {
+    node.createContext("/", exchange -> {});
+    Duration limit = Duration.ofMillis(100);
+    assertThat(
+            List.of(
+                http.postAndWait(uri("/snapshots"), limit, ObjectNode.class),
+                http.download(uri("/backup"), directory.resolve("part"), limit, LIMIT)))
+        .allSatisfy(
+            answer ->
+                assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(HttpTimeoutException.class));
   }
 
   /** Returns why a request fails if the node gives this answer. */
