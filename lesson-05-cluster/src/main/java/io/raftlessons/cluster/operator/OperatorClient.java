@@ -18,7 +18,6 @@ import io.raftlessons.cluster.operator.wire.Question;
 import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
-import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.TransferRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -217,16 +216,15 @@ public final class OperatorClient {
    * @throws OperatorException if no leader is found, or the snapshot fails
    */
   public SnapshotTaken takeSnapshot() throws InterruptedException {
-    return takeSnapshot(TakeSnapshotRequest.newBuilder());
+    return takeSnapshot(Question.newBuilder());
   }
 
   /** Does the same as {@link #takeSnapshot()}, but does not wait for an upload. */
   public SnapshotTaken takeSnapshotWithoutUpload() throws InterruptedException {
-    return takeSnapshot(TakeSnapshotRequest.newBuilder().setWithoutUpload(true));
+    return takeSnapshot(Question.newBuilder().setWithoutUpload(true));
   }
 
-  private SnapshotTaken takeSnapshot(TakeSnapshotRequest.Builder request)
-      throws InterruptedException {
+  private SnapshotTaken takeSnapshot(Question.Builder request) throws InterruptedException {
     request.setCluster(cluster);
     return ask(NO_LIMIT, true, OperatorGrpc.getTakeSnapshotMethod(), left -> request.build())
         .getSnapshotTaken();

@@ -22,7 +22,6 @@ import io.raftlessons.cluster.operator.wire.Question;
 import io.raftlessons.cluster.operator.wire.ReadSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
-import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.cluster.operator.wire.TransferRequest;
 import io.raftlessons.core.Role;
 import io.raftlessons.membership.ChangeResult;
@@ -273,7 +272,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   }
 
   @Override
-  public void takeSnapshot(TakeSnapshotRequest request, StreamObserver<Answer> caller) {
+  public void takeSnapshot(Question request, StreamObserver<Answer> caller) {
     answer(
         request.getCluster(),
         caller,

@@ -14,9 +14,9 @@ import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.NotLeader;
+import io.raftlessons.cluster.operator.wire.Question;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
-import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.snapshots.MetaJson;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
@@ -122,15 +122,14 @@ class MemberAdminTest {
   void backupWaitsForNoUploadAndHasNoLimitOnItsDuration() throws Exception {
     post("/backup").body().close();
     assertThat(calls.requests.get(0))
-        .isEqualTo(TakeSnapshotRequest.newBuilder().setCluster(7).setWithoutUpload(true).build());
+        .isEqualTo(Question.newBuilder().setCluster(7).setWithoutUpload(true).build());
     assertThat(calls.limit).isGreaterThan(Duration.ofDays(1));
   }
 
   @Test
   void snapshotWaitsForItsUploadHoweverLongThatTakes() throws Exception {
     post("/snapshots").body().close();
-    assertThat(calls.requests)
-        .containsExactly(TakeSnapshotRequest.newBuilder().setCluster(7).build());
+    assertThat(calls.requests).containsExactly(Question.newBuilder().setCluster(7).build());
     assertThat(calls.limit).isGreaterThan(Duration.ofDays(1));
   }
 

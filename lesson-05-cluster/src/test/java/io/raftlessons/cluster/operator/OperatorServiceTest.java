@@ -18,7 +18,6 @@ import io.raftlessons.cluster.operator.wire.Member;
 import io.raftlessons.cluster.operator.wire.MemberList;
 import io.raftlessons.cluster.operator.wire.Question;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
-import io.raftlessons.cluster.operator.wire.TakeSnapshotRequest;
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.Configurations;
@@ -143,7 +142,7 @@ class OperatorServiceTest {
   @Test
   void leaderTakesASnapshotOnRequest() throws IOException {
     serve("node-1");
-    service.takeSnapshot(TakeSnapshotRequest.newBuilder().setCluster(CLUSTER).build(), caller);
+    service.takeSnapshot(Question.newBuilder().setCluster(CLUSTER).build(), caller);
     SnapshotTaken taken = answer().getSnapshotTaken();
     assertThat(taken.getIndex()).isPositive();
     assertThat(taken.getId()).startsWith(taken.getTerm() + "-" + taken.getIndex() + "-");
@@ -158,7 +157,7 @@ class OperatorServiceTest {
             CompletableFuture.failedFuture(
                 new CallException(Outcome.NOT_DONE, "partition 2 has no leader")),
         () -> 0);
-    service.takeSnapshot(TakeSnapshotRequest.newBuilder().setCluster(CLUSTER).build(), caller);
+    service.takeSnapshot(Question.newBuilder().setCluster(CLUSTER).build(), caller);
     Failed failed = answer().getFailed();
     assertThat(failed.getWhy()).isEqualTo("partition 2 has no leader");
     assertThat(failed.getPassing()).isTrue();
@@ -214,7 +213,7 @@ class OperatorServiceTest {
     serve("node-1", "node-2");
     service.demoteVoter(server("node-2", 0), caller);
     assertThat(answer().hasNotLeader()).isTrue();
-    service.takeSnapshot(TakeSnapshotRequest.newBuilder().setCluster(CLUSTER).build(), caller);
+    service.takeSnapshot(Question.newBuilder().setCluster(CLUSTER).build(), caller);
     assertThat(answer().hasNotLeader()).isTrue();
   }
 
