@@ -23,6 +23,9 @@ public final class DataDirectory implements Closeable {
   /** The format after {@link #refuseVersionsBefore06}. It also differs only in its number. */
   private static final int FORMAT_FROM_0_6 = 3;
 
+  /** The format of a directory that versions before 0.7 must not open. */
+  private static final int FORMAT_FROM_0_7 = 4;
+
   private static final int MAGIC = 0x52414644;
   private static final int VERSION = 1;
   private static final String LOCK = "lock";
@@ -111,8 +114,8 @@ public final class DataDirectory implements Closeable {
 
   private static void refuseOther(String name, DirectoryIdentity found, DirectoryIdentity wanted)
       throws IOException {
-    if (found.getFormat() < FORMAT || found.getFormat() > FORMAT_FROM_0_6) {
-      throw new UnknownFormatException(name, found.getFormat(), FORMAT_FROM_0_6);
+    if (found.getFormat() < FORMAT || found.getFormat() > FORMAT_FROM_0_7) {
+      throw new UnknownFormatException(name, found.getFormat(), FORMAT_FROM_0_7);
     }
     if (found.getCluster() != wanted.getCluster()) {
       throw new IOException(
@@ -141,6 +144,11 @@ public final class DataDirectory implements Closeable {
   /** Does the same as {@link #refuseEarlierVersions}, but also for version 0.5. */
   public void refuseVersionsBefore06() throws IOException {
     raiseFormat(FORMAT_FROM_0_6);
+  }
+
+  /** Does the same as {@link #refuseEarlierVersions}, but also for versions 0.5 and 0.6. */
+  public void refuseVersionsBefore07() throws IOException {
+    raiseFormat(FORMAT_FROM_0_7);
   }
 
   private void raiseFormat(int format) throws IOException {

@@ -34,7 +34,7 @@ final class GrpcHeaders {
     return metadata;
   }
 
-  /** Returns the headers with which the receiver of a stream identifies its process. */
+  /** Returns the headers with which the receiver of a stream names its process and version. */
   static Metadata answer(long process) {
     return identity(process, StreamHeader.CONTENT);
   }

@@ -95,7 +95,7 @@ final class PeerLink {
   private volatile @Nullable Connection connection;
   private volatile long latestProcess;
 
-  /** The peer's content version when it last accepted a stream. Until then, this server's. */
+  /** The peer's content version when it last accepted a stream. Until then, our own. */
   private volatile long version = StreamHeader.CONTENT;
 
   /** Reasons for a refusal that were logged for this peer. */

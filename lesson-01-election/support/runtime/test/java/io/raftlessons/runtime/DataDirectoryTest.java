@@ -81,7 +81,7 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfAnotherFormatIsRefused() throws IOException {
-    for (int format : new int[] {0, 4}) {
+    for (int format : new int[] {0, 5}) {
       DirectoryIdentity other =
           DirectoryIdentity.newBuilder()
               .setFormat(format)
@@ -92,7 +92,7 @@ class DataDirectoryTest {
       assertThatIOException()
           .isThrownBy(this::open)
           .withMessageContaining("data/n1/identity has format " + format)
-          .withMessageContaining(format == 4 ? "newer release" : "older");
+          .withMessageContaining(format == 5 ? "newer release" : "older");
     }
   }
 
@@ -109,13 +109,14 @@ class DataDirectoryTest {
   @Test
   void formatOfADirectoryNeverGoesBack() throws IOException {
     try (DataDirectory opened = open()) {
-      opened.refuseVersionsBefore06();
+      opened.refuseVersionsBefore07();
     }
     try (DataDirectory opened = open()) {
+      opened.refuseVersionsBefore06();
       opened.refuseEarlierVersions();
     }
     byte[] stored = new CheckedFile(test.disk, "data/n1", "identity", 0x52414644, 1).read();
-    assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(3);
+    assertThat(DirectoryIdentity.parseFrom(stored).getFormat()).isEqualTo(4);
   }
 
   @Test

@@ -303,6 +303,7 @@ abstract class HandshakeContract extends NetworkFixture {
     connect(a, "b", b);
     connect(b, "a", a);
 
+    // Server b behaves like a later release.
     b.refuseVersionsBelow(StreamHeader.CONTENT + 1, "upgrade it");
 
     await().atMost(SOON).until(() -> stat(b, "refused") > 0 && stat(b, "peer.a.connected") == 0);

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.capacity;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -110,6 +111,9 @@ public final class Capacity {
   /** Whether all members understand the fields of a {@link Room} that version 0.6 has added. */
   private volatile boolean usesRulesOf06;
 
+  /** Whether all members understand the field of a {@link Room} that version 0.7 has added. */
+  private volatile boolean usesRulesOf07;
+
   private volatile Supplier<Collection<String>> members = List::of;
 
   /** The limit for the heaps and members that were seen last; null before the first call. */
@@ -152,9 +156,15 @@ public final class Capacity {
     usesRulesOf06 = true;
   }
 
-  /** Returns the retention of the idempotency keys that have none of their own. */
-  public Duration keyRetention() {
-    return Duration.ofMillis(keys.retention(members.get()));
+  /** Lets each room switch on the rules of version 0.7, because all members know them. */
+  public void useRulesOf07() {
+    usesRulesOf07 = true;
+  }
+
+  /** Returns what the partitions do with the retention that a client wants. */
+  public KeyRules keyRules() {
+    return new KeyRules(
+        Duration.ofMillis(keys.retention(members.get())), usesRulesOf06, usesRulesOf07);
   }
 
   /** Returns what the next record says about the room; empty while a member would ignore it. */
@@ -180,6 +190,7 @@ public final class Capacity {
       double lasting = ratioWithoutRunningCalls(withoutEnded);
       double left = Math.min(FULLEST_BY_OUTPUTS - lasting, FULLEST_FOR_A_WHILE - withoutEnded);
       room.setVersion06(true)
+          .setVersion07(usesRulesOf07)
           .setOutputBytes(outputBytes(left))
           // Running calls do not count here, because they need this room in order to end.
           .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));

@@ -19,6 +19,7 @@ public final class ClusterVersion {
 
   private static final String VERSION_0_5 = "\"0.5\"";
   private static final String VERSION_0_6 = "\"0.6\"";
+  private static final String VERSION_0_7 = "\"0.7\"";
 
   /** The pause between two checks. A check has no time limit, so slow nodes only delay it. */
   private static final long CHECK_NANOS = 250_000_000;
@@ -36,6 +37,7 @@ public final class ClusterVersion {
   private final long startedAt;
   private final CompletableFuture<Void> raised = new CompletableFuture<>();
   private final CompletableFuture<Void> reached05 = new CompletableFuture<>();
+  private final CompletableFuture<Void> reached06 = new CompletableFuture<>();
 
   /** The value of {@link #KEY} on this node; empty if it has none. */
   private volatile Optional<String> stored = Optional.empty();
@@ -54,7 +56,10 @@ public final class ClusterVersion {
     stored = Optional.of(value);
     reached05.complete(null);
     if (!value.equals(VERSION_0_5)) {
-      raised.complete(null);
+      reached06.complete(null);
+      if (!value.equals(VERSION_0_6)) {
+        raised.complete(null);
+      }
     }
   }
 
@@ -71,6 +76,11 @@ public final class ClusterVersion {
   /** Runs a task as soon as all members have had version 0.5 or later; at once if they have. */
   public void whenReached05(Runnable task) {
     when(reached05, task);
+  }
+
+  /** Runs a task as soon as all members have had version 0.6 or later; at once if they have. */
+  public void whenReached06(Runnable task) {
+    when(reached06, task);
   }
 
   private static void when(CompletableFuture<Void> reached, Runnable task) {
@@ -103,7 +113,7 @@ public final class ClusterVersion {
       return;
     }
     group
-        .compareAndSet(KEY, stored, VERSION_0_6)
+        .compareAndSet(KEY, stored, VERSION_0_7)
         .whenComplete(
             (isStored, failure) -> {
               if (failure != null) {

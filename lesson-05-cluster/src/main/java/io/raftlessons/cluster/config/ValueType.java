@@ -87,7 +87,7 @@ public record ValueType<T>(
     return quantity(what, Map.of("", 1L), "" + min, "" + max, Math::toIntExact);
   }
 
-  static ValueType<Duration> time(String min, String max) {
+  public static ValueType<Duration> time(String min, String max) {
     Map<String, Long> millis =
         Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
     return quantity("a time", millis, min, max, Duration::ofMillis).respelled(ValueType::plainTime);

@@ -104,10 +104,14 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
       return lacksRoom(request) ? refuse(Refusal.NO_ROOM_FOR_DATA) : operation.apply(request);
     }
     KeyHash hash = hash(request.getIdempotencyKey());
-    long asked = shorten(digest.of(request.toByteString()));
+    Request identity = room.getVersion07() ? request.toBuilder().clearRetention().build() : request;
+    long asked = shorten(digest.of(identity.toByteString()));
     Key known = keys.get(hash);
     if (known != null) {
-      return repeat(known, asked);
+      return isRepeated(known, request, asked) ? repeat(known) : reused();
+    }
+    if (request.getRetention() == KeyRules.KNOWN_KEY_ONLY) {
+      return Reply.newBuilder().setStatus(Status.INVALID).setText(Refusals.KEY_UNKNOWN).build();
     }
     if (lacksRoom(request)) {
       return refuse(Refusal.NO_ROOM_FOR_DATA);
@@ -117,8 +121,8 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     }
     Reply reply = operation.apply(request);
     long wanted = request.getRetention();
-    // From version 0.6 on, the ingress refuses a retention that is too long. Records of version 0.5
-    // can contain such a retention, and must replay with the retention of the cluster.
+    // Version 0.5 shortens a longer retention to that of the cluster, and its records must replay
+    // so.
     boolean isOwn = wanted > 0 && (room.getVersion06() || wanted < keys.retention());
     remember(
         hash, isOwn ? Expiry.at(keys.time() + wanted) : Expiry.since(keys.time()), asked, reply);
@@ -145,13 +149,21 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     replyBytes = replies.heapBytes();
   }
 
-  private Reply repeat(Key known, long asked) {
-    if ((known.first() & ~FORM) != asked) {
-      return Reply.newBuilder()
-          .setStatus(Status.KEY_REUSED)
-          .setText("the idempotency key was used before with another operation")
-          .build();
-    }
+  /** Returns whether a request has the operation for which a key was stored. */
+  private boolean isRepeated(Key known, Request request, long asked) {
+    long stored = known.first() & ~FORM;
+    return stored == asked
+        || (room.getVersion07() && OldDigests.of(request).anyMatch(old -> shorten(old) == stored));
+  }
+
+  private static Reply reused() {
+    return Reply.newBuilder()
+        .setStatus(Status.KEY_REUSED)
+        .setText("the idempotency key was used before with another operation")
+        .build();
+  }
+
+  private Reply repeat(Key known) {
     int form = (int) (known.first() & FORM);
     Reply reply =
         form == LONG_REPLY

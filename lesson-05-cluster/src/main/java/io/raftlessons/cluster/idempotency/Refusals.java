@@ -14,5 +14,8 @@ public final class Refusals {
       "the cluster is at least 100 % full, so this call was not done. Delete data, or restart the"
           + " nodes with a larger 'heap'";
 
+  public static final String KEY_UNKNOWN =
+      "the key of this call is new, and its retention is not valid, so this call was not done";
+
   private Refusals() {}
 }

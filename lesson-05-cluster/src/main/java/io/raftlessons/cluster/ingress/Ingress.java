@@ -8,6 +8,7 @@ import io.raftlessons.cluster.http.HttpConnector;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.JettyErrors;
 import io.raftlessons.cluster.http.SlowClientMonitor;
+import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.ingress.Exchange.AnswerWriter;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCallException;
@@ -133,7 +134,7 @@ public final class Ingress implements AutoCloseable {
    * Binds the port and starts to serve.
    *
    * @param client executes the calls of built-in services. This object closes it
-   * @param keyRetention returns how long the cluster keeps idempotency keys; called by any thread
+   * @param keyRules returns how the cluster keeps idempotency keys; called by any thread
    * @param loop an event loop for timers; not closed by this class
    * @param registry receives the timer {@code raft.ingress.requests}, by service, handler and
    *     status
@@ -143,14 +144,14 @@ public final class Ingress implements AutoCloseable {
   public Ingress(
       Options options,
       Router client,
-      Supplier<Duration> keyRetention,
+      Supplier<KeyRules> keyRules,
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services) {
     this(
         options,
         client,
-        keyRetention,
+        keyRules,
         loop,
         registry,
         services,
@@ -167,7 +168,7 @@ public final class Ingress implements AutoCloseable {
   Ingress(
       Options options,
       Router client,
-      Supplier<Duration> keyRetention,
+      Supplier<KeyRules> keyRules,
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services,
@@ -178,8 +179,9 @@ public final class Ingress implements AutoCloseable {
     this.client = client;
     timers = new RequestTimers(registry);
     threads.setName("ingress");
-    builtIn = new Services(client, options, keyRetention);
-    registered = services.map(calls -> new RegisteredRoutes(calls, threads, options, keyRetention));
+    RetentionHeaders retentions = new RetentionHeaders(keyRules);
+    builtIn = new Services(client, options, retentions);
+    registered = services.map(calls -> new RegisteredRoutes(calls, threads, options, retentions));
     connector = connector(idle, arrival);
     stalls = new StallDetector(connector, arrival.dividedBy(2));
     // No handler blocks, so the thread that reads a request may also serve it.

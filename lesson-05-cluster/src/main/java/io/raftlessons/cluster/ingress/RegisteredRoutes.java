@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +86,7 @@ final class RegisteredRoutes {
   private final ServiceCalls calls;
   private final RestateRoutes restate;
   private final Executor executor;
-  private final Supplier<Duration> keyRetention;
+  private final RetentionHeaders retentions;
 
   /** Longest time until the cluster has accepted a call. */
   private final long acceptNanos;
@@ -98,14 +97,11 @@ final class RegisteredRoutes {
    * @param executor writes the answers
    */
   RegisteredRoutes(
-      ServiceCalls calls,
-      Executor executor,
-      Ingress.Options options,
-      Supplier<Duration> keyRetention) {
+      ServiceCalls calls, Executor executor, Ingress.Options options, RetentionHeaders retentions) {
     // The other connections stay free for calls that take a short time.
     calls.limitCallers(Math.max(1, options.maxConnections() * 3 / 4));
     this.calls = calls;
-    this.keyRetention = keyRetention;
+    this.retentions = retentions;
     this.acceptNanos = options.deadline().toNanos();
     this.restate = new RestateRoutes(calls, executor, acceptNanos);
     this.executor = executor;
@@ -159,17 +155,22 @@ final class RegisteredRoutes {
             .setNotBefore(
                 notBefore(exchange.queryParameter("delay"), target.send(), calls.logTime()));
     addHeaders(exchange, invoke);
-    String id = invoke.getId();
     boolean workflow = target.handler().getType() == Handler.Type.WORKFLOW;
     if (workflow && !invoke.getIdempotencyKey().isEmpty()) {
       throw HttpError.badRequest(
           "a workflow runs once for each key, so its calls must have no idempotency-key");
     }
-    if (workflow || !invoke.getIdempotencyKey().isEmpty()) {
-      long own = target.handler().getRetention();
-      Duration limit = own > 0 ? Duration.ofMillis(own) : keyRetention.get();
-      invoke.setRetention(RetentionHeaders.wantedMillis(exchange, limit));
+    if (!workflow && invoke.getIdempotencyKey().isEmpty()) {
+      return submit(exchange, target, invoke.build());
     }
+    return retentions.withRetention(
+        exchange,
+        target.handler().getRetention(),
+        retention -> submit(exchange, target, invoke.setRetention(retention).build()));
+  }
+
+  private CompletableFuture<Void> submit(Exchange exchange, Target target, Invoke invoke) {
+    boolean workflow = target.handler().getType() == Handler.Type.WORKFLOW;
     ServiceCommand command = ServiceCommand.newBuilder().setInvoke(invoke).build();
     if (target.send()) {
       return calls
@@ -183,7 +184,7 @@ final class RegisteredRoutes {
             reply -> {
               exchange.bodyIsStored();
               exchange.setHeader("x-restate-id", reply.getId());
-              if (workflow && !reply.getId().equals(id)) {
+              if (workflow && !reply.getId().equals(invoke.getId())) {
                 throw alreadyStarted(target);
               }
             })

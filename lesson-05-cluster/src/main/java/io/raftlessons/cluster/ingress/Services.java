@@ -6,7 +6,6 @@ import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Reply.Status;
 import io.raftlessons.replication.keyvalue.wire.Request;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -129,10 +128,10 @@ final class Services {
 
   private final Router router;
   private final Ingress.Options options;
-  private final Supplier<Duration> keyRetention;
+  private final RetentionHeaders retentions;
 
-  Services(Router router, Ingress.Options options, Supplier<Duration> keyRetention) {
-    this.keyRetention = keyRetention;
+  Services(Router router, Ingress.Options options, RetentionHeaders retentions) {
+    this.retentions = retentions;
     this.router = router;
     this.options = options;
   }
@@ -151,23 +150,25 @@ final class Services {
             .map(name -> handler.service() + "/" + handler.name() + "/" + name + " " + key);
     Reads reads = reads(exchange);
     long deadline = deadlineNanos(exchange);
-    long retention =
-        idempotencyKey.isEmpty() ? 0 : RetentionHeaders.wantedMillis(exchange, keyRetention.get());
     Request operation =
         handler
             .argument()
-            .apply(handler.keyed() ? handler.service() + "/" + key : "", exchange.json())
-            .toBuilder()
-            .setRetention(retention)
-            .build();
-    return router
-        .call(operation, idempotencyKey, reads, deadline)
-        .orTimeout(deadline + SPARE_NANOS, TimeUnit.NANOSECONDS)
-        .thenAccept(
-            reply -> {
-              RetentionHeaders.setExpiry(exchange, reply.getKeyExpires());
-              exchange.result(answer(handler, reply));
-            });
+            .apply(handler.keyed() ? handler.service() + "/" + key : "", exchange.json());
+    LongFunction<CompletableFuture<Void>> call =
+        retention ->
+            router
+                .call(
+                    operation.toBuilder().setRetention(retention).build(),
+                    idempotencyKey,
+                    reads,
+                    deadline)
+                .orTimeout(deadline + SPARE_NANOS, TimeUnit.NANOSECONDS)
+                .thenAccept(
+                    reply -> {
+                      RetentionHeaders.setExpiry(exchange, reply.getKeyExpires());
+                      exchange.result(answer(handler, reply));
+                    });
+    return idempotencyKey.isEmpty() ? call.apply(0) : retentions.withRetention(exchange, 0, call);
   }
 
   private static Handler find(List<String> path) {

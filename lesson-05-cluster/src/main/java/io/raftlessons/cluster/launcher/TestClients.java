@@ -139,7 +139,7 @@ final class TestClients implements AutoCloseable {
     }
   }
 
-  /** Returns the retention of the keys. The cluster refuses one that is longer than its own. */
+  /** Returns the retention of the keys, which is never longer than that of the cluster. */
   private Duration retention() {
     return Comparators.min(RETENTION, config.get(Settings.IDEMPOTENCY_RETENTION));
   }

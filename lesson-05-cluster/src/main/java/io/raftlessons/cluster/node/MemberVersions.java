@@ -19,6 +19,9 @@ final class MemberVersions {
   /** The content version of the first program whose records have a room. */
   private static final int WITH_ROOM = 4;
 
+  /** The content version of the first program that gives a key the retention of its client. */
+  private static final int WITH_OWN_RETENTION = 5;
+
   private static final String REFUSAL =
       "an earlier version could apply the calls of this cluster in another way. Upgrade all nodes to"
           + " the same version";
@@ -45,6 +48,11 @@ final class MemberVersions {
   void refuseVersion04() {
     refusing = true;
     transport.refuseVersionsBelow(WITH_ROOM, REFUSAL);
+  }
+
+  /** Disconnects nodes before version 0.6. Call this after {@link #refuseVersion04}. */
+  void refuseVersion05() {
+    transport.refuseVersionsBelow(WITH_OWN_RETENTION, REFUSAL);
   }
 
   /** Disconnects the nodes of all earlier versions, because each member has had this one. */

@@ -255,8 +255,13 @@ final class NodeProcess implements AutoCloseable {
 
   /** Raises the version of the cluster as soon as all members run this version. */
   private void watchVersions(DataDirectory data) {
-    host.loop("apply").execute(() -> node.version().whenReached05(() -> refuseVersion04(data)));
-    host.loop("apply").execute(() -> node.version().whenRaised(() -> refuseEarlierVersions(data)));
+    host.loop("apply")
+        .execute(
+            () -> {
+              node.version().whenReached05(() -> refuseVersion04(data));
+              node.version().whenReached06(() -> refuseVersion05(data));
+              node.version().whenRaised(() -> refuseEarlierVersions(data));
+            });
     node.version().raiseUnless(() -> network.versions.otherVersion(node.members()));
   }
 
@@ -269,12 +274,21 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
+  private void refuseVersion05(DataDirectory data) {
+    network.versions.refuseVersion05();
+    try {
+      data.refuseVersionsBefore06();
+    } catch (IOException e) {
+      failure = e;
+    }
+  }
+
   private void refuseEarlierVersions(DataDirectory data) {
     network.versions.refuseAllEarlierVersions();
     try {
-      data.refuseVersionsBefore06();
+      data.refuseVersionsBefore07();
       if (network.versions.hasSeenEarlierVersion()) {
-        log.info("all members have version 0.6 or later, so earlier versions are refused");
+        log.info("all members have version 0.7 or later, so earlier versions are refused");
       }
     } catch (IOException e) {
       failure = e;
@@ -333,7 +347,7 @@ final class NodeProcess implements AutoCloseable {
             new Ingress(
                 options.ingress(),
                 node.client(),
-                node.capacity()::keyRetention,
+                node.capacity()::keyRules,
                 host.loop("router"),
                 metrics.registry(),
                 Optional.of(node.services())));

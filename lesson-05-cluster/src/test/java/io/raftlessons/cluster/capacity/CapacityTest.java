@@ -91,7 +91,8 @@ class CapacityTest {
     ClusterVersion version = new ClusterVersion(raft, clock);
     List<String> reached = new ArrayList<>();
     version.whenReached05(() -> reached.add("0.5"));
-    version.whenRaised(() -> reached.add("0.6"));
+    version.whenReached06(() -> reached.add("0.6"));
+    version.whenRaised(() -> reached.add("0.7"));
     version.stored(raft.values.get(ClusterVersion.KEY));
     version.raiseUnless(() -> Optional.of("node-3 is old").filter(why -> clock.now() < 60e9));
 
@@ -100,9 +101,13 @@ class CapacityTest {
     assertThat(reached).containsExactly("0.5");
     assertThat(version.warning()).isEmpty();
 
-    clock.advance(11_000_000_000L);
+    raft.values.put(ClusterVersion.KEY, "\"0.6\"");
     version.stored(raft.values.get(ClusterVersion.KEY));
     assertThat(reached).containsExactly("0.5", "0.6");
+
+    clock.advance(11_000_000_000L);
+    version.stored(raft.values.get(ClusterVersion.KEY));
+    assertThat(reached).containsExactly("0.5", "0.6", "0.7");
   }
 
   /** A Raft group that fails some calls and refuses some changes. */

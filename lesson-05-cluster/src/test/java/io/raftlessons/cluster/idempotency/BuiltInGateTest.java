@@ -98,7 +98,7 @@ class BuiltInGateTest {
   }
 
   @Test
-  void requestCanShortenTheRetentionOfItsKeyButNotLengthenIt() {
+  void underTheRulesOfVersion05ARequestCanShortenItsRetentionButNotLengthenIt() {
     Request shorter = add("S/a", 1).toBuilder().setRetention(5_000).build();
     Request longer = add("S/b", 1).toBuilder().setRetention(2 * DAY).build();
     call(shorter, "k");
@@ -123,6 +123,53 @@ class BuiltInGateTest {
     assertThat(call(payment, "k").getKeyExpires()).isEqualTo(expiry);
     time = expiry;
     assertThat(call(payment, "k").getNumber()).isEqualTo(2);
+  }
+
+  private static Request payment(long retention) {
+    return add("S/a", 1).toBuilder().setRetention(retention).build();
+  }
+
+  @Test
+  void repeatedRequestMayHaveAnyRetentionAndTheFirstOneCounts() {
+    room.setVersion06(true).setVersion07(true);
+    long expiry = time + 7 * DAY + 1;
+    call(payment(7 * DAY + 1), "k");
+    time = expiry - 1;
+    for (long retention : List.of(0L, 1_234L, 30 * DAY, KeyRules.KNOWN_KEY_ONLY)) {
+      Reply reply = call(payment(retention), "k");
+      assertThat(reply.getNumber()).as(reply.getText()).isOne();
+      assertThat(reply.getKeyExpires()).isEqualTo(expiry);
+    }
+    assertThat(call(add("S/a", 2), "k").getStatus()).isEqualTo(Status.KEY_REUSED);
+  }
+
+  @Test
+  void keysOfVersions05And06AreAnsweredWithAnotherRetentionOnceAllMembersRunVersion07() {
+    call(payment(7 * DAY), "of05");
+    room.setVersion06(true);
+    call(payment(300_000), "of06");
+    call(payment(12_345), "odd");
+    call(payment(0), "plain");
+    assertThat(call(payment(0), "of05").getStatus())
+        .as("the reply that a replica of version 0.6 stores")
+        .isEqualTo(Status.KEY_REUSED);
+
+    room.setVersion07(true);
+    assertThat(call(payment(7 * DAY), "of05").getNumber()).isOne();
+    assertThat(call(payment(0), "of05").getNumber()).isOne();
+    assertThat(call(payment(KeyRules.KNOWN_KEY_ONLY), "of06").getNumber()).isEqualTo(2);
+    assertThat(call(payment(12_345), "odd").getNumber()).isEqualTo(3);
+    assertThat(call(payment(DAY), "plain").getNumber()).isEqualTo(4);
+    assertThat(call(add("S/a", 2), "of05").getStatus()).isEqualTo(Status.KEY_REUSED);
+  }
+
+  @Test
+  void requestForAKnownKeyOnlyLeavesANewKeyUnused() {
+    room.setVersion06(true).setVersion07(true);
+    assertThat(call(payment(KeyRules.KNOWN_KEY_ONLY), "k").getText())
+        .isEqualTo(Refusals.KEY_UNKNOWN);
+    assertThat(machine.idempotencyKeys()).isZero();
+    assertThat(pay("a", "k")).isOne();
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.idempotency.KeyRules;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.IOException;
@@ -33,11 +35,21 @@ import tools.jackson.databind.json.JsonMapper;
 /** An ingress on a free port, with a group behind it and an HTTP client. */
 final class IngressFixture implements AutoCloseable {
   static final Duration KEY_RETENTION = Duration.ofMinutes(90);
+  static final Room ROOM =
+      Room.newBuilder()
+          .setRetention(KEY_RETENTION.toMillis())
+          .setVersion06(true)
+          .setVersion07(true)
+          .setReplyBytes(1 << 26)
+          .setOutputBytes(1 << 26)
+          .setPinnedBytes(1 << 26)
+          .build();
   static final Duration DEADLINE = Duration.ofSeconds(10);
 
   final LocalGroup group = new LocalGroup();
   final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   final Ingress ingress;
+  volatile KeyRules rules = new KeyRules(KEY_RETENTION, true, true);
   private final @Nullable LocalServices services;
   private boolean closed;
   final ThreadLoop loop = new ThreadLoop();
@@ -73,7 +85,7 @@ final class IngressFixture implements AutoCloseable {
                 security,
                 List.of("http://shop.example")),
             router(64),
-            () -> KEY_RETENTION,
+            () -> rules,
             loop,
             registry,
             Optional.of(services.calls));
@@ -101,7 +113,7 @@ final class IngressFixture implements AutoCloseable {
             new Ingress.Options(
                 "127.0.0.1", 0, "n1", maxConnections, deadline, Reads.LEADER, security, List.of()),
             router(maxConcurrent),
-            () -> KEY_RETENTION,
+            () -> rules,
             loop,
             registry,
             Optional.empty(),

@@ -12,12 +12,7 @@ final class LocalServices {
   private final LocalPartitions partitions = new LocalPartitions(3);
 
   LocalServices(ThreadLoop loop, Deployment deployment) {
-    partitions
-        .room
-        .setRetention(IngressFixture.KEY_RETENTION.toMillis())
-        .setVersion06(true)
-        .setOutputBytes(1 << 26)
-        .setPinnedBytes(1 << 26);
+    partitions.room.mergeFrom(IngressFixture.ROOM);
     calls = partitions.register(deployment).calls(loop);
   }
 

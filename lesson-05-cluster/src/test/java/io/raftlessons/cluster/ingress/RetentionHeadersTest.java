@@ -3,6 +3,7 @@ package io.raftlessons.cluster.ingress;
 import static io.raftlessons.cluster.ingress.IngressFixture.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Service;
@@ -10,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the headers for the retention of keys in a cluster that keeps keys for 90 minutes. */
@@ -44,10 +46,10 @@ class RetentionHeadersTest {
   @Test
   void tooLongOrUnreadableRetentionIsRefusedWithTheLimit() {
     for (String path : List.of("/Counter/a/add", "/Bank/pay", "/Bank/pay/send")) {
-      for (String retention : List.of("91m", "nonsense", "1M", "0s")) {
+      for (String retention : List.of("367d", "nonsense", "1M", "0s")) {
         HttpResponse<String> refused = post(path, retention);
         assertError(refused, 400, "ingress");
-        assertThat(refused.body()).contains("'" + retention + "'", "from 1s to 1h30m");
+        assertThat(refused.body()).contains("'" + retention + "'", "1s to 366d");
       }
     }
     assertThat(ingress.services().running()).isZero();
@@ -62,9 +64,38 @@ class RetentionHeadersTest {
   }
 
   @Test
-  void retentionOfAHandlerIsItsLimit() {
-    assertThat(post("/Bank/keep/send", "25h").body()).contains("from 1s to 1d");
-    assertThat(post("/Bank/keep/send", "1 day").statusCode()).isEqualTo(202);
+  void retentionAboveThatOfTheHandlerIsHonoured() {
+    assertThat(post("/Bank/keep/send", "366d").statusCode()).isEqualTo(202);
+    ingress.services().finish("paid");
+    assertThat(post("/Bank/keep", "5m").headers().firstValue("idempotency-expires"))
+        .hasValue("1971-01-02T00:00:01+00:00");
+  }
+
+  @Test
+  void knownKeyIsAnsweredWhateverTheHeaderSays() {
+    assertThat(post("/Counter/a/add", "7d").body()).isEqualTo("1");
+    assertThat(post("/Bank/pay/send", "7d").statusCode()).isEqualTo(202);
+    ingress.services().finish("paid");
+    for (String retention : List.of("7d", "5m", "367d", "nonsense")) {
+      assertThat(post("/Counter/a/add", retention).body()).as(retention).isEqualTo("1");
+      assertThat(post("/Bank/pay", retention).body()).as(retention).isEqualTo("paid");
+    }
+  }
+
+  @Test
+  void invalidRetentionNeverReachesTheLogWhileAMemberRunsVersion06() {
+    post("/Counter/a/add", "7d");
+    ingress.rules = new KeyRules(IngressFixture.KEY_RETENTION, true, false);
+    assertError(post("/Counter/a/add", "367d"), 400, "ingress");
+  }
+
+  @Test
+  @Tag("slow")
+  void answerNamesTheShorterRetentionWhileAMemberRunsVersion05() {
+    ingress.rules = new KeyRules(IngressFixture.KEY_RETENTION, false, false);
+    HttpResponse<String> answer = post("/Counter/a/add", "7d");
+    assertThat(answer.body()).isEqualTo("1");
+    assertThat(answer.headers().firstValue("x-idempotency-retention")).hasValue("1h30m");
   }
 
   @Test

@@ -14,11 +14,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -62,6 +64,7 @@ class RollingUpgradeTest {
           Payments registered = new Payments(nodes, "Visits/v/add", "")) {
         Runnable check = () -> List.of(builtIn, registered).forEach(Payments::check);
         check.run();
+        assertThat(addOnce(nodes, "x-idempotency-retention", "5h")).isEqualTo("1");
 
         // Each program leads the other one, and a node can go back after it has taken a snapshot.
         replace(nodes, 1, Program.CURRENT);
@@ -77,17 +80,16 @@ class RollingUpgradeTest {
         }
 
         replace(nodes, 3, Program.CURRENT);
-        nodes.awaitOutput(1, "all members have version 0.6");
+        nodes.awaitOutput(1, "all members have version 0.7");
         check.run();
+        assertThat(addOnce(nodes)).isEqualTo("1");
+        assertThat(addOnce(nodes, "x-idempotency-retention", "999d")).isEqualTo("1");
         assertThat(nodes.done("snapshot")).startsWith("snapshot ");
-        if (version.equals("0.6.0")) {
-          return; // this release applies the log in the same way
-        }
 
         // The released program would apply the log in another way, so it must refuse the data.
         stop(nodes, 3);
         nodes.start(released, 3);
-        nodes.awaitOutput(3, "identity has format 3");
+        nodes.awaitOutput(3, "identity has format 4");
         nodes.kill(3);
         nodes.start(Program.CURRENT, 3);
         awaitReady(nodes, 3);
@@ -105,6 +107,17 @@ class RollingUpgradeTest {
     awaitSuccess(nodes, request);
   }
 
+  /** Adds 1 to a counter, always with the same idempotency key, and returns the answer. */
+  private static String addOnce(StandaloneNodes nodes, String... headers) {
+    int port = nodes.commands.port(1, Listener.INGRESS);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/Counter/once/add"))
+            .header("content-type", "application/json")
+            .header("idempotency-key", "once")
+            .POST(BodyPublishers.ofString("1"));
+    return awaitSuccess(nodes, (headers.length == 0 ? request : request.headers(headers)).build());
+  }
+
   private static void awaitReady(StandaloneNodes nodes, int node) {
     awaitSuccess(nodes, HttpRequest.newBuilder(admin(nodes, node, "/health?ready")).build());
   }
@@ -113,16 +126,20 @@ class RollingUpgradeTest {
     return URI.create("http://127.0.0.1:" + nodes.commands.port(node, Listener.ADMIN) + path);
   }
 
-  private static void awaitSuccess(StandaloneNodes nodes, HttpRequest request) {
+  /** Repeats a request until it succeeds, and returns the body of the answer. */
+  private static String awaitSuccess(StandaloneNodes nodes, HttpRequest request) {
     HttpClient http = nodes.client();
+    AtomicReference<String> body = new AtomicReference<>();
     await()
         .atMost(ThreeNodes.TIMEOUT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(
-            () ->
-                assertThat(http.send(request, BodyHandlers.ofString()).statusCode())
-                    .as(nodes::output)
-                    .isBetween(200, 201));
+            () -> {
+              HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
+              assertThat(answer.statusCode()).as(nodes::output).isBetween(200, 201);
+              body.set(answer.body());
+            });
+    return body.get();
   }
 
   /** Makes a node the leader of the metadata. */

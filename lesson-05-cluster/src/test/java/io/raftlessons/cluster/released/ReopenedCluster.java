@@ -196,7 +196,7 @@ final class ReopenedCluster implements AutoCloseable {
                 new Ingress.Options(
                     "127.0.0.1", 0, name, 8, TIMEOUT, Reads.LEADER, HttpSecurity.NONE, List.of()),
                 node.client(),
-                node.capacity()::keyRetention,
+                node.capacity()::keyRules,
                 host.loop("router"),
                 new SimpleMeterRegistry(),
                 Optional.of(node.services()))));

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.idempotency.Expiry;
+import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceDirectory;
@@ -327,10 +328,10 @@ final class Invocations {
               .formatted(keyLength, limits.maxKeyLength()));
     }
     int inputBytes = call.getInput().size() + call.getMissing();
-    if (inputBytes > limits.maxMessageBytes()) {
-      return Replies.invalid(
-          "the input has %d bytes; at most %d are allowed"
-              .formatted(inputBytes, limits.maxMessageBytes()));
+    boolean isTooLong = inputBytes > limits.maxMessageBytes();
+    // The limit shrinks with the heap. From version 0.7 on, that does not affect a known key.
+    if (isTooLong && !room.getVersion07()) {
+      return tooLong(inputBytes);
     }
     InvocationState description =
         InvocationState.newBuilder()
@@ -351,6 +352,12 @@ final class Invocations {
     if (known != null) {
       boolean exists = table.running(known) != null || table.ended(known) != null;
       return exists ? Replies.invocation(known, false) : Replies.gone(known);
+    }
+    if (isTooLong) {
+      return tooLong(inputBytes);
+    }
+    if (call.getRetention() == KeyRules.KNOWN_KEY_ONLY) {
+      return Replies.invalid(Refusals.KEY_UNKNOWN);
     }
     Frame input = input(call);
     if (!hasRoom.test(input.content().size() + call.getMissing())) {
@@ -375,6 +382,12 @@ final class Invocations {
     }
     create.accept(description, input);
     return Replies.invocation(call.getId(), true);
+  }
+
+  private ServiceReply tooLong(int inputBytes) {
+    return Replies.invalid(
+        "the input has %d bytes; at most %d are allowed"
+            .formatted(inputBytes, limits.maxMessageBytes()));
   }
 
   /** Adds a part to the input of an invocation, which starts when no part is missing any more. */
@@ -709,6 +722,9 @@ final class Invocations {
     if (key != null || hasEarlyPromises(invocation.object())) {
       long own = ownRetention(state);
       long wanted = own > 0 ? own : clusterRetention();
+      if (room.getVersion07()) {
+        wanted = Math.max(wanted, state.getRetention());
+      }
       if (wanted < retention && !state.getWorkflow()) {
         // The id must stay known, because the ingress may repeat the command of the first call.
         keyExpires = time + wanted;

@@ -197,6 +197,35 @@ class CallKeysTest {
   }
 
   @Test
+  void outputStaysForALongerRetentionOfItsClientOnceAllMembersRunVersion07() {
+    useRulesOf06();
+    String of06 = done(call("Counter/a/add", "old", 7 * RETENTION));
+    replica.room.setVersion07(true);
+    String payment = done(call("Counter/a/add", "k", 7 * RETENTION));
+    long expiry = replica.time + 7 * RETENTION;
+    replica.passTo(replica.time + 6 * RETENTION);
+    assertThat(call("Counter/a/add", "old")).isEqualTo(Replies.gone(of06));
+    replica.passTo(expiry - 1);
+    assertThat(call("Counter/a/add", "k")).isEqualTo(Replies.invocation(payment, false));
+    replica.passTo(expiry);
+    assertThat(call("Counter/a/add", "k").getCreated()).isTrue();
+  }
+
+  @Test
+  void knownKeyIsAnsweredBeforeALongInputIsRefusedOnceAllMembersRunVersion07() {
+    useRulesOf06();
+    String payment = done(call("Counter/a/add", "k"));
+    Invoke repeated = Invoke.newBuilder().setIdempotencyKey("k").setMissing(1 << 30).build();
+    Invoke fresh = repeated.toBuilder().setIdempotencyKey("new").build();
+    assertThat(replica.apply(replica.invoke("Counter/a/add", repeated)).getText())
+        .contains("the input has");
+    replica.room.setVersion07(true);
+    assertThat(replica.apply(replica.invoke("Counter/a/add", repeated)).getId()).isEqualTo(payment);
+    assertThat(replica.apply(replica.invoke("Counter/a/add", fresh)).getText())
+        .contains("the input has");
+  }
+
+  @Test
   void newOutputWithAShortRetentionOutlastsOlderOutputsWhenTheRoomIsFull() {
     useRulesOf06();
     fillOutputs();

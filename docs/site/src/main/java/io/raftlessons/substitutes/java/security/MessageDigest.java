@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** Computes SHA-256 (FIPS 180-4), because TeaVM has no digests. */
-public final class MessageDigest {
+public final class MessageDigest implements Cloneable {
   private static final int[] PRIMES =
       IntStream.rangeClosed(2, 311)
           .filter(n -> IntStream.range(2, n).noneMatch(divisor -> n % divisor == 0))
@@ -30,6 +30,13 @@ public final class MessageDigest {
       throw new NoSuchAlgorithmException(algorithm);
     }
     return new MessageDigest();
+  }
+
+  @Override
+  public Object clone() {
+    MessageDigest copy = new MessageDigest();
+    copy.update(ByteBuffer.wrap(bytes.toByteArray()));
+    return copy;
   }
 
   public void update(ByteBuffer data) {
