@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * entries stay in the log. The abstract methods are the rules, and {@link ReferenceSnapshots}
  * implements them.
  *
- * <p>A leader sends the next chunk when the follower has answered the previous one. Each answer
- * says how many bytes the follower has, and the leader continues there, even after an interruption.
- * If there is no answer, the leader asks again.
+ * <p>A leader sends further chunks when the follower has answered earlier ones. Each answer says
+ * how many bytes the follower has, and the leader continues there, even after an interruption. If
+ * there is no answer, the leader asks again.
  */
 public abstract class AbstractSnapshots implements Snapshots, LogListener {
   private static final long SECOND = 1_000_000_000;
@@ -53,6 +53,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   /** The snapshot that this server receives; null if there is none. */
   @Nullable Incoming incoming;
 
+  private final EarlyChunks early = new EarlyChunks();
   private long mayLoadAt;
 
   protected AbstractSnapshots(
@@ -226,7 +227,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   /** Asks a follower how much of the snapshot it has. The question is a message without data. */
   final void ask(Step step, String peer, Outgoing sending) {
     // The store may delete the old snapshot before the follower can be reached.
-    boolean unreached = sending.offset() == 0 && retention.isSilent(step, peer, 1);
+    boolean unreached = sending.confirmed() == 0 && retention.isSilent(step, peer, 1);
     if (latest != null && (sending.isPaused() || unreached)) {
       sending.replaceBy(latest);
     }
@@ -237,12 +238,17 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   final void send(Step step, String peer, Outgoing sending, ByteString data) {
     long nanos = data.size() * SECOND / bounds.maxBytesPerSecond();
     mayLoadAt = Math.max(mayLoadAt, step.now()) + nanos;
-    sending.asked(step.now());
+    long offset = data.isEmpty() ? sending.confirmed() : sending.offset();
+    if (data.isEmpty()) {
+      sending.asked(step.now());
+    } else {
+      sending.sent(data.size(), step.now());
+    }
     retention.add(peer);
     InstallSnapshot.Builder install =
         InstallSnapshot.newBuilder()
             .setMeta(sending.meta())
-            .setOffset(sending.offset())
+            .setOffset(offset)
             .setData(data)
             .setReceiverJoined(electorate.joinedAt(peer));
     step.sendNow(peer, Envelope.newBuilder().setInstallSnapshot(install));
@@ -250,6 +256,11 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
 
   @Override
   public void endOfStep(Step step) {
+    for (Envelope next = early.next(step, incoming);
+        next != null;
+        next = early.next(step, incoming)) {
+      onInstallSnapshot(step, next.getFrom(), next.getInstallSnapshot());
+    }
     outgoing.removeIf(peer -> !needsSnapshot(peer));
     if (step.now() >= mayLoadAt) {
       outgoing.forEach((peer, sending) -> loadIfDue(step, peer, sending));
@@ -315,10 +326,14 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   @Override
   public void onMessage(Step step, Envelope message) {
     if (message.getBodyCase() == BodyCase.INSTALL_SNAPSHOT) {
-      onInstall(step, message.getFrom(), message.getInstallSnapshot());
+      onInstall(step, message);
     } else if (!message.getInstallSnapshotReply().getNotStored().isEmpty()) {
       onNotStored(step, message.getFrom(), message.getInstallSnapshotReply().getNotStored());
     } else {
+      Outgoing sending = outgoing.get(message.getFrom());
+      if (sending != null) {
+        sending.offered(message.getInstallSnapshotReply().getMaxChunks());
+      }
       onReply(step, message.getFrom(), message.getInstallSnapshotReply());
     }
   }
@@ -330,11 +345,14 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
     }
   }
 
-  private void onInstall(Step step, String leader, InstallSnapshot install) {
+  private void onInstall(Step step, Envelope message) {
+    InstallSnapshot install = message.getInstallSnapshot();
     if (install.getReceiverJoined() > 0) {
       step.tell(LogListener.class, l -> l.joinedAt(step, install.getReceiverJoined()));
     }
-    onInstallSnapshot(step, leader, install);
+    if (!early.keep(message, incoming)) {
+      onInstallSnapshot(step, message.getFrom(), install);
+    }
   }
 
   @Override
@@ -367,7 +385,10 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
 
   /** Returns an answer that says how many bytes of the snapshot this server has. */
   protected static InstallSnapshotReply.Builder progress(SnapshotMeta meta, long offset) {
-    return InstallSnapshotReply.newBuilder().setId(meta.getId()).setOffset(offset);
+    return InstallSnapshotReply.newBuilder()
+        .setId(meta.getId())
+        .setOffset(offset)
+        .setMaxChunks(ChunkWindow.MAX_CHUNKS);
   }
 
   /** Tells the leader how many bytes of the snapshot this server has. */

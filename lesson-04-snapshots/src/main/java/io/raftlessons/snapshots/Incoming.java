@@ -57,6 +57,11 @@ final class Incoming {
     state = State.STORING;
   }
 
+  /** Returns whether any chunk is being written. */
+  boolean isBusy() {
+    return state == State.STORING;
+  }
+
   boolean isStoring(SnapshotEffect.StoreChunk chunk) {
     return state == State.STORING && offset == chunk.offset() && meta.equals(chunk.meta());
   }

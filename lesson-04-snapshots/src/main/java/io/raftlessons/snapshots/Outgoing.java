@@ -3,25 +3,23 @@ package io.raftlessons.snapshots;
 import io.raftlessons.wire.SnapshotMeta;
 
 /**
- * A snapshot that is being sent to a follower, one chunk at a time.
+ * A snapshot that is being sent to a follower. On a long link, several chunks are on their way at a
+ * time; see {@link ChunkWindow}.
  *
- * <p>The size of the chunks depends on the speed of the link. An answer should arrive within half
- * an election timeout. So a chunk does not delay the heartbeats on the same link for longer.
+ * <p>A timer never repeats a chunk. The timer sends a question, which travels behind the chunks.
+ * Only the answer to that question shows that chunks were lost.
  */
 final class Outgoing {
   private enum State {
     /** A question or a chunk was sent, and its answer has not arrived yet. */
     ASKED,
-    /** The follower waits for the next chunk. */
+    /** The next chunk may be sent. */
     DUE,
     /** The next chunk is being read from the store. */
     LOADING,
     /** The follower could not store the snapshot. Nothing is sent until the pause is over. */
     PAUSED
   }
-
-  private static final int SMALLEST_CHUNK = 1 << 10;
-  private static final int FIRST_CHUNK = 16 << 10;
 
   /** How many times the pause after a failure can double. */
   private static final int MOST_DOUBLINGS = 3;
@@ -30,18 +28,23 @@ final class Outgoing {
   private static final long LONGEST_PAUSE = 600_000_000_000L;
 
   private final long patienceNanos;
+  private final ChunkWindow window;
   private SnapshotMeta meta;
+
+  /** How many bytes the follower is known to have. */
+  private long confirmed;
+
+  /** The position of the next chunk. The bytes from {@link #confirmed} to here are on their way. */
   private long offset;
+
   private State state = State.ASKED;
 
   /** When the follower is asked again, if it has not answered before. */
   private long askAgainAt;
 
-  /** Whether the last message to the follower was a chunk. If so, {@link #chunkSentAt} is set. */
-  private boolean chunkIsLast;
+  /** Whether the last message was a question, and the follower has made no progress after it. */
+  private boolean questionIsOpen;
 
-  private long chunkSentAt;
-  private int chunkBytes = FIRST_CHUNK;
   private int failures;
 
   /**
@@ -57,33 +60,64 @@ final class Outgoing {
   Outgoing(SnapshotMeta meta, long patienceNanos) {
     this.meta = meta;
     this.patienceNanos = patienceNanos;
+    window = new ChunkWindow(patienceNanos);
   }
 
   SnapshotMeta meta() {
     return meta;
   }
 
+  /** Returns the position of the next chunk to send, in bytes. */
   long offset() {
     return offset;
   }
 
-  /** Returns the largest size of the next chunk, in bytes. */
-  int chunkBytes() {
-    return chunkBytes;
+  /** Returns how many bytes the follower is known to have. */
+  long confirmed() {
+    return confirmed;
   }
 
-  /** Notes that a message was sent. It was the chunk that had been loaded, or else a question. */
+  /** Returns the largest size of the next chunk, in bytes. */
+  int chunkBytes() {
+    return window.chunkBytes();
+  }
+
+  /** Notes how many unanswered chunks the follower accepts. */
+  void offered(int chunks) {
+    window.offered(chunks);
+  }
+
+  /** Notes that a question was sent. */
   void asked(long now) {
-    chunkIsLast = state == State.LOADING;
-    if (chunkIsLast) {
-      chunkSentAt = now;
-      if (!begun) {
-        begun = true;
-        begunAt = now;
-      }
-    }
+    window.asked(now);
+    questionIsOpen = true;
     state = State.ASKED;
     askAgainAt = now + patienceNanos;
+  }
+
+  /** Notes that the chunk that had been loaded was sent. */
+  void sent(int bytes, long now) {
+    if (!begun) {
+      begun = true;
+      begunAt = now;
+    }
+    window.sent(offset, bytes, now);
+    offset += bytes;
+    questionIsOpen = false;
+    proceed(now);
+  }
+
+  /** Makes the next chunk due if there is one and the window has room, and otherwise waits. */
+  private void proceed(long now) {
+    state = offset < meta.getSize() && window.hasRoom() ? State.DUE : State.ASKED;
+    askAgainAt = now + patienceNanos;
+  }
+
+  /** Gives up the chunks that are on their way, and continues at a position. */
+  private void continueAt(long next) {
+    window.clear();
+    confirmed = next;
+    offset = next;
   }
 
   /**
@@ -91,14 +125,15 @@ final class Outgoing {
    * it.
    */
   void beginAnew(long now) {
-    offset = 0;
+    continueAt(0);
+    questionIsOpen = true;
     state = State.ASKED;
     askAgainAt = now + nextPause(now);
   }
 
   /** Stops sending for a while, because the follower cannot store the snapshot. */
   void pause(long now) {
-    offset = 0;
+    continueAt(0);
     state = State.PAUSED;
     askAgainAt = now + nextPause(now);
   }
@@ -131,7 +166,7 @@ final class Outgoing {
    */
   void replaceBy(SnapshotMeta newer) {
     meta = newer;
-    offset = 0;
+    continueAt(0);
     state = State.DUE;
   }
 
@@ -140,30 +175,24 @@ final class Outgoing {
    * effect.
    */
   void answered(long next, long now) {
-    if (state != State.ASKED || next > meta.getSize()) {
+    boolean expected = state == State.ASKED || !window.isEmpty();
+    if (!expected || next > meta.getSize()) {
       return;
     }
-    if (chunkIsLast && next == offset && next < meta.getSize()) {
-      return; // this answers an earlier question, and the chunk is still on its way
+    boolean restarted = next == 0 && confirmed > 0;
+    if (next <= confirmed && !questionIsOpen && !restarted) {
+      return; // this answers an earlier question, and the chunks are still on their way
     }
-    if (next > offset) {
-      fitChunk(next - offset, now - chunkSentAt);
-    }
-    offset = next;
-    if (next < meta.getSize()) {
-      state = State.DUE;
+    questionIsOpen = false;
+    if (window.answered(next, now)) {
+      confirmed = next;
+      if (state == State.LOADING) {
+        return;
+      }
     } else {
-      askAgainAt =
-          now + patienceNanos; // the follower has the whole snapshot and is about to restore it
+      continueAt(next);
     }
-  }
-
-  private void fitChunk(long bytes, long nanos) {
-    if (nanos > patienceNanos / 2) {
-      chunkBytes = (int) Math.max(SMALLEST_CHUNK, Math.min(bytes, chunkBytes) / 2);
-    } else if (nanos < patienceNanos / 4) {
-      chunkBytes = Math.min(2 * chunkBytes, SnapshotConfig.MAX_CHUNK_BYTES);
-    }
+    proceed(now);
   }
 
   boolean isDue() {

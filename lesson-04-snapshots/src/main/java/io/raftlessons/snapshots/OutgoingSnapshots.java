@@ -59,7 +59,7 @@ final class OutgoingSnapshots {
     byFollower.forEach(
         (follower, out) -> {
           if (!out.isPaused()) {
-            sending.put(follower, new Sending(out.meta(), out.offset()));
+            sending.put(follower, new Sending(out.meta(), out.confirmed()));
           }
         });
     return sending;

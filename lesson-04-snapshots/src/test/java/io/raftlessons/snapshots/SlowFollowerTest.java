@@ -88,7 +88,7 @@ class SlowFollowerTest {
     sending.asked(back);
     sending.answered(0, back);
     sending.loading();
-    sending.asked(back);
+    sending.sent(1, back);
     sending.pause(back + MS);
     assertThat(sending.wakeAt(0)).isEqualTo(back + MS + PATIENCE);
   }
@@ -208,9 +208,9 @@ class SlowFollowerTest {
   private static long send(Outgoing sending, long now, long bytesPerSecond) {
     int bytes = sending.chunkBytes();
     sending.loading();
-    sending.asked(now);
+    sending.sent(bytes, now);
     long arrived = now + bytes * 1_000_000_000L / bytesPerSecond;
-    sending.answered(sending.offset() + bytes, arrived);
+    sending.answered(sending.offset(), arrived);
     return arrived;
   }
 }

@@ -80,6 +80,23 @@ class GrpcRefusalTest extends HandshakeContract {
     }
   }
 
+  @Test
+  void peerOfAnEarlierVersionGetsNoControlLane() throws Exception {
+    AtomicLong frames = new AtomicLong();
+    Server earlier = earlierServer(frames);
+    try {
+      NetworkTransport a = start("a");
+      a.addPeer("b", "127.0.0.1:" + earlier.getPort());
+      await().atMost(SOON).until(() -> stat(a, "peer.b.connected") == 1);
+      // The lane of snapshots connects later than the control lane would.
+      a.send(chunk("a", "b", 1));
+      await().atMost(SOON).until(() -> frames.get() == 1);
+      assertThat(stat(a, "peer.b.control.connects")).isZero();
+    } finally {
+      earlier.shutdownNow();
+    }
+  }
+
   /** Starts a server that accepts streams like the first release: without any headers. */
   private static Server earlierServer(AtomicLong frames) throws IOException {
     ServerCallHandler<Frame, FrameAck> accept =
