@@ -309,6 +309,7 @@ public abstract class AbstractSequencer implements Sequencer {
             .setFirst(copy.next)
             .addAllRecords(next)
             .setCommit(copy.commit)
+            .setWriterCommit(commit)
             .setSentAt(step.now())
             .build();
     step.send(

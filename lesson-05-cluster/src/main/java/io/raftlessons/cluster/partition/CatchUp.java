@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ final class CatchUp {
   private final EventLoop loop;
   private final SnapshotFetcher others;
   private final Supplier<Optional<Progress>> fromLeader;
+  private final BooleanSupplier isNeeded;
   private final Function<Content, CompletableFuture<Void>> restore;
 
   /** The download that is running or being restored; null if there is none. */
@@ -76,16 +78,19 @@ final class CatchUp {
   /**
    * @param fromLeader returns the progress of the snapshot that the Raft group is receiving or
    *     restoring; empty if there is none
+   * @param isNeeded returns whether any partition still lacks records
    * @param restore gives a snapshot to the partitions. Its future may complete on any thread
    */
   CatchUp(
       EventLoop loop,
       SnapshotFetcher others,
       Supplier<Optional<Progress>> fromLeader,
+      BooleanSupplier isNeeded,
       Function<Content, CompletableFuture<Void>> restore) {
     this.loop = loop;
     this.others = others;
     this.fromLeader = fromLeader;
+    this.isNeeded = isNeeded;
     this.restore = restore;
   }
 
@@ -155,6 +160,10 @@ final class CatchUp {
       // The Raft group cannot do without its snapshot, but the partitions can use either one.
       download = null;
       log.info("the leader sends a snapshot, so that of {} is not needed", running.from());
+    } else if (!isNeeded.getAsBoolean() && running.content().cancel(false)) {
+      // A leader sends records from its memory, even if it has deleted them from its disk.
+      download = null;
+      log.info("the records have arrived, so the snapshot of {} is not needed", running.from());
     } else if (running.transfer().hasStalled() && running.content().cancel(false)) {
       download = null;
       log.warn(

@@ -177,6 +177,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    */
   private long fetchedBytes;
 
+  /** The end of the committed records according to the leader's last message; 0 if unknown. */
+  private volatile long leaderCommit;
+
   private final LagWatch lag = new LagWatch();
   private volatile boolean isBehind;
 
@@ -393,7 +396,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
           Mode mode = own.leads() ? Mode.LEADER : since.isPresent() ? Mode.OPENING : Mode.FOLLOWER;
           long waiting =
               since.isPresent() ? (call.step().now() - since.getAsLong()) / 1_000_000 : 0;
-          long committed = own.committed() - 1;
+          long committed = Math.max(own.committed(), leaderCommit) - 1;
           long applied = Math.max(0, next - 1);
           isBehind = lag.isBehind(call.step().now(), committed, applied);
           status =
@@ -566,6 +569,24 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** Returns whether this node neither leads nor tries to lead. Called on the loop {@code log}. */
   boolean follows() {
     return source != null && !source.leads() && source.openingSince().isEmpty();
+  }
+
+  /**
+   * Notes how far the leader is. The log learns of a commit only with the records, so operators
+   * would not see that this node is behind. May be called on any thread.
+   */
+  void leaderHasCommitted(long end) {
+    leaderCommit = end;
+  }
+
+  /**
+   * Returns whether this partition may need records that the leader does not send by itself. Called
+   * on the loop {@code log}.
+   */
+  boolean lacksRecords() {
+    return source != null
+        && (source.lacksOlderRecords()
+            || (source.next() < source.committed() && !isInOwnCopy(source.next())));
   }
 
   /** Returns whether this partition is catching up, as of the last publication. */

@@ -17,6 +17,7 @@ import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.time.Duration;
@@ -108,7 +109,9 @@ public final class Partitions implements Partition.Siblings {
     machine = context.machine();
     this.raft = raft;
     this.snapshots = snapshots;
-    catchUp = new CatchUp(host.loop("log"), others, this::snapshotFromLeader, this::restore);
+    catchUp =
+        new CatchUp(
+            host.loop("log"), others, this::snapshotFromLeader, this::lacksRecords, this::restore);
     retention = new RecordRetention(timeLimitNanos(MIN_RETENTION));
     apply = new FailStopLoop(host.loop("apply"), failed);
     SendWindows windows = new SendWindows();
@@ -137,9 +140,15 @@ public final class Partitions implements Partition.Siblings {
   }
 
   private void receive(Envelope message) {
-    if (!recovering) {
-      logs.receive(message);
+    if (recovering) {
+      return;
     }
+    SegmentMessage body = message.getSegmentMessage();
+    int number = body.getPartition();
+    if (body.hasStore() && number >= 0 && number < partitions.size()) {
+      partitions.get(number).leaderHasCommitted(body.getStore().getWriterCommit());
+    }
+    logs.receive(message);
   }
 
   /** Starts the log of each partition at the first LSN that the state machine lacks. */
@@ -280,6 +289,10 @@ public final class Partitions implements Partition.Siblings {
   public boolean awaitsSnapshot() {
     // A partition that this node leads may wait for a message in a record of any other partition.
     return catchUp.isReceiving() && partitions.stream().allMatch(Partition::follows);
+  }
+
+  private boolean lacksRecords() {
+    return partitions.stream().anyMatch(Partition::lacksRecords);
   }
 
   private Optional<SnapshotFetcher.Progress> snapshotFromLeader() {

@@ -24,7 +24,7 @@ class CatchUpTest {
   private final CompletableFuture<Void> restored = new CompletableFuture<>();
   private Optional<Progress> fromLeader = Optional.empty();
   private final CatchUp catchUp =
-      new CatchUp(loop, this::download, () -> fromLeader, content -> restored);
+      new CatchUp(loop, this::download, () -> fromLeader, () -> true, content -> restored);
 
   private CompletableFuture<Content> download(String node, Consumer<Progress> progress) {
     assertThat(downloads).as("downloads before %s", node).allMatch(one -> one.content().isDone());

@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Lets n3 return to a simulated cluster that has deleted the records that n3 needs. */
+/** Lets n3 return to a simulated cluster that has written records without it. */
 @Tag("slow")
 class SlowSnapshotTest {
   private static final long SECOND = 1_000_000_000;
@@ -89,6 +89,24 @@ class SlowSnapshotTest {
     world.runUntil(world.now() + 20 * SECOND);
     long fetched = nodes.get("n3").machine().keys().next(0) * valueBytes;
     assertThat(fetched).isBetween(Partition.MAX_FETCHED_BYTES, 2 * Partition.MAX_FETCHED_BYTES);
+
+    await(() -> catchingUp().isEmpty());
+    assertCaughtUp();
+  }
+
+  /** The leader has these records in memory, and tells n3 of their commit only as it sends them. */
+  @Test
+  void nodeThatGetsOldRecordsOverAThinLinkIsCatchingUp() {
+    NODES.forEach(this::boot);
+    write(2, 1, 200);
+    world.crash("n3");
+    write(5, 1, 8 << 10);
+    List.of("n1", "n2").forEach(other -> world.network().limit(other, "n3", 32 << 10));
+    boot("n3");
+    world.runUntil(world.now() + 5 * SECOND);
+    CatchUpStatus status = catchingUp().orElseThrow();
+    assertThat(status.recordsBehind()).isGreaterThan(20);
+    assertThat(status.snapshot()).as("a download beside the leader's records").isEmpty();
 
     await(() -> catchingUp().isEmpty());
     assertCaughtUp();
