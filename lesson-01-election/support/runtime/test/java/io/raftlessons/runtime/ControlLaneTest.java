@@ -8,6 +8,7 @@ import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.RequestVote;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +37,7 @@ class ControlLaneTest {
 
   abstract static class Contract extends NetworkFixture {
     private static final int ALLOWED_BYTES = 256 << 10;
+    private static final int QUEUE_MESSAGES = 1_000;
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Envelope LARGE = message("a", "b", 1, 2 << 20);
     private static final Envelope VOTE =
@@ -51,7 +53,7 @@ class ControlLaneTest {
 
     private void connectThroughProxy(Duration aliveTimeout) throws IOException {
       Duration interval = Duration.ofMillis(100);
-      a = start(options("a").alive(interval, aliveTimeout));
+      a = start(options("a").queue(QUEUE_MESSAGES, 64 << 20).alive(interval, aliveTimeout));
       NetworkTransport b = start(options("b").alive(interval, aliveTimeout));
       b.handle(received::add);
       proxy = new GatedProxy(b.port(), ALLOWED_BYTES);
@@ -104,6 +106,17 @@ class ControlLaneTest {
             a.send(VOTE);
             return stat(a, "peer.b.sent") > ordinary;
           });
+    }
+
+    @Test
+    void emptyMessagesDoNotFillTheQueueBehindABacklog() throws IOException {
+      connectThroughProxy(SOON);
+      sendLargeMessageUntilVoteOvertakes();
+      // No socket buffer holds these 30 MiB, so all later messages stay in the queue.
+      Collections.nCopies(15, LARGE).forEach(a::send);
+      Collections.nCopies(2 * QUEUE_MESSAGES, QUESTION).forEach(a::send);
+      a.send(LARGE);
+      assertThat(stat(a, "peer.b.dropped")).isZero();
     }
 
     @Test
