@@ -10,8 +10,6 @@ import io.raftlessons.runtime.EventLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets idempotency keys expire in partitions without requests. Only a record moves the time of a
@@ -22,15 +20,24 @@ import org.slf4j.LoggerFactory;
 public record KeyExpiry(
     EventLoop apply, Partitions partitions, ClusterMachine machine, Capacity capacity) {
   private static final long CHECK_NANOS = 1_000_000_000;
-  private static final Logger log = LoggerFactory.getLogger(KeyExpiry.class);
 
   /** Appends a record whenever a partition that this node leads needs one. */
   public void start() {
-    apply.schedule(CHECK_NANOS, this::check);
+    byte[] due =
+        ServiceCommands.encode(
+            ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()).build());
+    checkLater(
+        partitions.list().stream()
+            .map(partition -> new PeriodicAppend(() -> partition.append(due)))
+            .toList());
   }
 
-  private void check() {
-    start();
+  private void checkLater(List<PeriodicAppend> records) {
+    apply.schedule(CHECK_NANOS, () -> check(records));
+  }
+
+  private void check(List<PeriodicAppend> records) {
+    checkLater(records);
     OptionalLong time = partitions.logTime();
     Optional<Room> room = capacity.room();
     if (time.isEmpty() || room.isEmpty()) {
@@ -40,20 +47,8 @@ public record KeyExpiry(
     for (int number = 0; number < all.size(); number++) {
       if (all.get(number).led() != null
           && machine.isOutdated(number, time.getAsLong(), room.get())) {
-        append(all.get(number));
+        records.get(number).appendUnlessPending();
       }
     }
-  }
-
-  private static void append(Partition partition) {
-    ServiceCommand due = ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()).build();
-    partition
-        .append(ServiceCommands.encode(due))
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure != null) {
-                log.debug("the keys of a partition expire at the next check", failure);
-              }
-            });
   }
 }

@@ -30,8 +30,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects the registered services of a node with its Raft group and its partitions.
@@ -45,8 +43,6 @@ public final class PartitionedServices {
 
   /** How long the leader of a partition may take to answer a read, in election timeouts. */
   private static final int READ_LIMIT = 10;
-
-  private static final Logger log = LoggerFactory.getLogger(PartitionedServices.class);
 
   private final Raft raft;
   private final ServiceMachines machines;
@@ -63,6 +59,8 @@ public final class PartitionedServices {
 
   /** The numbers of the partitions with a free slot and room for a call. Any thread may read it. */
   private final Set<Integer> lightlyLoaded = new ConcurrentSkipListSet<>();
+
+  private final PeriodicAppend divideCommand;
 
   /** Whether {@link #divide} is scheduled. */
   private boolean dividing;
@@ -84,6 +82,9 @@ public final class PartitionedServices {
     long electionTimeoutNanos = all.electionTimeout().toNanos();
     this.raft = raft;
     this.machines = machines;
+    ServiceCommand divide =
+        ServiceCommand.newBuilder().setDivide(Divide.getDefaultInstance()).build();
+    divideCommand = new PeriodicAppend(() -> raft.apply(ServiceCommands.encode(divide)));
     partitions = all.list();
     readNanos = all.timeLimitNanos(READ_LIMIT);
     apply = host.loop("apply");
@@ -213,21 +214,10 @@ public final class PartitionedServices {
     dividing = machines.mustBeDivided();
     if (dividing) {
       if (raft.state() == Role.LEADER) {
-        ServiceCommand divide =
-            ServiceCommand.newBuilder().setDivide(Divide.getDefaultInstance()).build();
-        logFailure(raft.apply(ServiceCommands.encode(divide)));
+        divideCommand.appendUnlessPending();
       }
       apply.schedule(AGAIN_NANOS, this::divide);
     }
-  }
-
-  private static void logFailure(CompletableFuture<?> appended) {
-    appended.whenComplete(
-        (result, failure) -> {
-          if (failure != null) {
-            log.debug("a command for registered services must be appended again", failure);
-          }
-        });
   }
 
   /** Aborts the attempts, and fails the callers that wait. Their invocations continue. */
