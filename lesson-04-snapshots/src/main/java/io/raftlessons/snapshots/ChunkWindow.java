@@ -19,7 +19,7 @@ final class ChunkWindow {
   private static final int PARTS = 4;
 
   /** With a shorter round trip, one chunk at a time is faster than the default rate limit. */
-  private static final long SHORT_ROUND_TRIP_NANOS = 1_000_000;
+  private static final long SHORT_ROUND_TRIP_NANOS = 3_000_000;
 
   /** An unanswered chunk, which ends before the byte {@code end} of the snapshot. */
   private record Chunk(long end, int bytes, long sentAt) {}

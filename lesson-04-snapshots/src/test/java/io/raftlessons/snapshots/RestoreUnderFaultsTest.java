@@ -203,7 +203,7 @@ class RestoreUnderFaultsTest {
       called += world.restores.size();
     }
     assertThat(restored).isGreaterThan(seeds);
-    assertThat(called - restored).as("restores that failed").isGreaterThan(seeds / 2);
+    assertThat(called - restored).as("restores that failed").isGreaterThan(seeds);
     System.out.println(seeds + " seeds, " + called + " restores, " + restored + " done");
   }
 }
