@@ -460,6 +460,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
       return CompletableFuture.completedFuture(refusal.get());
     }
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    if (refuseBeforeStart(answer)) {
+      return answer;
+    }
     // With the wall clock, one wrong clock would expire all keys and fire the timers of all calls.
     OptionalLong time = siblings.logTime();
     if (time.isEmpty()) {
@@ -481,6 +484,18 @@ final class Partition implements Group, Member, PartitionLog.Listener {
     return answer;
   }
 
+  /**
+   * Fails a call and returns true if the log has not reported a leader yet. A log that has not
+   * started drops its calls, and the node that has forwarded such a call would wait forever.
+   */
+  private boolean refuseBeforeStart(CompletableFuture<byte[]> answer) {
+    boolean isStarting = leader.node().isEmpty();
+    if (isStarting) {
+      fail(answer, Outcome.NOT_DONE, "this node does not know the leader of the partition yet");
+    }
+    return isStarting;
+  }
+
   private void appendWaiting(PartitionLog own) {
     if (own.leads()) {
       appends.drainTo(own::append);
@@ -492,6 +507,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   @Override
   public CompletableFuture<byte[]> read(byte[] query, boolean lease) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    if (refuseBeforeStart(answer)) {
+      return answer;
+    }
     ReadOutcome outcome =
         new ReadOutcome() {
           @Override

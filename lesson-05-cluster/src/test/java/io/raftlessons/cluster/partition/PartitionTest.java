@@ -105,19 +105,20 @@ class PartitionTest {
     return ClusterMachine.read(new ByteArrayInputStream(snapshot.toByteArray()));
   }
 
-  /** Returns the partition when this node leads it. */
-  private static Partition lead(RealHost host, ClusterMachine machines) throws Exception {
+  private static LogNode logs(RealHost host) {
     LogConfig config = LogConfig.defaults();
-    LogNode logs =
-        new LogNode(
-            config,
-            new LogNode.Identity("n1", 0, 1),
-            host,
-            message -> {},
-            new Values(),
-            new InmemLogStore(),
-            new ReferenceLogServer(config),
-            failure -> {});
+    return new LogNode(
+        config,
+        new LogNode.Identity("n1", 0, 1),
+        host,
+        message -> {},
+        new Values(),
+        new InmemLogStore(),
+        new ReferenceLogServer(config),
+        failure -> {});
+  }
+
+  private static Partition partition(RealHost host, LogNode logs, ClusterMachine machines) {
     PartitionContext context =
         new PartitionContext(
             SimulatedPartitions.options(1, TestedLog.PARTS),
@@ -126,11 +127,27 @@ class PartitionTest {
             logs,
             machines,
             SimulatedPartitions.capacity("n1", Long.MAX_VALUE, () -> 0));
-    Partition partition =
-        new Partition(0, context, host.loop("apply"), new SendWindows(), 1, new NoSiblings());
+    return new Partition(0, context, host.loop("apply"), new SendWindows(), 1, new NoSiblings());
+  }
+
+  /** Returns the partition when this node leads it. */
+  private static Partition lead(RealHost host, ClusterMachine machines) throws Exception {
+    LogConfig config = LogConfig.defaults();
+    LogNode logs = logs(host);
+    Partition partition = partition(host, logs, machines);
     logs.start(1, TestedLog.onN1(config, List.of("n1"), partition)).get(10, TimeUnit.SECONDS);
     await().until(() -> partition.led() != null);
     return partition;
+  }
+
+  /** After a quick restart of a leader, the other nodes still forward their calls to that node. */
+  @Test
+  void callsThatArriveBeforeTheLogHasStartedAreRefused() throws Exception {
+    try (RealHost host = new RealHost("n1", new InmemTransport("n1"), new RealDisk(directory))) {
+      Partition partition = partition(host, logs(host), begun());
+      assertThat(partition.append(KeyValueCommands.openSession())).isCompletedExceptionally();
+      assertThat(partition.read(new byte[0], false)).isCompletedExceptionally();
+    }
   }
 
   @Test
