@@ -2,6 +2,7 @@ package io.raftlessons.runtime;
 
 import io.raftlessons.runtime.StreamHeader.Lane;
 import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.SegmentMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,9 @@ final class PeerLanes {
   }
 
   private static boolean isEmptyAppend(Envelope envelope) {
-    return envelope.hasAppendEntries() && envelope.getAppendEntries().getEntriesCount() == 0;
+    SegmentMessage about = envelope.getSegmentMessage();
+    return (envelope.hasAppendEntries() && envelope.getAppendEntries().getEntriesCount() == 0)
+        || (about.hasStore() && about.getStore().getRecordsCount() == 0);
   }
 
   boolean isAt(Address address) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.RequestVote;
+import io.raftlessons.wire.SegmentMessage;
+import io.raftlessons.wire.Store;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -45,6 +47,10 @@ class ControlLaneTest {
     private static final Envelope QUESTION =
         message("a", "b", 3).toBuilder()
             .setAppendEntries(AppendEntries.newBuilder().setPrevLogIndex(1).setReadRound(7))
+            .build();
+    private static final Envelope EMPTY_STORE =
+        message("a", "b", 4).toBuilder()
+            .setSegmentMessage(SegmentMessage.newBuilder().setStore(Store.newBuilder().setFirst(1)))
             .build();
 
     private NetworkTransport a;
@@ -115,6 +121,7 @@ class ControlLaneTest {
       // No socket buffer holds these 30 MiB, so all later messages stay in the queue.
       Collections.nCopies(15, LARGE).forEach(a::send);
       Collections.nCopies(2 * QUEUE_MESSAGES, QUESTION).forEach(a::send);
+      Collections.nCopies(2 * QUEUE_MESSAGES, EMPTY_STORE).forEach(a::send);
       a.send(LARGE);
       assertThat(stat(a, "peer.b.dropped")).isZero();
     }
