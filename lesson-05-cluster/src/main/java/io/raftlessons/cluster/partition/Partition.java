@@ -177,6 +177,12 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    */
   private long fetchedBytes;
 
+  /**
+   * The LSN of the last record for which this partition has asked for a snapshot; 0 if there is
+   * none. Used only on the loop {@code log}.
+   */
+  private long missing;
+
   /** The end of the committed records according to the leader's last message; 0 if unknown. */
   private volatile long leaderCommit;
 
@@ -602,8 +608,10 @@ final class Partition implements Group, Member, PartitionLog.Listener {
    * on the loop {@code log}.
    */
   boolean lacksRecords() {
+    // This node's copy may end after the missing record and still lack it, if it was trimmed.
     return source != null
-        && (source.lacksOlderRecords()
+        && (source.next() == missing
+            || source.lacksOlderRecords()
             || (source.next() < source.committed() && !isInOwnCopy(source.next())));
   }
 
@@ -722,7 +730,8 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   @Override
   public void behind(String node) {
-    siblings.catchUp(number, Objects.requireNonNull(source).next(), node);
+    missing = Objects.requireNonNull(source).next();
+    siblings.catchUp(number, missing, node);
   }
 
   private static void fail(CompletableFuture<byte[]> answer, Outcome outcome, String why) {

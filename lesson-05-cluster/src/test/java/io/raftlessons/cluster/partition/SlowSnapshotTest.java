@@ -112,6 +112,19 @@ class SlowSnapshotTest {
     assertCaughtUp();
   }
 
+  /** The copy of n3 has deleted the records, although it ends after them. */
+  @Test
+  void nodeThatHasLostItsSnapshotsFinishesItsDownload() throws IOException {
+    NODES.forEach(this::boot);
+    write(10, 1, 200);
+    world.crash("n3");
+    world.disk("n3").rename("snapshots", "lost");
+    boot("n3");
+    world.runUntil(world.now() + (DOWNLOAD_SECONDS + 5) * SECOND);
+    assertThat(downloads).isOne();
+    assertCaughtUp();
+  }
+
   private void writeWithoutN3(int partition, int valueBytes) {
     for (String other : List.of("n1", "n2")) {
       world.network().cut(other, "n3");
