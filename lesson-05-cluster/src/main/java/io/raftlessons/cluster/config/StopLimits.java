@@ -23,7 +23,7 @@ public record StopLimits(Duration electionTimeout) {
   /** The largest {@code stop-timeout}. It covers the largest election timeout. */
   public static final Duration LONGEST = Duration.ofMinutes(10);
 
-  /** Time to close the other ports and the files. The time that other steps save is added. */
+  /** Time to close the other ports and the files, if all earlier steps use their whole limits. */
   private static final Duration CLOSE = Duration.ofSeconds(5);
 
   public static StopLimits of(ClusterConfig config) {

@@ -121,8 +121,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     }
     Reply reply = operation.apply(request);
     long wanted = request.getRetention();
-    // Version 0.5 shortens a longer retention to that of the cluster, and its records must replay
-    // so.
+    // Records of version 0.5 must replay with its rule: no retention exceeds that of the cluster.
     boolean isOwn = wanted > 0 && (room.getVersion06() || wanted < keys.retention());
     remember(
         hash, isOwn ? Expiry.at(keys.time() + wanted) : Expiry.since(keys.time()), asked, reply);
