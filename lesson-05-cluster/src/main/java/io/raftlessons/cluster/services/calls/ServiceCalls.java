@@ -439,13 +439,15 @@ public final class ServiceCalls {
       Place place, ServiceCommand command, long timeoutNanos) {
     byte[] bytes = ServiceCommands.encode(command);
     CompletableFuture<ServiceReply> answer = new CompletableFuture<>();
-    loop.execute(
-        () -> attempt(groups.get(place.number()), bytes, false, loop.now() + timeoutNanos, answer));
+    // All partitions get a ClearState, so a refusal of one does not show that nothing was done.
+    boolean perhapsAppended = command.hasClearState();
+    Group group = groups.get(place.number());
+    loop.execute(() -> attempt(group, bytes, perhapsAppended, loop.now() + timeoutNanos, answer));
     return answer;
   }
 
   /**
-   * @param perhapsAppended whether an earlier attempt may have been appended
+   * @param perhapsAppended whether another attempt may have been appended
    */
   private void attempt(
       Group group,

@@ -17,6 +17,7 @@ import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
+import io.raftlessons.cluster.services.wire.ClearState;
 import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -127,6 +128,17 @@ class ServiceCallsTest {
     failAttempt(Outcome.PERHAPS_DONE);
     failAttempt(Outcome.OVERLOADED);
     assertThatThrownBy(() -> lost.getNow(null)).hasMessageEndingWith("may have been accepted");
+  }
+
+  @Test
+  void refusalOfOnePartitionDoesNotClaimThatNoStateWasCleared() {
+    calls.registered(ServiceDirectory.EMPTY, new Placement(1, 1, new TreeSet<>()));
+    ClearState clear = ClearState.newBuilder().setService("Counter").build();
+    CompletableFuture<ServiceReply> reply =
+        calls.append(ServiceCommand.newBuilder().setClearState(clear).build(), 60 * SECOND);
+    loop.advance(0);
+    failAttempt(Outcome.OVERLOADED);
+    assertThatThrownBy(() -> reply.getNow(null)).hasMessageEndingWith("may have been accepted");
   }
 
   @Test
