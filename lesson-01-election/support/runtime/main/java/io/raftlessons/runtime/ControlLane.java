@@ -20,6 +20,9 @@ public final class ControlLane {
    */
   public static final long BACKLOG_NANOS = 20_000_000;
 
+  /** The size up to which a call of the Raft group, or its reply, may overtake. */
+  private static final int SMALL_CALL_BYTES = 4 << 10;
+
   private ControlLane() {}
 
   /** Returns whether a message takes the control lane instead of waiting in a backlog. */
@@ -34,6 +37,15 @@ public final class ControlLane {
           READ_INDEX,
           READ_INDEX_REPLY ->
           true;
+      // A partition needs calls of the Raft group in order to get a new leader.
+      case FORWARD ->
+          message.getForward().getGroup() == 0
+              && !message.getForward().hasAsksUpTo()
+              && message.getSerializedSize() <= SMALL_CALL_BYTES;
+      case FORWARD_REPLY ->
+          message.getForwardReply().getGroup() == 0
+              && !message.getForwardReply().hasHeld()
+              && message.getSerializedSize() <= SMALL_CALL_BYTES;
       case SEGMENT_MESSAGE ->
           switch (message.getSegmentMessage().getBodyCase()) {
             case STORED, SEAL, SEALED, TAKE_OVER -> true;

@@ -3,8 +3,10 @@ package io.raftlessons.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.Forward;
 import io.raftlessons.wire.RequestVote;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Store;
@@ -21,6 +23,20 @@ import org.junit.jupiter.api.Test;
 
 /** Both transports on a link that stalls in the middle of a large message. */
 class ControlLaneTest {
+  @Test
+  void smallCallOfTheRaftGroupOvertakesButTheQuestionAboutItDoesNot() {
+    Forward call = Forward.newBuilder().setQuery(ByteString.copyFromUtf8("chain")).build();
+    assertThat(overtakes(call.toBuilder())).isTrue();
+    assertThat(overtakes(call.toBuilder().setAsksUpTo(1))).isFalse();
+    assertThat(overtakes(call.toBuilder().setGroup(1))).isFalse();
+    assertThat(overtakes(call.toBuilder().setQuery(ByteString.copyFrom(new byte[5_000]))))
+        .isFalse();
+  }
+
+  private static boolean overtakes(Forward.Builder call) {
+    return ControlLane.overtakes(Envelope.newBuilder().setForward(call).build());
+  }
+
   @Nested
   class OverTcp extends Contract {
     @Override
