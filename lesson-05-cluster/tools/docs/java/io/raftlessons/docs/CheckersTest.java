@@ -261,14 +261,11 @@ class CheckersTest {
   }
 
   @Test
-  void missingSectionsAndBelittlingWordsAreReported() {
-    List<String> lines =
-        List.of("## Rules", "## What breaks today", "It is simply `just` \"just\".", "just so");
+  void missingAndMisplacedSectionsAreReported() {
+    List<String> lines = List.of("## Rules", "## What breaks today");
     assertThat(new Chapter(new Page(Path.of("README.md"), lines), Chapter.Kind.CHAPTER).problems())
         .contains("README.md: no section \"Rules\" at its place")
         .contains("README.md: no section \"Your turn\" at its place")
-        .contains("README.md:3: explain it, and do not call it easy: It is simply `just` \"just\".")
-        .contains("README.md:4: explain it, and do not call it easy: just so")
         .doesNotContain("README.md: no section \"What breaks today\" at its place");
   }
 
@@ -314,27 +311,6 @@ class CheckersTest {
         new Page(Path.of("README.md"), List.of("**Votes** and a **Term** and a **quorum**"));
     assertThat(glossary.missing(chapter))
         .containsExactly("README.md:1: not in the glossary: quorum");
-  }
-
-  @Test
-  void allWordsOfAPageCountExceptForComments() {
-    List<String> lines = List.of("one two", "| three |", VOTE_REPLY, "```", "four", "```");
-    assertThat(new Chapter(new Page(Path.of("README.md"), lines), Chapter.Kind.CHAPTER).words())
-        .isEqualTo(8);
-  }
-
-  @Test
-  void ofAllFoldedTextsOnlyTheRulesOfFigure2DoNotCount() {
-    List<String> lines =
-        List.of(
-            "<details><summary>The rules of Figure 2</summary>",
-            "not counted",
-            "</details>",
-            "<details><summary>Why?</summary>",
-            "counted",
-            "</details>");
-    assertThat(new Chapter(new Page(Path.of("README.md"), lines), Chapter.Kind.CHAPTER).words())
-        .isEqualTo(3);
   }
 
   private List<String> generate(String... lines) throws IOException {

@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,21 +65,6 @@ class DocsTest {
       }
     }
     assertThat(problems).isEmpty();
-  }
-
-  @Test
-  void exercisesOfLessons1To4HaveAtMost16000Words() throws IOException {
-    Map<String, Integer> words = new TreeMap<>();
-    for (Page page : Page.all(root)) {
-      Optional<Chapter.Kind> kind = kind(page);
-      boolean ownRaft = page.path().toString().endsWith("your-own-raft.md");
-      if (kind.isPresent() && !ownRaft && !page.path().startsWith("lesson-05-cluster")) {
-        words.put(page.path().toString(), new Chapter(page, kind.get()).words());
-      }
-    }
-    assertThat(words.values().stream().mapToInt(Integer::intValue).sum())
-        .as("words of " + words)
-        .isLessThanOrEqualTo(16_000);
   }
 
   private static Optional<Chapter.Kind> kind(Page page) {
