@@ -198,6 +198,7 @@
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource><directory>src/course/resources</directory></testResource>
+      <testResource><directory>support/own-raft/resources</directory></testResource>
       <testResource><directory>support/course/resources</directory></testResource>
       <testResource><directory>${project.build.directory}/license</directory><targetPath>META-INF</targetPath></testResource>
     </testResources>
@@ -218,7 +219,7 @@
               <configuration><sources><source>src/sim/java</source><source>support/runtime/main/java</source><source>support/simulator/main/java</source></sources></configuration></execution>
             <execution><id>course</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
               <configuration><sources>
-                <source>src/course/java</source><source>src/exercise/java</source>
+                <source>src/course/java</source><source>support/own-raft/java</source><source>src/exercise/java</source>
                 <source>support/runtime/test/java</source><source>support/simulator/test/java</source><source>support/course/java</source>
                 <source>tools/docs/java</source><source>tools/guards/java</source>
               </sources></configuration></execution>

@@ -11,7 +11,7 @@ import java.util.ServiceLoader;
 
 /**
  * A command of {@code ./lab} that a later lesson adds. The lesson names its public class in the
- * file {@code src/course/resources/META-INF/services/io.raftlessons.course.lab.LessonCommand}.
+ * resource {@code META-INF/services/io.raftlessons.course.lab.LessonCommand}.
  */
 public interface LessonCommand {
   /** Returns the word that selects this command. */

@@ -9,7 +9,7 @@ import java.util.ServiceLoader;
 
 /**
  * An exercise with a score of its own, which does not change the score of its lesson. The lesson
- * names its public class in a file in {@code src/course/resources/META-INF/services}.
+ * names its public class in a resource in {@code META-INF/services}.
  */
 public interface SeparateExercise {
   boolean belongsTo(Lesson lesson);
