@@ -30,7 +30,7 @@ class BugZooPageTest {
       ```
 
       `-Dzoo.bug=E01` selects one bug, and `-pl lesson-02-replication -am` the bugs of lessons 1 and 2. To add a bug, see
-      [architecture.md](architecture.md#working-on-the-project). Put bugs that students should not see into
+      [contributing.md](contributing.md#working-on-the-project). Put bugs that students should not see into
       `src/test/bugs/private/`, which git ignores.
 
       Many bugs also make the lesson's simulation fail. The field `seeds` of the file says within how many seeds that must

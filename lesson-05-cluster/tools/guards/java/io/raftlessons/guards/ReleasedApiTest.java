@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that programs that were written against a release still compile and run.
  *
- * <p>{@code docs/releasing.md} says how to add a release.
+ * <p>{@code docs/contributing.md} says how to add a release.
  */
 class ReleasedApiTest {
   private final ReleasedApi api = new ReleasedApi("0.4.0");

@@ -24,7 +24,7 @@ import java.util.zip.ZipOutputStream;
 /**
  * Creates the files of one release in {@code src/test/resources/released-data}. Runs the {@code
  * cluster} command of that release, sends requests to it, and stores its answers and its data. This
- * program needs only a JDK; {@code docs/releasing.md} has the commands.
+ * program needs only a JDK; {@code docs/contributing.md} has the commands.
  *
  * <p>The arguments are the {@code cluster} command and the target directory. With a third argument,
  * the URI at which {@code service.mjs} listens, the program calls registered services instead of

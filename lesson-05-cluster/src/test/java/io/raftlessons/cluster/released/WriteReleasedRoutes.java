@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Sends the requests in a file {@code released/routes-VERSION.txt} to a new cluster of the released
  * program, and records the answers in that file. The arguments are the file, the node's admin port
- * and its ingress port; {@code docs/releasing.md} has the commands.
+ * and its ingress port; {@code docs/contributing.md} has the commands.
  */
 public final class WriteReleasedRoutes {
   /** Time for the node to finish the work of the previous request. */

@@ -21,7 +21,7 @@ public final class Site {
           "README.md",
           "docs/README.md",
           "docs/setup.md",
-          "docs/plain-raft-steps.md",
+          "docs/plain-raft.md",
           "docs/play.html",
           MANUAL_PAGE,
           "docs/play.svg");
