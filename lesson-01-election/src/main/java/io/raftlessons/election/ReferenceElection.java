@@ -64,14 +64,18 @@ public class ReferenceElection extends AbstractElection {
     String candidate = message.getFrom();
     boolean again = step.votedFor().equals(candidate);
     if (!again && !step.votedFor().isEmpty()) {
-      refuse(step, message); // one vote in each term (§5.2)
+      // A second vote in this term could give two candidates a majority each (§5.2).
+      refuse(step, message);
     } else if (!again && step.leaderHeardRecently() && !request.getLeadershipTransfer()) {
-      refuse(step, message); // a leader is alive (thesis 4.2.3)
+      // This vote could depose a working leader while its lease still holds (thesis 4.2.3).
+      refuse(step, message);
     } else if (!upToDate(request.getLastLogTerm(), request.getLastLogIndex())) {
-      refuse(step, message); // the candidate may lack committed entries (§5.4.1)
+      // The candidate may lack committed entries, and would overwrite them as leader (§5.4.1).
+      refuse(step, message);
     } else {
       step.voteFor(candidate);
       resetTimer(step);
+      // A server that forgets its vote in a crash could vote twice in this term (Figure 2).
       step.sendAfterSync(candidate, voteReply(true));
     }
   }
@@ -80,9 +84,11 @@ public class ReferenceElection extends AbstractElection {
   @Override
   protected void onVote(Step step, String voter) {
     if (step.role() != Role.CANDIDATE) {
-      return; // a late answer
+      // A late vote must not make a leader of a server whose election has ended (§5.2).
+      return;
     }
     votes.add(voter);
+    // Until its own vote is on disk, a candidate could crash and then lead this term twice.
     if (votes.contains(step.self()) && electorate.isQuorum(votes::contains)) {
       resetTimer(step);
       step.becomeLeader();
@@ -120,9 +126,11 @@ public class ReferenceElection extends AbstractElection {
   protected void onPreVote(Step step, Envelope message) {
     PreVote request = message.getPreVote();
     if (step.leaderHeardRecently()) {
-      refuse(step, message); // there is no reason for an election
+      // The sender would raise its term and depose a leader that still works (thesis 9.6).
+      refuse(step, message);
     } else if (!upToDate(request.getLastLogTerm(), request.getLastLogIndex())) {
-      refuse(step, message); // this server would not vote for the candidate
+      // The sender would raise the term for an election in which this server refuses it (§5.4.1).
+      refuse(step, message);
     } else {
       grantPreVote(step, message);
     }
@@ -132,6 +140,7 @@ public class ReferenceElection extends AbstractElection {
   protected void onPreVoteReply(Step step, Envelope message) {
     PreVoteReply reply = message.getPreVoteReply();
     boolean current = message.getTerm() == preVoteTerm && reply.getRound() == preVoteRound;
+    // A stale grant would start an election that deposes a working leader (thesis 9.6).
     if (reply.getGranted() && current && step.leader().isEmpty()) {
       preVotes.add(message.getFrom());
       startElectionWithPreVotes(step);

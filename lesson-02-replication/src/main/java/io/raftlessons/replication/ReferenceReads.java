@@ -53,6 +53,7 @@ public class ReferenceReads extends AbstractReads {
   /** §8: a new leader must commit an entry before it answers reads. */
   @Override
   protected void startRound(Step step) {
+    // A new leader's commit index may be stale, so a read could miss a completed write.
     if (replication.committedInOwnTerm(step)) {
       queue.started(replication.startReadRound(step), replication.commitIndex());
     }
@@ -61,6 +62,7 @@ public class ReferenceReads extends AbstractReads {
   /** Thesis 6.4: the leader must still be the leader after the read has arrived. */
   @Override
   protected boolean hasAnswered(Step step, String voter) {
+    // With answers from an earlier round, a deposed leader could serve a stale read.
     return voter.equals(step.self()) || replication.readRound(voter) >= queue.round();
   }
 }

@@ -39,10 +39,12 @@ public class ReferenceReplication extends AbstractReplication {
   @Override
   protected boolean appendEntries(Step step, AppendEntries request) {
     if (!log.covers(request.getPrevLogIndex(), request.getPrevLogTerm())) {
-      return false; // step 2
+      // Step 2: appending after a gap or a conflict would make the two logs diverge (§5.3).
+      return false;
     }
     for (int i = 0; i < request.getEntriesCount(); i++) {
       Entry entry = request.getEntries(i);
+      // Truncating without a conflict would let a late message delete committed entries (§5.3).
       if (!log.covers(entry.getIndex(), entry.getTerm())) {
         truncateFrom(step, entry.getIndex()); // step 3
         appendAll(step, request.getEntriesList().subList(i, request.getEntriesCount())); // step 4
@@ -55,9 +57,10 @@ public class ReferenceReplication extends AbstractReplication {
   /** Figure 2, AppendEntries, receiver step 5. */
   @Override
   protected void followCommit(Step step, AppendEntries request) {
-    // Later entries of this log may differ from those of the leader.
+    // Entries after this message may differ from the leader's, and must not be applied.
     long verified = request.getPrevLogIndex() + request.getEntriesCount();
     long commit = Math.min(request.getLeaderCommit(), verified);
+    // A late message may carry a lower index, which must not move the commit index back.
     if (commit > commitIndex) {
       commitUpTo(step, commit);
     }
@@ -67,6 +70,7 @@ public class ReferenceReplication extends AbstractReplication {
   @Override
   protected void onSuccess(Progress follower, AppendEntriesReply reply) {
     long match = reply.getPrevLogIndex() + reply.getCount();
+    // A reply beyond the end of this log would count for entries that the follower never got.
     if (match <= log.lastIndex()) {
       follower.acknowledged(match);
     }
@@ -82,6 +86,8 @@ public class ReferenceReplication extends AbstractReplication {
         highest = n;
       }
     }
+    // A later leader can still overwrite an entry of an earlier term, even if a majority has stored
+    // it (§5.4.2, Figure 8).
     if (highest > commitIndex && log.termAt(highest) == step.currentTerm()) {
       commitUpTo(step, highest);
     }
@@ -89,6 +95,8 @@ public class ReferenceReplication extends AbstractReplication {
 
   @Override
   protected long onDisk(Step step, String id) {
+    // If the leader counted its unsynced entries, its crash could lose a committed entry
+    // (thesis 10.2.1).
     return id.equals(step.self()) ? log.persistedIndex() : matchIndex(id);
   }
 

@@ -54,6 +54,7 @@ public class ReferenceMembership extends AbstractMembership {
 
   @Override
   public void truncated(Step step, long from) {
+    // A server that kept a truncated configuration would count the wrong majority (thesis 4.1).
     if (history.truncate(from)) {
       configurationChanged(step);
     }
@@ -62,6 +63,7 @@ public class ReferenceMembership extends AbstractMembership {
   /** Thesis 4.2.2: a removed leader steps down when its removal is committed. */
   @Override
   protected void leaveIfRemoved(Step step) {
+    // If the leader stepped down before the commit, the next leader might not know of the removal.
     boolean settled = history.latestIndex() == history.committedIndex();
     if (step.role() == Role.LEADER && settled && !history.votes(step.self())) {
       Optional<String> next =
@@ -78,6 +80,7 @@ public class ReferenceMembership extends AbstractMembership {
       server.startRound(now, last);
     }
     while (match >= server.roundEnds()) {
+      // After a longer round the server is still behind, and as a voter it could stall commits.
       if (now - server.roundStarted() < config.electionTimeoutNanos()) {
         return Staging.Pace.CAUGHT_UP;
       } else if (server.round() == Staging.MOST_ROUNDS) {
@@ -91,6 +94,7 @@ public class ReferenceMembership extends AbstractMembership {
   @Override
   protected void promote(Step step, Staging server) {
     if (step.now() - step.heardAt(server.id()) >= config.electionTimeoutNanos()) {
+      // A voter that is down enlarges the quorum without helping to reach it (thesis 4.2.1).
       server.fellSilent();
     } else if (mayChange(step)) {
       changes.addVote(step, server);
@@ -109,8 +113,10 @@ public class ReferenceMembership extends AbstractMembership {
 
   @Override
   protected void onTimeoutNow(Step step, String from) {
-    // A late message may have been meant for an earlier disk of this server.
+    // A late message must not let this server campaign with the vote of its former disk.
     boolean may = history.votes(step.self()) && history.mayCampaign(step.self());
+    // A repeated message would restart the election, and one from a server other than the leader
+    // would break the leader's lease (thesis 3.10).
     if (step.role() == Role.FOLLOWER && mayLead(step, from) && may) {
       election.campaign(step, true);
     }

@@ -24,6 +24,8 @@ public class ReferenceReadLevels extends AbstractReadLevels {
   /** Thesis 6.4.1: every possible quorum contains a server that still votes for no other one. */
   @Override
   protected boolean leaseHolds(Step step) {
+    // A read would be stale if a new leader's commit index lagged (§8), or if a delayed TimeoutNow
+    // elected another leader during the lease (thesis 6.4.1).
     return options.leaseReads()
         && replication.committedInOwnTerm(step)
         && !transfer.saidIn(step.currentTerm())
@@ -39,6 +41,8 @@ public class ReferenceReadLevels extends AbstractReadLevels {
   @Override
   protected void onReadIndex(Step step, Question question) {
     if (step.role() != Role.LEADER || !electorate.members().contains(question.follower())) {
+      // A follower's commit index may be stale, and a removed server would wait for entries that
+      // never arrive.
       refuse(step, question);
     } else if (!isWaiting(question)) {
       ask(step, question);

@@ -37,6 +37,7 @@ public class ReferenceSnapshots extends AbstractSnapshots {
   /** Figure 13, step 5: save the snapshot, and discard any with a smaller index. */
   @Override
   protected void keepNewest(SnapshotMeta meta) {
+    // An older snapshot that finishes late may end before the log begins, which leaves a gap.
     if (latest == null || meta.getIndex() >= latest.getIndex()) {
       latest = meta;
     }
@@ -55,6 +56,7 @@ public class ReferenceSnapshots extends AbstractSnapshots {
   @Override
   public void chunkLoaded(Step step, String to, SnapshotMeta meta, long offset, ByteString data) {
     Outgoing sending = outgoing.get(to);
+    // A chunk that was read for an earlier transfer would put wrong bytes into this snapshot.
     if (sending != null && sending.isLoading(meta, offset)) {
       send(step, to, sending, data);
     }
@@ -63,6 +65,7 @@ public class ReferenceSnapshots extends AbstractSnapshots {
   @Override
   protected void onReply(Step step, String from, InstallSnapshotReply reply) {
     Outgoing sending = outgoing.get(from);
+    // A late reply about another snapshot would count for entries that the follower lacks.
     if (sending == null || !sending.meta().getId().equals(reply.getId())) {
       return;
     }
@@ -78,15 +81,18 @@ public class ReferenceSnapshots extends AbstractSnapshots {
   protected void onInstallSnapshot(Step step, String leader, InstallSnapshot install) {
     SnapshotMeta meta = install.getMeta();
     if (meta.getIndex() <= replication.commitIndex()) {
-      installed(step, leader, meta); // an older snapshot must not change anything
+      // Restoring this snapshot could take the state machine back behind committed entries.
+      installed(step, leader, meta);
       return;
     }
     if (incoming == null || !incoming.isSame(meta)) {
       if (incoming != null && incoming.isRestoring()) {
-        return; // the leader will ask again
+        // The end of the running restore would also end a new transfer. The leader asks again.
+        return;
       }
       incoming = new Incoming(meta); // Figure 13, step 2
     }
+    // A repeated chunk, or one that follows a lost chunk, would corrupt the snapshot.
     if (incoming.takes(install.getOffset(), install.getData().size())) {
       incoming.storing();
       step.emit(new StoreChunk(meta, install.getOffset(), install.getData())); // step 3
@@ -97,6 +103,7 @@ public class ReferenceSnapshots extends AbstractSnapshots {
 
   @Override
   public void chunkStored(Step step, StoreChunk chunk) {
+    // A chunk of a transfer that was replaced during the write must not count for the new one.
     if (incoming == null || !incoming.isStoring(chunk)) {
       return;
     }
@@ -105,7 +112,8 @@ public class ReferenceSnapshots extends AbstractSnapshots {
     if (!incoming.isWhole()) {
       replyToLeader(step, progress(meta, incoming.offset()));
     } else if (meta.getIndex() <= replication.commitIndex()) {
-      incoming = null; // the log has got there first
+      // The log has caught up during the transfer, so a restore could undo applied entries.
+      incoming = null;
       keepNewest(meta);
     } else {
       incoming.restoring();
@@ -121,6 +129,7 @@ public class ReferenceSnapshots extends AbstractSnapshots {
     membership.restored(
         step, meta.getIndex(), meta.getConfigurationIndex(), meta.getConfiguration());
     replication.restored(step, new LogStart(meta.getIndex(), meta.getTerm(), meta.getTime()));
+    // A server that has won an election during the restore would send the answer to itself.
     if (step.role() != Role.LEADER && !step.leader().isEmpty()) {
       installed(step, step.leader(), meta);
     }
