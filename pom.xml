@@ -374,7 +374,7 @@
       <id>errorprone</id>
       <properties>
         <errorprone.output>target/errorprone</errorprone.output>
-        <!-- Directories whose sources are only compiled. -->
+        <!-- A regular expression for the directories and files that are only compiled. .ci/unchecked prints the one of .ci/run. -->
         <errorprone.excluded>target|src/exercise</errorprone.excluded>
       </properties>
       <build><directory>${project.basedir}/${errorprone.output}</directory><plugins><plugin>
@@ -385,7 +385,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- javac takes all options of the plugin as one argument, so they are in one line. Two checks are off: arrays in records, and Javadoc without a summary. -->
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(${errorprone.excluded})/.* -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlessons -XepOpt:NullAway:UnannotatedSubPackages=io.raftlessons.wire,io.raftlessons.replication.keyvalue.wire</arg>
+            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(${errorprone.excluded})(/.*)? -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlessons -XepOpt:NullAway:UnannotatedSubPackages=io.raftlessons.wire,io.raftlessons.replication.keyvalue.wire</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
