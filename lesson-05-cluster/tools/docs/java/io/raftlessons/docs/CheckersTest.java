@@ -197,6 +197,25 @@ class CheckersTest {
     assertThat(problems(directory, link)).isEmpty();
   }
 
+  @Test
+  void linkToAMemberGetsTheLineOfThatMember(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("A.java"), "class A {\n  int b;\n\n  void c() {}\n}\n");
+    String links = "[`A.b`](A.java#L%d), [`A.c`](A.java#L%d), [`A.c`](A.java), [text](A.java#L1).";
+    Page page = new Page(Path.of("page.md"), List.of(links.formatted(100, 1)));
+    assertThat(new MemberLinks(directory).lines(page)).containsExactly(links.formatted(2, 4));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"[`A.gone`](A.java#L1), no A.gone", "[`B.c`](B.java#L1), no such file: B.java"})
+  void linkToAMissingMemberIsReportedWithItsLine(
+      String link, String problem, @TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("A.java"), "class A {}\n");
+    Page page = new Page(Path.of("page.md"), List.of("", link));
+    assertThatThrownBy(() -> new MemberLinks(directory).lines(page))
+        .isInstanceOf(DocsException.class)
+        .hasMessage("page.md:2: " + problem);
+  }
+
   private static List<String> problems(Path directory, String link) throws IOException {
     Files.writeString(directory.resolve("other.md"), "# other\n");
     Files.writeString(directory.resolve("Some.java"), "1\n2\n3\n");

@@ -21,6 +21,11 @@ class DocsTest {
   private static final String UPDATE =
       "./mvnw -q -pl lesson-05-cluster -am test -Dtest=DocsTest" + " -Ddocs.update=true";
 
+  /** Returns the lines that a page must have. */
+  private interface Generator {
+    List<String> lines(Page page) throws IOException;
+  }
+
   private final Path root = ScriptSuite.root();
 
   /** This test is slow because it compiles and runs the known bugs that the pages show. */
@@ -30,8 +35,18 @@ class DocsTest {
     List<String> problems = new ArrayList<>();
     try (GeneratedPage generated = new GeneratedPage(root)) {
       for (Page page : Page.all(root)) {
-        generate(generated, page).ifPresent(problems::add);
+        generate(generated::lines, page).ifPresent(problems::add);
       }
+    }
+    assertThat(String.join("\n", problems)).as("to update the pages: " + UPDATE).isEmpty();
+  }
+
+  @Test
+  void linksToMembersLeadToTheirFirstLine() throws IOException {
+    MemberLinks links = new MemberLinks(root);
+    List<String> problems = new ArrayList<>();
+    for (Page page : Page.all(root)) {
+      generate(links::lines, page).ifPresent(problems::add);
     }
     assertThat(String.join("\n", problems)).as("to update the pages: " + UPDATE).isEmpty();
   }
@@ -89,9 +104,9 @@ class DocsTest {
     return new Glossary(new Page(path, Files.readAllLines(root.resolve(path))));
   }
 
-  private Optional<String> generate(GeneratedPage generated, Page page) throws IOException {
+  private Optional<String> generate(Generator generator, Page page) throws IOException {
     try {
-      List<String> fresh = generated.lines(page);
+      List<String> fresh = generator.lines(page);
       if (fresh.equals(page.lines())) {
         return Optional.empty();
       }
