@@ -99,6 +99,17 @@ class RunCommandTest {
   }
 
   @Test
+  void helpDescribesTheHttpInterfaceOfItsLesson() throws Exception {
+    assertThat(run("", "--help")).isTrue();
+    assertThat(printed.toString(UTF_8))
+        .contains("DELETE of /kv/KEY", "The log has 5000 entries")
+        .doesNotContain("409", "S3");
+    assertThat(RunManual.of(new Program(5, true)))
+        .contains("POST appends", "409", "S3")
+        .doesNotContain("DELETE", "The log has");
+  }
+
+  @Test
   void wrongArgumentsAreExplained() {
     assertThatThrownBy(() -> run("", "--mine")).hasMessageContainingAll("'--mine'", "Usage:");
     assertThatThrownBy(() -> run("", "--chaos")).hasMessageContaining("unexpected '--chaos'");

@@ -112,6 +112,7 @@ public final class RunCommand {
     if (help) {
       out.print(
           usage() + "\nWhile the servers run, you can type:\n" + ClusterConsole.commands(program));
+      out.print("\n" + RunManual.of(program));
       return true;
     }
     Path directory = root.resolve(reference ? "reference" : "mine");
