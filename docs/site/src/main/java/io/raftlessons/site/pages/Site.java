@@ -66,6 +66,7 @@ public final class Site {
       pages.add(lesson, texts.stream().flatMap(List::stream).toList(), workbenches);
     }
     ALWAYS_LINKED.forEach(path -> addresses.href(FRONT_PAGE, path, ""));
+    Redirects.addTo(folder, addresses);
     LinkedFiles files = new LinkedFiles(root, workbenches, addresses, layout, diagrams, folder);
     for (Optional<String> path = addresses.nextLinked();
         path.isPresent();

@@ -99,6 +99,21 @@ class SiteTest {
   }
 
   @Test
+  void addressesOfRemovedPagesRedirectToTheirSuccessors() {
+    Map.of(
+            "docs/one-evening.html", "../overview.html#one-evening",
+            "docs/plain-raft-steps.html", "../docs/plain-raft.html",
+            "docs/releasing.html", "../docs/contributing.html#make-a-release",
+            "docs/writing.html", "../docs/contributing.html#write-documentation")
+        .forEach(
+            (address, target) ->
+                assertThat(PAGES.get(address))
+                    .as(address)
+                    .contains("\"refresh\" content=\"0; url=" + target + "\"")
+                    .contains("<a href=\"" + target + "\">"));
+  }
+
+  @Test
   void pagesOfLessonsHaveEachAnchorOnce() {
     PAGES.forEach(
         (address, html) -> {
