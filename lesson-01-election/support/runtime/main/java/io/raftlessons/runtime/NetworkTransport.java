@@ -1,15 +1,10 @@
 package io.raftlessons.runtime;
 
-import io.raftlessons.runtime.PeerService.PeerProcess;
 import io.raftlessons.runtime.StreamHeader.Lane;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
-import io.raftlessons.wire.Server;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,6 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,26 +64,7 @@ public abstract class NetworkTransport implements Transport {
   private final HostResolver resolver;
   private final NetworkThread thread;
   private final PeerService service;
-
-  /** Connections to the peers that were added with {@link #addPeer}. */
-  private final Map<String, PeerLanes> peers = new ConcurrentHashMap<>();
-
-  /**
-   * Connections to peers that were not added: they advertised their address, or it is in the
-   * configuration.
-   */
-  private final LinkedHashMap<String, PeerLanes> learned = new LinkedHashMap<>();
-
-  /** The addresses in the newest configuration, by server. */
-  private volatile Map<String, Address> members = Map.of();
-
-  private final AddressHistory history = new AddressHistory();
-
-  /** Tells whether this server is the leader; null if no server has set such a function. */
-  private volatile @Nullable BooleanSupplier isLeader;
-
-  /** Whether this server was the leader when it last sent a message. */
-  private volatile boolean wasLeader;
+  private final PeerAddresses addresses;
 
   /** Why messages could not be sent, as far as that was logged. */
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -126,9 +103,15 @@ public abstract class NetworkTransport implements Transport {
     layer = layers.apply("network-" + options.localId(), this::threadDied);
     resolver = new HostResolver("resolver-" + options.localId(), lookup);
     thread = layer.thread();
+    addresses = new PeerAddresses(options, lifecycle, new PeerNetwork());
     service =
         new PeerService(
-            options, layer.optionsName(), process, this::receive, this::learn, this::peerProcess);
+            options,
+            layer.optionsName(),
+            process,
+            this::receive,
+            addresses::learn,
+            addresses::peerProcess);
   }
 
   /**
@@ -178,7 +161,7 @@ public abstract class NetworkTransport implements Transport {
       port = boundPort;
       started = true;
       service.start(thread);
-      peers.values().forEach(peer -> peer.messages().start());
+      addresses.connectAdded();
       return true;
     }
   }
@@ -203,135 +186,23 @@ public abstract class NetworkTransport implements Transport {
    */
   public void addPeer(String id, String address) {
     StreamHeader.checkId(id);
-    Address at = Address.parse(address);
-    synchronized (lifecycle) {
-      PeerLanes old = peers.get(id);
-      if (closed || id.equals(options.localId()) || (old != null && old.isAt(at))) {
-        return;
-      }
-      PeerLanes peer = newPeer(id, at, true);
-      peers.put(id, peer);
-      // In the other order, a message sent in between would open a second connection.
-      disconnectLearned(id);
-      if (old != null) {
-        old.close();
-      }
-      followAddress(id);
-      if (started) {
-        peer.messages().start();
-      }
-    }
+    addresses.add(id, Address.parse(address));
   }
 
   /** Removes the address of a peer. Messages that wait for it are dropped. */
   public void removePeer(String id) {
-    synchronized (lifecycle) {
-      PeerLanes peer = peers.remove(id);
-      if (peer != null) {
-        peer.close();
-        followAddress(id);
-      }
-    }
+    addresses.remove(id);
   }
 
   /** {@inheritDoc} An address that does not have the form "host:port" is ignored. */
   @Override
   public void members(Configuration latest) {
-    Map<String, Address> addresses = new TreeMap<>();
-    for (Server server : latest.getServersList()) {
-      Address.of(server.getAddress()).ifPresent(at -> addresses.put(server.getId(), at));
-    }
-    synchronized (lifecycle) {
-      Set<String> ids = new TreeSet<>(members.keySet());
-      ids.addAll(addresses.keySet());
-      members = addresses;
-      ids.forEach(this::followAddress);
-    }
+    addresses.setMembers(latest);
   }
 
   @Override
   public void leadership(BooleanSupplier isLeader) {
-    this.isLeader = isLeader;
-  }
-
-  private boolean leads() {
-    BooleanSupplier known = isLeader;
-    return known != null && known.getAsBoolean();
-  }
-
-  /** Returns whether the configured addresses are the newest ones. A follower cannot know that. */
-  private boolean addressesAreNewest() {
-    return isLeader == null || leads();
-  }
-
-  /** Returns whether this server must not use an address for a peer. */
-  private boolean isBarred(String id, Address address) {
-    return addressesAreNewest() && history.isReplaced(id, address);
-  }
-
-  /** Ends the connections that a peer's address no longer justifies. Needs {@link #lifecycle}. */
-  private void followAddress(String id) {
-    PeerLanes added = peers.get(id);
-    Address now = added != null ? added.messages().address() : members.get(id);
-    if (!history.set(id, now)) {
-      return;
-    }
-    if (now == null) {
-      // The leader still has to tell a removed server of its removal, so the connection ends later.
-      thread.schedule(options.aliveTimeout().toNanos(), () -> disconnectIfRemoved(id));
-      return;
-    }
-    if (leads()) {
-      history.addFormer(id, advertised(id, now));
-    }
-    // An added peer cannot connect again from another address. A follower with an outdated
-    // configuration would therefore lose its leader.
-    if (added == null || addressesAreNewest()) {
-      leaveReplacedAddresses(id);
-    }
-  }
-
-  /** Closes the connection to a removed peer. A later message, such as a reply, opens a new one. */
-  private void disconnectIfRemoved(String id) {
-    if (!peers.containsKey(id) && !members.containsKey(id)) {
-      disconnectLearned(id);
-    }
-  }
-
-  /** Closes the connections to and from the addresses that a peer had before its present one. */
-  private void leaveReplacedAddresses(String id) {
-    Predicate<Address> isReplaced = address -> history.isReplaced(id, address);
-    synchronized (lifecycle) {
-      if (closed) {
-        return;
-      }
-      synchronized (learned) {
-        PeerLanes known = learned.get(id);
-        if (known != null && known.uses(isReplaced)) {
-          learned.remove(id);
-          known.close();
-        }
-      }
-      PeerLanes added = peers.get(id);
-      if (added != null && added.uses(isReplaced)) {
-        PeerLanes fresh = newPeer(id, added.messages().address(), true);
-        peers.put(id, fresh);
-        added.close();
-        fresh.messages().start();
-      }
-    }
-    thread.post(() -> service.closeStreams(id, isReplaced));
-  }
-
-  /** Leaves the replaced addresses that this server has used as a follower, once it leads. */
-  private void noticeLeadership() {
-    boolean leads = leads();
-    if (leads != wasLeader) {
-      wasLeader = leads;
-      if (leads) {
-        allPeers().forEach(peer -> leaveReplacedAddresses(peer.messages().id()));
-      }
-    }
+    addresses.setLeadership(isLeader);
   }
 
   @Override
@@ -380,8 +251,8 @@ public abstract class NetworkTransport implements Transport {
       receive(envelope);
       return;
     }
-    noticeLeadership();
-    PeerLanes peer = peer(to);
+    addresses.noticeLeadership();
+    PeerLanes peer = addresses.peer(to);
     if (peer == null) {
       undeliverable(
           to,
@@ -428,16 +299,14 @@ public abstract class NetworkTransport implements Transport {
    */
   public SortedMap<String, Long> stats() {
     SortedMap<String, Long> stats = new TreeMap<>();
-    allPeers().forEach(peer -> peer.stats(stats));
+    addresses.allPeers().forEach(peer -> peer.stats(stats));
     stats.put("sent", links().stream().mapToLong(PeerLink::sent).sum());
     stats.put("dropped", undeliverable.get() + links().stream().mapToLong(PeerLink::dropped).sum());
     stats.put("received", received.get());
     stats.put("unhandled", unhandled.get());
     stats.put("misdirected", service.misdirected());
     stats.put("refused", service.refused());
-    synchronized (learned) {
-      stats.put("learned", (long) learned.size());
-    }
+    stats.put("learned", (long) addresses.learnedCount());
     return stats;
   }
 
@@ -453,7 +322,7 @@ public abstract class NetworkTransport implements Transport {
 
   private SortedMap<String, String> reasons(Function<PeerLink, @Nullable String> ofLink) {
     SortedMap<String, String> reasons = new TreeMap<>();
-    for (PeerLanes peer : allPeers()) {
+    for (PeerLanes peer : addresses.allPeers()) {
       String reason = ofLink.apply(peer.messages());
       if (reason != null) {
         reasons.put(peer.messages().id(), reason);
@@ -501,7 +370,7 @@ public abstract class NetworkTransport implements Transport {
   }
 
   private SortedSet<String> peers(Predicate<PeerLink> which) {
-    return allPeers().stream()
+    return addresses.allPeers().stream()
         .map(PeerLanes::messages)
         .filter(which)
         .map(PeerLink::id)
@@ -565,126 +434,8 @@ public abstract class NetworkTransport implements Transport {
         options.maxMessageBytes());
   }
 
-  /**
-   * @param added whether the address was set with {@link #addPeer}. If so, messages do not have to
-   *     wait for a connection
-   */
-  private PeerLanes newPeer(String id, Address at, boolean added) {
-    return new PeerLanes(lane -> newLink(id, at, added, lane));
-  }
-
-  private PeerLink newLink(String id, Address at, boolean added, Lane lane) {
-    return new PeerLink(
-        options,
-        layer,
-        resolver,
-        () -> hello(id, lane),
-        () -> versionLimit,
-        id,
-        at,
-        () -> otherAddress(id, at, added),
-        added && lane == Lane.MESSAGES);
-  }
-
-  /** Returns where a peer may be if it does not answer at an address. */
-  private Address otherAddress(String id, Address at, boolean added) {
-    Address other = added ? advertised(id, at) : members.getOrDefault(id, at);
-    return isBarred(id, other) ? at : other;
-  }
-
-  /** Returns the address that a peer has advertised, or the given one if it has not. */
-  private Address advertised(String id, Address otherwise) {
-    synchronized (learned) {
-      PeerLanes known = learned.get(id);
-      return known == null ? otherwise : known.messages().address();
-    }
-  }
-
-  private Optional<PeerProcess> peerProcess(StreamHeader hello) {
-    String id = hello.from();
-    Address from = Address.parse(hello.address());
-    PeerLanes before = peer(id);
-    if (before != null
-        && history.isCurrent(id, from)
-        && before.uses(at -> history.isReplaced(id, at))) {
-      leaveReplacedAddresses(id); // The machine at the old address must not keep the new one out.
-    }
-    PeerLanes peer = peer(id);
-    if (peer == null) {
-      return Optional.empty();
-    }
-    PeerLink link = peer.messages();
-    long number = link.process();
-    return peers.containsKey(id) || number != 0 || isBarred(id, from)
-        ? Optional.of(new PeerProcess(link.address(), number, link.latestProcess(), link.heardAt()))
-        : Optional.empty();
-  }
-
-  private @Nullable PeerLanes peer(String id) {
-    PeerLanes told = peers.get(id);
-    if (told != null) {
-      return told;
-    }
-    synchronized (learned) {
-      // Read again: if the peer has just been added, a second connection to it would be refused.
-      PeerLanes added = peers.get(id);
-      return added != null ? added : learned.computeIfAbsent(id, this::toMember);
-    }
-  }
-
-  /** Creates the connections to a member whose address is only in the configuration. */
-  private @Nullable PeerLanes toMember(String id) {
-    Address at = members.get(id);
-    return at == null ? null : newPeer(id, at, false);
-  }
-
-  private List<PeerLanes> allPeers() {
-    List<PeerLanes> all = new ArrayList<>();
-    synchronized (learned) {
-      all.addAll(learned.values());
-    }
-    all.addAll(peers.values());
-    return all;
-  }
-
   private List<PeerLink> links() {
-    return allPeers().stream().flatMap(peer -> peer.links().stream()).toList();
-  }
-
-  /**
-   * Closes the connection to a peer that was known by its advertised address only. Otherwise the
-   * peer would refuse one of two connections. Its address is still known if the peer is removed.
-   */
-  private void disconnectLearned(String id) {
-    synchronized (learned) {
-      PeerLanes old = learned.get(id);
-      if (old != null) {
-        learned.put(id, newPeer(id, old.messages().address(), false));
-        old.close();
-      }
-    }
-  }
-
-  private void learn(String id, String address) {
-    Address at = Address.parse(address);
-    if (isBarred(id, at)) {
-      return;
-    }
-    List<PeerLanes> forgotten = new ArrayList<>();
-    synchronized (learned) {
-      PeerLanes old = learned.remove(id);
-      if (old != null && !old.isAt(at)) {
-        forgotten.add(old);
-        old = null;
-      }
-      learned.put(id, old != null ? old : newPeer(id, at, false));
-      var eldest = learned.entrySet().iterator();
-      while (learned.size() > options.learnedPeers() + members.size()) {
-        forgotten.add(eldest.next().getValue());
-        eldest.remove();
-      }
-    }
-    forgotten.forEach(PeerLanes::close);
+    return addresses.allPeers().stream().flatMap(peer -> peer.links().stream()).toList();
   }
 
   private void receive(Envelope envelope) {
@@ -699,6 +450,44 @@ public abstract class NetworkTransport implements Transport {
     } catch (Throwable e) { // even an OutOfMemoryError only loses this message, which is allowed
       unhandled.incrementAndGet();
       log.error("the handler of {} failed", options.localId(), e);
+    }
+  }
+
+  /** Gives {@link PeerAddresses} access to the connections and the state of this transport. */
+  private final class PeerNetwork implements PeerAddresses.Network {
+    @Override
+    public PeerLink newLink(
+        String id, Lane lane, Address at, Supplier<Address> otherAddress, boolean eager) {
+      return new PeerLink(
+          options,
+          layer,
+          resolver,
+          () -> hello(id, lane),
+          () -> versionLimit,
+          id,
+          at,
+          otherAddress,
+          eager);
+    }
+
+    @Override
+    public void closeIncoming(String id, Predicate<Address> isReplaced) {
+      thread.post(() -> service.closeStreams(id, isReplaced));
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+      thread.schedule(delayNanos, task);
+    }
+
+    @Override
+    public boolean isStarted() {
+      return started;
+    }
+
+    @Override
+    public boolean isClosed() {
+      return closed;
     }
   }
 }
