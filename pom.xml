@@ -220,7 +220,8 @@
             <execution><id>course</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
               <configuration><sources>
                 <source>src/course/java</source><source>support/own-raft/java</source><source>src/exercise/java</source>
-                <source>support/runtime/test/java</source><source>support/simulator/test/java</source><source>support/course/java</source>
+                <source>support/runtime/test/java</source><source>support/simulator/test/java</source>
+                <source>support/course/java</source><source>support/course/test/java</source>
                 <source>tools/docs/java</source><source>tools/guards/java</source>
               </sources></configuration></execution>
           </executions>

@@ -1,9 +1,9 @@
 package io.raftlessons.core;
 
 import io.raftlessons.core.TermRule.Verdict;
-import io.raftlessons.course.bugs.Budget;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.Bug.Edit;
+import io.raftlessons.course.Budget;
+import io.raftlessons.course.Bug;
+import io.raftlessons.course.Bug.Edit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftlessons.election;
 
-import io.raftlessons.course.Implementation;
+import io.raftlessons.course.exercise.Implementation;
 
 /** The election under test: the reference implementation, or that of a student. */
 public final class ElectionParts {

@@ -1,8 +1,5 @@
 package io.raftlessons.course;
 
-import io.raftlessons.course.bugs.BrokenBugException;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.BugFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +33,7 @@ public record Lesson(Path directory) {
           "support/runtime/test/java",
           "support/simulator/test/java",
           "support/course/java",
+          "support/course/test/java",
           "tools/docs/java",
           "tools/guards/java");
 

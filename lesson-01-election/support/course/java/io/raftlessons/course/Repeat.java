@@ -1,6 +1,5 @@
 package io.raftlessons.course;
 
-import io.raftlessons.course.exercise.ExerciseId;
 import java.util.Optional;
 
 /** Creates the command that runs a test again. */

@@ -1,6 +1,5 @@
 package io.raftlessons.course;
 
-import io.raftlessons.course.exercise.ExerciseId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

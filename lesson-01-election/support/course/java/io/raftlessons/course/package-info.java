@@ -4,13 +4,13 @@
  * io.raftlessons.course.Exercise}). Until the student has started all of these exercises, JUnit
  * counts the test as aborted ({@link io.raftlessons.course.NotStarted}). With {@code
  * -Draft.impl=mine} ({@link io.raftlessons.course.StudentImplementation}), {@link
- * io.raftlessons.course.Implementation} gives the student's classes to fixtures, scripts and
- * simulations.
+ * io.raftlessons.course.exercise.Implementation} gives the student's classes to fixtures, scripts
+ * and simulations.
  *
  * <p>Each tool has a package: {@code lab} (the student's command), {@code exercise} (the student's
  * files), {@code grading} (the score), {@code submissions} (the instructor's grader), {@code bugs}
  * (known bugs), {@code hunt} (the student's tests against these bugs), {@code testrun} (runs single
- * tests), {@code trace} and {@code play} (the pages).
+ * tests), {@code compiler} (compiles in memory), {@code trace} and {@code play} (the pages).
  *
  * <p>Students' files import {@link io.raftlessons.course.Todo}, and Gradescope starts {@link
  * io.raftlessons.course.GradeSubmission}. These two classes must keep their names.

@@ -10,7 +10,7 @@ import io.raftlessons.runtime.InmemStableStore;
 import java.util.Collection;
 
 /** A server of lesson 1 whose disk is in memory. */
-final class ElectionServer implements Server {
+public final class ElectionServer implements Server {
   private final InmemStableStore stable = new InmemStableStore();
   private final Election.Factory election;
 
@@ -18,7 +18,7 @@ final class ElectionServer implements Server {
     this(ElectionParts.ELECTION);
   }
 
-  ElectionServer(Election.Factory election) {
+  public ElectionServer(Election.Factory election) {
     this.election = election;
   }
 

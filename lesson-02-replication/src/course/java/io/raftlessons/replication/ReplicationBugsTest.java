@@ -1,6 +1,6 @@
 package io.raftlessons.replication;
 
-import io.raftlessons.course.bugs.BugSuite;
+import io.raftlessons.course.lab.BugSuite;
 import io.raftlessons.replication.sim.ReplicationSimulationTest;
 import io.raftlessons.sim.SimulationSuite;
 

@@ -1,6 +1,6 @@
 package io.raftlessons.replication;
 
-import io.raftlessons.course.exercise.StarterSuite;
+import io.raftlessons.course.lab.StarterSuite;
 import java.util.List;
 
 class ReplicationStartersTest extends StarterSuite {

@@ -2,7 +2,7 @@ package io.raftlessons.replication;
 
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
-import io.raftlessons.course.Implementation;
+import io.raftlessons.course.exercise.Implementation;
 import io.raftlessons.election.ElectionParts;
 import java.util.Collection;
 

@@ -1,6 +1,6 @@
 package io.raftlessons.membership;
 
-import io.raftlessons.course.bugs.BugSuite;
+import io.raftlessons.course.lab.BugSuite;
 import io.raftlessons.membership.sim.MembershipSimulationTest;
 import io.raftlessons.sim.SimulationSuite;
 

@@ -1,6 +1,6 @@
 package io.raftlessons.snapshots;
 
-import io.raftlessons.course.exercise.StarterSuite;
+import io.raftlessons.course.lab.StarterSuite;
 import java.util.List;
 
 class SnapshotStartersTest extends StarterSuite {

@@ -1,6 +1,6 @@
 package io.raftlessons.snapshots;
 
-import io.raftlessons.course.bugs.BugSuite;
+import io.raftlessons.course.lab.BugSuite;
 import io.raftlessons.sim.SimulationSuite;
 import io.raftlessons.snapshots.sim.SnapshotSimulationTest;
 

@@ -3,8 +3,8 @@ package io.raftlessons.cluster;
 import io.raftlessons.cluster.log.PartitionLogSimulationTest;
 import io.raftlessons.cluster.services.sim.ServicesSimulationTest;
 import io.raftlessons.cluster.sim.ClusterSimulationTest;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.BugSuite;
+import io.raftlessons.course.Bug;
+import io.raftlessons.course.lab.BugSuite;
 import io.raftlessons.sim.SimulationSuite;
 
 class ClusterBugsTest extends BugSuite {

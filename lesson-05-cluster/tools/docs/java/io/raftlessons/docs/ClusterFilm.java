@@ -1,10 +1,10 @@
 package io.raftlessons.docs;
 
 import io.raftlessons.core.CoreFixture;
+import io.raftlessons.course.play.ElectionPlay;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.election.ReferenceElection;
 import io.raftlessons.script.CommandRun;
-import io.raftlessons.script.ElectionPlay;
 import io.raftlessons.script.Situation;
 import io.raftlessons.script.Timers;
 import java.util.ArrayList;

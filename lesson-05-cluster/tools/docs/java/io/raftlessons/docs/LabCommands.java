@@ -1,7 +1,7 @@
 package io.raftlessons.docs;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.trace.Scenarios;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.raftlessons.docs;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RuleBook;
-import io.raftlessons.course.bugs.Bug;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.raftlessons.docs;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.bugs.BugRun;
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.testrun.TestOutput;
 import io.raftlessons.script.Command;
 import io.raftlessons.script.Script;

@@ -3,8 +3,8 @@ package io.raftlessons.guards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.core.TermRuleBugs;
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

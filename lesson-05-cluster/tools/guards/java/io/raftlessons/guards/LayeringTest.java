@@ -9,16 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -107,37 +104,36 @@ class LayeringTest {
   }
 
   /**
-   * Reads the sources, because a class file does not show the import of a constant or of a link in
-   * the Javadoc.
+   * Checks the tools together with their tests. {@code GradeSubmission} is exempt: Gradescope
+   * starts it by its name, so it must stay in the lowest package, although it uses the grader.
    */
   @Test
-  void courseClassesOfDifferentPackagesDoNotImportEachOther() throws IOException {
-    Path root = Repository.root().resolve("lesson-01-election/support/course/java");
-    Pattern imported = Pattern.compile("(?m)^import (?:static )?([a-z.]+\\.[A-Z]\\w*)");
-    Map<String, List<String>> importsOf = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-        importsOf.put(
-            root.relativize(file)
-                .toString()
-                .replaceAll("\\.java$", "")
-                .replace(File.separatorChar, '.'),
-            imported
-                .matcher(Files.readString(file))
-                .results()
-                .map(match -> match.group(1))
-                .toList());
+  void packagesOfTheCourseHaveNoCycles() throws IOException {
+    Path course = Repository.root().resolve("lesson-01-election/support/course");
+    Path exempt = course.resolve("java/io/raftlessons/course/GradeSubmission.java");
+    PackageGraph graph = new PackageGraph();
+    try (Stream<Path> files = Files.walk(course)) {
+      for (Path file : files.toList()) {
+        if (String.valueOf(file.getFileName()).matches("\\w+\\.java") && !file.equals(exempt)) {
+          graph.add(Files.readString(file));
+        }
       }
     }
-    Set<String> mutual = new TreeSet<>();
-    importsOf.forEach(
-        (type, imports) ->
-            imports.stream()
-                .filter(other -> type.compareTo(other) < 0)
-                .filter(other -> importsOf.getOrDefault(other, List.of()).contains(type))
-                .forEach(other -> mutual.add(type + " and " + other)));
-    assertThat(importsOf).containsKey("io.raftlessons.course.Lesson");
-    assertThat(mutual).as("classes that import each other").isEmpty();
+    assertThat(graph.importsOf("io.raftlessons.course.lab")).contains("io.raftlessons.course");
+    assertThat(graph.cycle()).as("packages of which each imports the next").isEmpty();
+  }
+
+  @Test
+  void cycleOfThreePackagesIsFoundAlthoughNoClassesImportEachOther() {
+    PackageGraph graph = new PackageGraph();
+    graph.add("package app;\nimport one.A;");
+    graph.add("package one;\nimport one.A.Nested;\nimport two.B;\nimport v3.C;");
+    graph.add("package two;\nimport static v3.C.LIMIT;");
+    graph.add("package v3;\nimport java.util.List;");
+    assertThat(graph.cycle()).isEmpty();
+
+    graph.add("package v3;\nimport one.Other;");
+    assertThat(graph.cycle()).containsExactly("one", "two", "v3", "one");
   }
 
   /** The Java module system forbids split packages. */

@@ -1,6 +1,10 @@
 package io.raftlessons.course.bugs;
 
+import io.raftlessons.course.BrokenBugException;
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.testrun.TestOutput;
 import java.io.IOException;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RuleBook;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
 import io.raftlessons.course.testrun.TestOutput;

@@ -1,5 +1,8 @@
 package io.raftlessons.course.bugs;
 
+import io.raftlessons.course.BrokenBugException;
+import io.raftlessons.course.Budget;
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
@@ -23,7 +26,7 @@ import java.util.function.Function;
  * a row for each bug. The simulation tries one seed after the other within the bug's {@link
  * Budget}. The simulation does not shrink a failed run.
  */
-final class Matrix {
+public final class Matrix {
   /** Time limit for one test. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -50,7 +53,8 @@ final class Matrix {
    *
    * @param simulation returns the class name of the {@code SimulationSuite} that must detect a bug
    */
-  Matrix(Lesson lesson, List<String> graded, Function<Bug, String> simulation, PrintStream table) {
+  public Matrix(
+      Lesson lesson, List<String> graded, Function<Bug, String> simulation, PrintStream table) {
     this.lesson = lesson;
     this.graded = List.copyOf(graded);
     this.simulation = simulation;
@@ -63,7 +67,7 @@ final class Matrix {
    *
    * @throws BrokenBugException if a bug does not match its source or does not compile
    */
-  List<String> run(List<Bug> bugs) throws IOException, InterruptedException {
+  public List<String> run(List<Bug> bugs) throws IOException, InterruptedException {
     if (bugs.isEmpty()) {
       return List.of();
     }

@@ -1,6 +1,9 @@
 package io.raftlessons.course.bugs;
 
+import io.raftlessons.course.BrokenBugException;
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;
@@ -68,7 +71,7 @@ public final class Zoo {
    *     reference, that did not run, or whose report a student would not understand
    * @throws BrokenBugException if a bug does not match its source or does not compile
    */
-  List<String> run(List<Bug> bugs, boolean quick) throws IOException, InterruptedException {
+  public List<String> run(List<Bug> bugs, boolean quick) throws IOException, InterruptedException {
     Map<String, List<Bug>> byId = new LinkedHashMap<>();
     TreeSet<String> tests = new TreeSet<>();
     for (Bug bug : bugs) {

@@ -1,6 +1,6 @@
 package io.raftlessons.course.bugs;
 
-import io.raftlessons.course.grading.Grade;
+import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.DataInputStream;

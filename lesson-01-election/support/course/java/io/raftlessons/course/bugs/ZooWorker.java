@@ -1,7 +1,9 @@
 package io.raftlessons.course.bugs;
 
-import io.raftlessons.course.submissions.SeparateScore;
-import io.raftlessons.course.submissions.SubmittedParts;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
+import io.raftlessons.course.grading.SeparateScore;
+import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.SimulatedRuns;
 import io.raftlessons.course.testrun.TestRun;
@@ -28,9 +30,6 @@ import java.util.concurrent.Executors;
  * test is still running.
  */
 final class ZooWorker {
-  /** System property with the real class path, which the compiler needs. */
-  static final String COMPILE_PATH = "zoo.class.path";
-
   /**
    * Replaces the class path, so that tests cannot start other JVMs. Another JVM would run without
    * the bug.
@@ -44,7 +43,7 @@ final class ZooWorker {
     DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
     discardOutput();
-    System.setProperty(COMPILE_PATH, System.getProperty("java.class.path"));
+    System.setProperty(MutantCompiler.COMPILE_PATH, System.getProperty("java.class.path"));
     System.setProperty("java.class.path", NO_CLASS_PATH);
     ExecutorService runner = Executors.newSingleThreadExecutor();
     try {

@@ -1,7 +1,7 @@
 /**
- * Known bugs. {@link io.raftlessons.course.bugs.BugFile} describes the format of a bug, {@link
- * io.raftlessons.course.bugs.MutantCompiler} compiles the reference with a bug in it, and {@link
- * io.raftlessons.course.bugs.Zoo} shows which tests detect a bug.
+ * Runs tests against the known bugs. {@link io.raftlessons.course.BugFile} describes the format of
+ * a bug, {@link io.raftlessons.course.compiler.MutantCompiler} compiles the reference with a bug in
+ * it, and {@link io.raftlessons.course.bugs.Zoo} shows which tests detect a bug.
  */
 @NullMarked
 package io.raftlessons.course.bugs;

@@ -1,8 +1,10 @@
 package io.raftlessons.course.exercise;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Fields;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +43,24 @@ public record Assignment(
     return parse(lesson, lesson.directory().resolve(FILE), lines(lesson));
   }
 
+  /**
+   * Returns the id of the exercise that a command line names.
+   *
+   * @throws UsageException if no lesson has this exercise
+   */
+  public static ExerciseId knownId(String text) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (Lesson lesson : Lesson.all()) {
+      all.addAll(ids(lesson));
+    }
+    if (!all.contains(text)) {
+      throw UsageException.unknown("exercise", text, all);
+    }
+    return ExerciseId.of(text);
+  }
+
   /** Returns the ids of a lesson's exercises. Works without the classes of the lesson. */
-  static List<String> ids(Lesson lesson) throws IOException {
+  private static List<String> ids(Lesson lesson) throws IOException {
     return lines(lesson).stream()
         .filter(line -> line.startsWith("id:"))
         .map(line -> line.substring(3).strip())

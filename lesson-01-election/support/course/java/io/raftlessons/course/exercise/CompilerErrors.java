@@ -4,7 +4,7 @@ import com.sun.source.util.JavacTask;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -38,7 +38,7 @@ public final class Starter {
     List<Assignment> all = Assignment.of(Lesson.current());
     List<String> lines = new ArrayList<>();
     if (!which.equals("--all")) {
-      Assignment exercise = Assignment.find(all, ExerciseId.known(which).toString());
+      Assignment exercise = Assignment.find(all, Assignment.knownId(which).toString());
       lines.addAll(exercise.task());
       all = List.of(exercise);
     }

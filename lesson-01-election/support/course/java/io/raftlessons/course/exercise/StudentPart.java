@@ -45,7 +45,7 @@ public record StudentPart(Lesson lesson, String below) {
   }
 
   /** Returns the file that the student edits. */
-  Path starterFile() {
+  public Path starterFile() {
     return lesson.directory().resolve("src/exercise/java").resolve(file());
   }
 

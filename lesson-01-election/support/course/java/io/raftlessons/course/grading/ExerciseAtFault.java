@@ -1,14 +1,15 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.bugs.MutantLoader;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.exercise.Assignment;
-import io.raftlessons.course.exercise.ExerciseId;
 import io.raftlessons.course.exercise.StudentCode;
-import io.raftlessons.course.grading.Grade.State;
 import io.raftlessons.course.grading.Score.Line;
+import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.course.testrun.Grade.State;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import io.raftlessons.course.testrun.SimulatedRuns;
 import io.raftlessons.course.testrun.TestTimeLimit;

@@ -2,7 +2,8 @@ package io.raftlessons.course.grading;
 
 import io.raftlessons.course.Section;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.grading.Grade.State;
+import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.course.testrun.Grade.State;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.IOException;
 import java.util.ArrayList;

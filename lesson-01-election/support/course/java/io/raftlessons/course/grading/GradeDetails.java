@@ -1,7 +1,8 @@
 package io.raftlessons.course.grading;
 
-import io.raftlessons.course.exercise.ExerciseId;
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.grading.Score.Line;
+import io.raftlessons.course.testrun.Grade;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

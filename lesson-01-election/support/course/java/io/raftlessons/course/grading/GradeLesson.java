@@ -1,14 +1,15 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.CompilerErrors;
-import io.raftlessons.course.exercise.ExerciseId;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentCode;
-import io.raftlessons.course.grading.Grade.State;
 import io.raftlessons.course.grading.Score.Line;
+import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.course.testrun.Grade.State;
 import io.raftlessons.course.testrun.OnlySelected;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class GradeLesson {
   private GradeReport report() throws IOException {
     String exercise = System.getProperty("ex");
     if (exercise != null) {
-      ExerciseId id = ExerciseId.known(exercise);
+      ExerciseId id = Assignment.knownId(exercise);
       if (!id.isOf(lesson)) {
         OnlySelected.requireSelected("exercise " + id, id.owner().name());
         return GradeReport.ofText(true, List.of());

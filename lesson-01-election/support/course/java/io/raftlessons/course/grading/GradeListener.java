@@ -1,5 +1,6 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.TestTally;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,11 @@ package io.raftlessons.course.grading;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.bugs.MutantLoader;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.exercise.StudentClasses;
 import io.raftlessons.course.exercise.StudentCode;
-import io.raftlessons.course.grading.Grade.State;
+import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.course.testrun.Grade.State;
 import io.raftlessons.course.testrun.TestRun;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import java.io.IOException;

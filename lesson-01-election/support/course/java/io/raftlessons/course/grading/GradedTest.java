@@ -5,6 +5,7 @@ import io.raftlessons.course.Exercise;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import io.raftlessons.course.Section;
+import io.raftlessons.course.testrun.Grade;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -40,6 +41,14 @@ public record GradedTest(
       throw new IllegalArgumentException(
           id + " has points, but lacks an exercise, a rule or a bug");
     }
+  }
+
+  /**
+   * Returns the points for a result of this test. The points for a partial result are rounded down,
+   * so that only a run without any failure gets all points.
+   */
+  public int pointsFor(Grade grade) {
+    return grade.total() == 0 ? 0 : (int) ((long) points * grade.clean() / grade.total());
   }
 
   /**

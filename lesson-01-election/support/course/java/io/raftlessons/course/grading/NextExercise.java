@@ -1,9 +1,9 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Section;
-import io.raftlessons.course.exercise.ExerciseId;
-import io.raftlessons.course.grading.Grade.State;
 import io.raftlessons.course.grading.Score.Line;
+import io.raftlessons.course.testrun.Grade.State;
 import java.util.Optional;
 import java.util.TreeSet;
 

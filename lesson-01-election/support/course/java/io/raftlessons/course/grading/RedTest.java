@@ -1,8 +1,8 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Repeat;
-import io.raftlessons.course.exercise.ExerciseId;
 import io.raftlessons.course.grading.Score.Line;
 import java.util.ArrayList;
 import java.util.List;

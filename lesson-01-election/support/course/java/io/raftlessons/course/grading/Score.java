@@ -1,11 +1,12 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.exercise.Assignment;
-import io.raftlessons.course.exercise.ExerciseId;
-import io.raftlessons.course.grading.Grade.State;
+import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.course.testrun.Grade.State;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +33,7 @@ public record Score(
   /** A graded test and its result. */
   public record Line(GradedTest test, Grade grade) {
     int points() {
-      return grade.points(test);
+      return test.pointsFor(grade);
     }
 
     /** Returns the rule that the test checks, and the failure. */

@@ -4,6 +4,7 @@ import io.raftlessons.console.QuietTests;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.exercise.StudentCode;
+import io.raftlessons.course.testrun.Grade;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package io.raftlessons.course.grading;
 
 import io.raftlessons.course.grading.Score.Line;
 import io.raftlessons.course.grading.Score.Row;
+import io.raftlessons.course.testrun.Grade;
 
 /**
  * Creates an HTML page with the score. The page needs no other file, and has a light and a dark

@@ -1,11 +1,12 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Section;
-import io.raftlessons.course.exercise.ExerciseId;
 import io.raftlessons.course.exercise.StudentCode;
-import io.raftlessons.course.grading.Grade.State;
 import io.raftlessons.course.grading.Score.Line;
 import io.raftlessons.course.grading.Score.Row;
+import io.raftlessons.course.testrun.Grade;
+import io.raftlessons.course.testrun.Grade.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

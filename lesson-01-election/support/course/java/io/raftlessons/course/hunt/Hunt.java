@@ -1,12 +1,12 @@
 package io.raftlessons.course.hunt;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.MutantCompiler;
-import io.raftlessons.course.bugs.MutantLoader;
 import io.raftlessons.course.bugs.ZooJvm;
-import io.raftlessons.course.submissions.AllowedInSubmissions;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
+import io.raftlessons.course.grading.AllowedInSubmissions;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;

@@ -6,7 +6,6 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.CompilerErrors;
-import io.raftlessons.course.exercise.ExerciseId;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.exercise.Starter;
@@ -138,7 +137,7 @@ public final class Lab {
   }
 
   private static Assignment exercise(String id) throws IOException {
-    return Assignment.find(Assignment.of(Lesson.current()), ExerciseId.known(id).toString());
+    return Assignment.find(Assignment.of(Lesson.current()), Assignment.knownId(id).toString());
   }
 
   /** Prints the solution of an exercise if the student's code passes its rules and scenarios. */

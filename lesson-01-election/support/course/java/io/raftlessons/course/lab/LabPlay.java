@@ -1,10 +1,10 @@
 package io.raftlessons.course.lab;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.MutantCompiler;
-import io.raftlessons.course.bugs.MutantLoader;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;

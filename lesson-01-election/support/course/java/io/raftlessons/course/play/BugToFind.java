@@ -1,8 +1,8 @@
 package io.raftlessons.course.play;
 
+import io.raftlessons.course.Bug;
+import io.raftlessons.course.BugFile;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.BugFile;
 import io.raftlessons.course.trace.Resources;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.raftlessons.course.play;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Json;
-import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.trace.Resources;
 import io.raftlessons.course.trace.RunDescription;
 import io.raftlessons.course.trace.TracePage;

@@ -2,11 +2,11 @@ package io.raftlessons.course.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.MutantCompiler;
-import io.raftlessons.course.bugs.MutantLoader;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.play.Playback.Stop;
 import io.raftlessons.course.trace.Excerpt;
 import java.io.IOException;

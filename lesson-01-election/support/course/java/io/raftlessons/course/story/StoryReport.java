@@ -2,7 +2,7 @@ package io.raftlessons.course.story;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.bugs.MutantLoader;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.exercise.StudentClasses;
 import io.raftlessons.course.exercise.StudentCode;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.raftlessons.course.story;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.MutantCompiler;
-import io.raftlessons.course.bugs.MutantLoader;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlaySuite;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.submissions.MethodTokens.Method;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import io.raftlessons.course.Json;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.ScoreFiles;
 import io.raftlessons.course.grading.ScoreText;
+import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,11 +1,11 @@
 package io.raftlessons.course.testrun;
 
 import io.raftlessons.course.Exercise;
+import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.NotStarted;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Section;
 import io.raftlessons.course.StudentImplementation;
-import io.raftlessons.course.exercise.ExerciseId;
 import io.raftlessons.course.exercise.StudentCode;
 import java.io.IOException;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.raftlessons.course.testrun;
 
-import io.raftlessons.course.grading.Grade;
-
 /**
  * The result of a test on the reference, on a bug, or on a student's code.
  *

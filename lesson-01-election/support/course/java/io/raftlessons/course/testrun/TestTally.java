@@ -2,8 +2,7 @@ package io.raftlessons.course.testrun;
 
 import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.SharedCredit;
-import io.raftlessons.course.grading.Grade;
-import io.raftlessons.course.grading.Grade.State;
+import io.raftlessons.course.testrun.Grade.State;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

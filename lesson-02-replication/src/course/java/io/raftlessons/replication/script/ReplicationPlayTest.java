@@ -2,8 +2,8 @@ package io.raftlessons.replication.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlaySuite;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.raftlessons.emptypage.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.emptypage.check.Implementation;
 import java.io.IOException;
 import java.nio.file.Path;

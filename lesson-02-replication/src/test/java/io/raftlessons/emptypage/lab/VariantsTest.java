@@ -2,7 +2,7 @@ package io.raftlessons.emptypage.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.emptypage.ElectionOnlyRaft;
 import io.raftlessons.emptypage.InboxRaft;

@@ -4,7 +4,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.exercise.CompilerErrors;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.raftlessons.cluster.log;
 
 import io.raftlessons.cluster.log.driver.LogNode;
-import io.raftlessons.course.Implementation;
+import io.raftlessons.course.exercise.Implementation;
 import java.util.List;
 import java.util.Random;
 

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftlessons.course.Section;
 import io.raftlessons.course.SharedCredit;
-import io.raftlessons.course.grading.Grade;
 import io.raftlessons.course.grading.GradedTest;
+import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.NeedsExercises;
 import io.raftlessons.course.testrun.TestTally;
 import io.raftlessons.course.testrun.TestTimeLimit;

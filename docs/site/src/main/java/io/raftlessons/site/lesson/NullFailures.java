@@ -1,6 +1,6 @@
 package io.raftlessons.site.lesson;
 
-import io.raftlessons.course.grading.Grade;
+import io.raftlessons.course.testrun.Grade;
 
 /**
  * Explains a failure of the course's compiled code on a null from the student's code. Compiled code

@@ -1,11 +1,11 @@
 package io.raftlessons.site.play;
 
 import io.raftlessons.cluster.log.script.PartitionPlay;
+import io.raftlessons.course.play.ElectionPlay;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlayAnswers;
 import io.raftlessons.membership.script.MembershipPlay;
 import io.raftlessons.replication.script.ReplicationPlay;
-import io.raftlessons.script.ElectionPlay;
 import io.raftlessons.snapshots.script.SnapshotPlay;
 import java.util.List;
 import java.util.Optional;

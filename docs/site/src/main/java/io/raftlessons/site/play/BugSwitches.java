@@ -1,8 +1,8 @@
 package io.raftlessons.site.play;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
-import io.raftlessons.course.bugs.MutantCompiler;
+import io.raftlessons.course.compiler.MutantCompiler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

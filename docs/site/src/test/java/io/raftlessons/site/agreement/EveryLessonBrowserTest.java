@@ -8,8 +8,8 @@ import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.raftlessons.browser.Chromium;
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
-import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.site.SiteFiles;
 import io.raftlessons.site.lesson.build.LessonProgram;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.raftlessons.site.agreement;
 
+import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.bugs.Bug;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StartingFiles;

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
-import io.raftlessons.course.Implementation;
+import io.raftlessons.course.exercise.Implementation;
 
 /** The tested part of registered services: that of the reference or that of a student. */
 public final class TestedServices {

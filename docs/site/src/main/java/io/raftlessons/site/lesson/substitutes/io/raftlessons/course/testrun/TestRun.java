@@ -1,6 +1,6 @@
 package io.raftlessons.site.lesson.substitutes.io.raftlessons.course.testrun;
 
-import io.raftlessons.course.grading.Grade;
+import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import io.raftlessons.site.lesson.BrowserTests;

@@ -1,0 +1,61 @@
+package io.raftlessons.course.compiler;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+
+/**
+ * Loads all classes of the project itself: the classes of a mutant from memory, and all others,
+ * including the tests, from the class path. If this loader defined only the classes of the mutant,
+ * the classes that use them would still use the original ones.
+ *
+ * <p>The generated message classes come from the parent. They use no other class of the project and
+ * have no state, and they are large.
+ */
+public final class MutantLoader extends ClassLoader {
+  private static final String OURS = "io.raftlessons.";
+  private static final String GENERATED = ".wire.";
+
+  private final Map<String, byte[]> mutant;
+
+  /**
+   * Creates a loader.
+   *
+   * @param mutant the changed classes by name; empty for the reference
+   */
+  public MutantLoader(Map<String, byte[]> mutant, ClassLoader parent) {
+    super("mutant", parent);
+    this.mutant = Map.copyOf(mutant);
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    if (!name.startsWith(OURS) || (name.contains(GENERATED) && !mutant.containsKey(name))) {
+      return super.loadClass(name, resolve);
+    }
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> loaded = findLoadedClass(name);
+      return loaded != null ? loaded : define(name);
+    }
+  }
+
+  private Class<?> define(String name) throws ClassNotFoundException {
+    byte[] bytes = mutant.get(name);
+    if (bytes == null) {
+      bytes = bytesOnClassPath(name);
+    }
+    return defineClass(name, bytes, 0, bytes.length);
+  }
+
+  private byte[] bytesOnClassPath(String name) throws ClassNotFoundException {
+    try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+      if (in == null) {
+        throw new ClassNotFoundException(name);
+      }
+      return in.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

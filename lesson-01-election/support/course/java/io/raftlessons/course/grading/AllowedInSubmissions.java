@@ -1,0 +1,202 @@
+package io.raftlessons.course.grading;
+
+import io.raftlessons.course.compiler.ClassFile;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Checks which classes and members a submitted class uses. Protocol code affects other code only
+ * through the step that it receives. A class that uses reflection, files, processes or threads
+ * could write its own score, so it is not run.
+ */
+public final class AllowedInSubmissions {
+  /**
+   * Classes in {@code java.lang} that a submission must not use, because they give access to the
+   * JVM, to threads or to processes. Classes that are nested in these are refused, too. All other
+   * classes in {@code java.lang} are allowed.
+   */
+  private static final Set<String> LANG_REFUSED =
+      Set.of(
+          "ClassLoader",
+          "ClassValue",
+          "Compiler",
+          "InheritableThreadLocal",
+          "Module",
+          "ModuleLayer",
+          "Package",
+          "Process",
+          "ProcessBuilder",
+          "ProcessHandle",
+          "Runtime",
+          "RuntimePermission",
+          "SecurityManager",
+          "StackWalker",
+          "Thread",
+          "ThreadGroup",
+          "ThreadLocal");
+
+  /**
+   * Classes in {@code java.util} that a submission must not use, because they open files, start
+   * threads or load other classes.
+   */
+  private static final Set<String> UTIL_REFUSED =
+      Set.of(
+          "Formatter",
+          "PropertyResourceBundle",
+          "ResourceBundle",
+          "Scanner",
+          "ServiceLoader",
+          "Timer",
+          "TimerTask");
+
+  /** Packages whose classes a submission may use. */
+  private static final List<String> PACKAGES =
+      List.of(
+          "java.lang.annotation",
+          "java.math",
+          "java.nio.charset",
+          "java.time",
+          "java.util.function",
+          "java.util.random",
+          "java.util.stream",
+          "com.google.protobuf",
+          "io.raftlessons.wire",
+          "io.raftlessons.core",
+          "io.raftlessons.election",
+          "io.raftlessons.replication",
+          "io.raftlessons.membership",
+          "io.raftlessons.snapshots",
+          "io.raftlessons.emptypage.members",
+          "io.raftlessons.emptypage.snapshots",
+          "io.raftlessons.emptypage.store",
+          "io.raftlessons.cluster.log",
+          "io.raftlessons.cluster.log.wire",
+          "org.jspecify.annotations",
+          "org.slf4j");
+
+  /** The interface of the student's own Raft. The rest of its package is our solution. */
+  private static final String RAFT_SERVER = "io.raftlessons.emptypage.RaftServer";
+
+  /** Further classes that a submission may use. */
+  private static final Set<String> SINGLE =
+      Set.of(
+          "java.io.PrintStream",
+          "java.nio.ByteBuffer",
+          "io.raftlessons.course.Todo",
+          "io.raftlessons.cluster.services.machine.ReferenceSuspensionRules",
+          "io.raftlessons.cluster.services.machine.SuspensionRules",
+          "io.raftlessons.replication.keyvalue.PersistentMap",
+          "java.util.concurrent.TimeUnit");
+
+  /**
+   * Classes of which a submission may use only some members, with a pattern for the names of these
+   * members. The compiler needs some of these members, and students print with the others.
+   */
+  private static final Map<String, Pattern> MEMBERS =
+      Map.of(
+          "java.lang.System", Pattern.compile("out|err|arraycopy|lineSeparator"),
+          "java.lang.Class",
+              Pattern.compile("getSimpleName|getName|desiredAssertionStatus|cast|isInstance"),
+          "java.io.PrintStream", Pattern.compile("print|println|printf|format"),
+          "java.lang.invoke.LambdaMetafactory", Pattern.compile("metafactory|altMetafactory"),
+          "java.lang.invoke.StringConcatFactory", Pattern.compile("makeConcatWithConstants"),
+          "java.lang.invoke.MethodHandles", Pattern.compile("nothing"),
+          "java.lang.invoke.MethodHandles$Lookup", Pattern.compile("nothing"),
+          "java.lang.invoke.MethodHandle", Pattern.compile("nothing"),
+          "java.lang.invoke.MethodType", Pattern.compile("nothing"),
+          "java.lang.runtime.ObjectMethods", Pattern.compile("bootstrap"));
+
+  /** Classes that appear in the signatures of bootstrap methods. */
+  private static final Set<String> SIGNATURES =
+      Set.of("java.lang.invoke.CallSite", "java.lang.invoke.TypeDescriptor");
+
+  /** Checks the tests of a student, which may also use the lessons' tests and solutions. */
+  public static final AllowedInSubmissions TESTS = new AllowedInSubmissions(true);
+
+  /** Further packages that only the tests of a student may use. */
+  private static final List<String> PACKAGES_OF_TESTS =
+      List.of(
+          "io.raftlessons.sim",
+          "io.raftlessons.script",
+          "io.raftlessons.cluster.archive",
+          "io.raftlessons.cluster.services",
+          "io.raftlessons.cluster.services.machine",
+          "io.raftlessons.cluster.services.protocol",
+          "io.raftlessons.cluster.services.protocol.wire",
+          "io.raftlessons.cluster.services.wire",
+          "org.assertj.core.api",
+          "org.assertj.core.api.iterable",
+          "org.assertj.core.data",
+          "org.junit.jupiter.api",
+          "org.junit.jupiter.api.function",
+          "org.junit.jupiter.params",
+          "org.junit.jupiter.params.provider");
+
+  /** The result of AssertJ's {@code extracting}. Other classes of its package use reflection. */
+  private static final String TUPLE = "org.assertj.core.groups.Tuple";
+
+  private final boolean tests;
+
+  private AllowedInSubmissions(boolean tests) {
+    this.tests = tests;
+  }
+
+  /** Checks the classes that a student submits. They may use the code of the lessons. */
+  public static final AllowedInSubmissions PARTS = new AllowedInSubmissions(false);
+
+  /**
+   * Returns the first class or member that a class uses but must not use; empty if there is none.
+   *
+   * @param own the names of the classes in the same submission
+   */
+  public Optional<String> refused(byte[] bytes, Set<String> own) {
+    ClassFile file = ClassFile.read(bytes);
+    for (String type : file.types()) {
+      if (!own.contains(type) && !allowed(type)) {
+        return Optional.of(type);
+      }
+    }
+    for (String member : file.members()) {
+      int dot = member.lastIndexOf('.');
+      Pattern only = MEMBERS.get(member.substring(0, dot));
+      if (only != null && !only.matcher(member.substring(dot + 1)).matches()) {
+        return Optional.of(member);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean allowed(String type) {
+    if (!tests && type.startsWith("io.raftlessons.") && type.endsWith("$Setup")) {
+      return false; // it creates the parts of the reference
+    }
+    int dot = type.lastIndexOf('.');
+    String inPackage = dot < 0 ? "" : type.substring(0, dot);
+    String name = type.substring(dot + 1);
+    String outer = name.replaceAll("\\$.*", "");
+    if ((inPackage + "." + outer).equals(RAFT_SERVER)
+        || SINGLE.contains(type)
+        || MEMBERS.containsKey(type)
+        || SIGNATURES.contains(type)) {
+      return true;
+    }
+    return switch (inPackage) {
+      case "java.lang" -> !LANG_REFUSED.contains(outer);
+      case "java.util" -> !UTIL_REFUSED.contains(outer);
+      default ->
+          (tests && (PACKAGES_OF_TESTS.contains(inPackage) || type.equals(TUPLE)))
+              || (PACKAGES.contains(inPackage)
+                  && (tests || !inPackage.startsWith("io.raftlessons") || isLesson(type)));
+    };
+  }
+
+  /** Returns whether a type belongs to a lesson's own code, and not to its tests. */
+  private static boolean isLesson(String type) {
+    var found =
+        AllowedInSubmissions.class.getClassLoader().getResource(type.replace('.', '/') + ".class");
+    return found != null && !found.toString().matches(".*(test-classes/|-tests\\.jar!).*");
+  }
+}

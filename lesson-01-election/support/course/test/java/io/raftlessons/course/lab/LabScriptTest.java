@@ -1,0 +1,159 @@
+package io.raftlessons.course.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.compiler.MutantCompiler;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the script {@code lab} with the real launcher in a repository without classes. A script
+ * replaces Maven, and a class that prints its arguments replaces {@link Lab}. As in a ZIP file of
+ * the repository, the Maven wrapper has no run bit.
+ */
+@Tag("slow")
+@DisabledOnOs(OS.WINDOWS)
+class LabScriptTest {
+  private static final String COURSE = "lesson-01-election/support/course/";
+  private static final String LAUNCHER = "io/raftlessons/course/lab/launcher";
+  private static final String MAVEN =
+      """
+      #!/bin/sh
+      [ "$1" != -v ] || exit 0
+      echo "[INFO] Building $5 0.1.0 [2/5]"
+      mkdir -p $5/target/test-classes
+      echo "$PWD/compiled" > $5/target/lab/dependencies
+      """;
+  private static final String LAB =
+      """
+      package io.raftlessons.course.lab;
+      import java.io.File;
+      public class Lab {
+        public static void main(String[] args) throws Exception {
+          long parent = ProcessHandle.current().parent().get().pid();
+          System.out.println(new File("").getAbsoluteFile().getName() + ": " + String.join("|", args)
+              + " x=" + System.getProperty("x") + (parent == Long.getLong("test") ? "" : " in a second JVM"));
+          boolean again = args[0].equals("watch") && new File("src/Saved.java").createNewFile();
+          System.exit(again ? 3 : 1);
+        }
+      }
+      """;
+
+  @TempDir Path directory;
+  private Path root;
+
+  private record Run(int status, String output) {}
+
+  @BeforeEach
+  void makeRepository() throws IOException {
+    root = directory.resolve("my lessons");
+    Path original = Lesson.current().directory().resolveSibling("");
+    for (String file :
+        List.of(COURSE + "lab", COURSE + "java/" + LAUNCHER, "lesson-01-election/lab")) {
+      copy(original.resolve(file), root.resolve(file));
+    }
+    copy(Path.of("target/test-classes", LAUNCHER), root.resolve("compiled/" + LAUNCHER));
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      Files.write(
+          root.resolve("compiled/io/raftlessons/course/lab/Lab.class"),
+          compiler
+              .compile(Map.of("Lab.java", LAB), IllegalStateException::new)
+              .get(Lab.class.getName()));
+    }
+    write("lesson-01-election/pom.xml", "");
+    write("lesson-02-replication/pom.xml", "");
+    write("lesson-01-election/src/exercise/exercises.txt", "id: 1.3\n");
+    write("lesson-02-replication/src/exercise/exercises.txt", "id: 2.3\n");
+    write("mvnw", MAVEN);
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to.resolveSibling(""));
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+
+  private void write(String path, String text) throws IOException {
+    Path file = root.resolve(path);
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, text);
+  }
+
+  private Run lab(String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("lesson-01-election/lab"));
+    command.add("-Dtest=" + ProcessHandle.current().pid());
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Run(process.waitFor(), output);
+  }
+
+  @Test
+  void mavenAndASecondJvmRunOnlyIfNecessary() throws Exception {
+    assertThat(lab("1.3").output()).startsWith("First call").contains("  lesson-01-election\n");
+    write("lesson-01-election/src/exercise/java/My.java", "class My {}");
+    assertThat(lab("1.3", "-Dx=a b", "c d"))
+        .isEqualTo(new Run(1, "lesson-01-election: 1.3|c d x=a b\n"));
+
+    assertThat(lab("2.3", "-Dx=a b").output())
+        .startsWith("lab: running this in lesson-02-replication\nFirst call")
+        .endsWith("lesson-02-replication: 2.3 x=a b in a second JVM\n");
+
+    Run watch = lab("watch");
+    assertThat(watch.output()).containsSubsequence(": watch", "have changed", ": watch");
+    assertThat(watch.status()).isEqualTo(1);
+
+    root = Files.move(root, directory.resolve("moved"));
+    assertThat(lab("1.3").output()).startsWith("Files outside of src/exercise have changed");
+    assertThat(lab("1.3")).isEqualTo(new Run(1, "lesson-01-election: 1.3 x=null\n"));
+  }
+
+  @Test
+  void halfWrittenClassOfAnInterruptedBuildIsDiscardedInEveryLesson() throws Exception {
+    String halfWritten = "lesson-01-election/target/test-classes/Half.class";
+    write(halfWritten, "");
+    write("mvnw", "[ \"$1\" = -v ] || kill -KILL $PPID");
+    assertThat(lab("2.3").output()).contains("First call").doesNotContain(": 2.3");
+
+    write("mvnw", MAVEN);
+    assertThat(lab("1.3").output()).endsWith("lesson-01-election: 1.3 x=null in a second JVM\n");
+    assertThat(root.resolve(halfWritten)).doesNotExist();
+    assertThat(lab("1.3").output()).isEqualTo("lesson-01-election: 1.3 x=null\n");
+  }
+
+  @Test
+  void launcherWorksWithoutABuildAndFollowsItsSources() throws Exception {
+    write("mvnw", "#!/bin/sh\n[ \"$1\" = -v ] || { echo '[ERROR] no pom'; exit 1; }");
+    assertThat(lab("hint")).isEqualTo(new Run(2, "lab: name an exercise: ./lab hint 1.3\n"));
+    for (int call = 0; call < 2; call++) {
+      Run run = lab();
+      assertThat(run.status()).isEqualTo(2);
+      assertThat(run.output()).contains("[ERROR] no pom\nlab: Maven failed");
+    }
+    Path source = root.resolve(COURSE + "java/" + LAUNCHER + "/Launcher.java");
+    Files.writeString(source, Files.readString(source).replace("Usage:", "Updated usage:"));
+    assertThat(lab("help").output())
+        .startsWith("Updated usage: ./lab")
+        .contains("./lab hint 1.3")
+        .doesNotContain("$", "#");
+  }
+}
