@@ -48,7 +48,12 @@ final class DiskRefusals {
     graceNanos = GRACE_TIMEOUTS * config.electionTimeoutNanos();
   }
 
-  /** Reports every refusal at once. Students' solutions for version 0.2 call this constructor. */
+  /**
+   * Reports every refusal at once. Students' solutions for version 0.2 call this constructor.
+   *
+   * @deprecated Use {@link #DiskRefusals(RaftConfig)}, which does not report a single late message.
+   */
+  @Deprecated(since = "0.7")
   DiskRefusals() {
     graceNanos = 0;
   }
@@ -96,7 +101,12 @@ final class DiskRefusals {
     }
   }
 
-  /** Reports a member at once if there is a reason. Solutions for version 0.2 call this method. */
+  /**
+   * Reports a member at once if there is a reason. Solutions for version 0.2 call this method.
+   *
+   * @deprecated Use {@link #judged}, which also tells the sender the reason.
+   */
+  @Deprecated(since = "0.7")
   void noted(Step step, String member, Optional<String> why) {
     why.ifPresent(reason -> report(step, member, reason));
   }

@@ -14,10 +14,7 @@ import java.util.Optional;
  * such a question overtook the data, the sender would take the data for lost and send it again.
  */
 public final class ControlLane {
-  /**
-   * A lane has a backlog if a new message would wait for longer than this, in nanoseconds. The time
-   * is short compared with every useful election timeout, and long for a fast network.
-   */
+  /** A lane has a backlog if a new message would wait for longer than this, in nanoseconds. */
   public static final long BACKLOG_NANOS = 20_000_000;
 
   /** The size up to which a call of the Raft group, or its reply, may overtake. */

@@ -42,10 +42,7 @@ final class PeerService {
    */
   private static final int MAX_STREAMS = 128 * StreamHeader.Lane.values().length;
 
-  /**
-   * A copy that has not tried to connect for this time is no longer reported. The time is fixed,
-   * because it only affects the report.
-   */
+  /** A copy that has not tried to connect for this time is no longer reported. */
   private static final long COPY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final TcpOptions options;

@@ -28,7 +28,7 @@ final class TcpListener {
    */
   static final int MAX_WITHOUT_STREAM = 128;
 
-  /** The pause after a failed accept. It is fixed, because the client waits in the backlog. */
+  /** The pause after a failed accept. The client waits in the backlog meanwhile. */
   private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final TcpOptions options;

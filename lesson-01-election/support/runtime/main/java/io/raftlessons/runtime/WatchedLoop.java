@@ -14,7 +14,7 @@ final class WatchedLoop implements EventLoop {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedLoop.class);
   private static final long CHECK_MILLIS = 100;
 
-  /** A task that takes longer is logged. The time is fixed, because nothing else depends on it. */
+  /** A task that takes longer than this time is logged. */
   private static final long LIMIT_MILLIS = 200;
 
   private final EventLoop loop;

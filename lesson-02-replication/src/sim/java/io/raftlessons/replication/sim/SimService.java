@@ -100,7 +100,12 @@ public final class SimService implements Clients.Group {
     }
   }
 
-  /** Calls {@link #checkLiveness}. */
+  /**
+   * Calls {@link #checkLiveness}.
+   *
+   * @deprecated Use {@link #checkLiveness}.
+   */
+  @Deprecated(since = "0.7")
   public void goesOn(long healed) {
     checkLiveness(healed);
   }
@@ -126,7 +131,12 @@ public final class SimService implements Clients.Group {
     checkEqualStates(members.get());
   }
 
-  /** Calls {@link #checkConvergence}. */
+  /**
+   * Calls {@link #checkConvergence}.
+   *
+   * @deprecated Use {@link #checkConvergence}.
+   */
+  @Deprecated(since = "0.7")
   public void comesToTheSame(long healed, Supplier<? extends Collection<String>> members) {
     checkConvergence(healed, members);
   }
@@ -140,7 +150,12 @@ public final class SimService implements Clients.Group {
     HistoryCheck.check(clients.history(), clients::completion, world.reach());
   }
 
-  /** Calls {@link #checkLinearizability}. */
+  /**
+   * Calls {@link #checkLinearizability}.
+   *
+   * @deprecated Use {@link #checkLinearizability}.
+   */
+  @Deprecated(since = "0.7")
   public void wasLinearizable() {
     checkLinearizability();
   }

@@ -31,7 +31,7 @@ public final class Calm {
   /** Ticks within which the group must reach each aim. */
   static final int DEADLINE = 1_000;
 
-  /** Ticks for each aim of a short calm. They suffice to show an exchange that repeats. */
+  /** Deadline of each short progress check, in ticks. It suffices to show a repeating exchange. */
   private static final int SHORT_DEADLINE = 100;
 
   /** Ticks for which a leader must stay: more than the longest election timeout. */

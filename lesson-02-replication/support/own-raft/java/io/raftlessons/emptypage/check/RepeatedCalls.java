@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Repeats the calls of an operator or a client during a {@link Calm} until they take effect. */
 final class RepeatedCalls {
-  /** Ticks before the first repetition. Later ones come ever more seldom, to keep logs short. */
+  /** Ticks before the first retry. Later retries back off, which keeps the logs short. */
   private static final int FIRST_PAUSE = 10;
 
   private final Referee referee;

@@ -63,7 +63,7 @@ public final class NodeHistory implements AutoCloseable {
 
   private static final int MAX_EVENTS = 300;
 
-  /** Time between two samples. The events are only shown, and decide nothing. */
+  /** Time between two samples. */
   private static final long PERIOD_MILLIS = 1_000;
 
   private static final long LONG_WAIT_MILLIS = 1_000;

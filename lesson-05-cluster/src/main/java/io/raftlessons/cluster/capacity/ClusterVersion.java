@@ -21,13 +21,10 @@ public final class ClusterVersion {
   private static final String VERSION_0_6 = "\"0.6\"";
   private static final String VERSION_0_7 = "\"0.7\"";
 
-  /** The pause between two checks. A check has no time limit, so slow nodes only delay it. */
+  /** The pause between two checks. */
   private static final long CHECK_NANOS = 250_000_000;
 
-  /**
-   * The time after the start of a node in which the others may still be starting. It only delays a
-   * warning, and depends on operators and not on the network.
-   */
+  /** Time after the start of this node without a warning, because others may still be starting. */
   private static final long START_NANOS = 30_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(ClusterVersion.class);

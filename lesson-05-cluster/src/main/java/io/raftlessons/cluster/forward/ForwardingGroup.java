@@ -76,8 +76,8 @@ public final class ForwardingGroup implements Group {
   private static final int MAX_UNSENT = 4096;
 
   /**
-   * How long a call waits for a leader: about as long as a leadership transfer. The time need not
-   * follow the election timeout, because the router repeats the call until its deadline.
+   * How long a call waits for a leader: about as long as a leadership transfer. After that, the
+   * router repeats the call until its deadline.
    */
   private static final long LEADER_WAIT_NANOS = 200_000_000;
 

@@ -35,9 +35,7 @@ public final class KeyTable {
   /** How many keys a sweep may examine per millisecond of log time since the last one. */
   private static final int SWEPT_PER_MILLI = 20;
 
-  /**
-   * The shortest log time between two sweeps. It is fixed, because all replicas must sweep alike.
-   */
+  /** The shortest log time between two sweeps. All replicas must use the same value. */
   private static final long SHORTEST_SWEEP_MILLIS = 1_000;
 
   /** A table that has no retention yet, because its partition follows the rules of version 0.4. */

@@ -34,7 +34,7 @@ final class BodyReader {
   private static final int MIN_SLOTS = 16;
   private static final int SLOW_BYTES = 64 << 10;
 
-  /** The time is fixed, because it sets a least rate for clients, and only while others wait. */
+  /** Time in which a client must send {@link #SLOW_BYTES} while others wait for a slot. */
   private static final int WATCH_SECONDS = 2;
 
   /** Gets the body of a request, or the reason why it could not be read. */

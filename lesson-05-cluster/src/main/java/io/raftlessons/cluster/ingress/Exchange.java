@@ -263,9 +263,7 @@ final class Exchange {
    */
   static final class AnswerWriter {
 
-    /**
-     * The time is fixed, because it concerns clients, and only while their answers fill the memory.
-     */
+    /** How long a client may take to read its answer while unread answers fill the memory. */
     private static final long GRACE_NANOS = 1_000_000_000;
 
     /**

@@ -71,15 +71,12 @@ public final class Ingress implements AutoCloseable {
   private static final int MAX_HEAD_BYTES = 8 << 10;
   private static final int ACCEPT_QUEUE = 128;
 
-  /** The times of a stop are fixed, because a supervisor kills a node that stops too slowly. */
+  /** How long a stop of the ingress may take. */
   private static final Duration STOP = StopLimits.INGRESS;
 
   private static final Duration STOP_CALLS = STOP.minusSeconds(1);
 
-  /**
-   * How long a client may take to read its answer. The settings say nothing about the networks of
-   * clients, so the time is fixed.
-   */
+  /** How long a client may take to read its answer. */
   private static final Duration READ_ANSWER = Duration.ofSeconds(60);
 
   /**

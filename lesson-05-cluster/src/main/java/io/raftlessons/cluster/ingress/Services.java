@@ -41,8 +41,7 @@ final class Services {
 
   /**
    * Extra time after the deadline of a call. The router answers by the deadline unless it was
-   * stopped during the call; after this time the call is given up. The time is fixed, because only
-   * a thread of this node has to run in it.
+   * stopped during the call; after this time the call is given up.
    */
   private static final long SPARE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -42,7 +42,7 @@ final class ClusterSearch {
    */
   private static final int ROUNDS_AFTER_WITHDRAWAL = 15;
 
-  /** Time between two rounds. It only limits the load, because each round waits for its answers. */
+  /** Time between two rounds. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** Number of rounds after which the log says again that the node is waiting. */

@@ -102,7 +102,7 @@ final class ClusterViews {
             .allMatch(member -> isAtAddress(config, nodes, member));
   }
 
-  /** Returns whether no voter that answers leads two partitions more than another one. */
+  /** Returns whether the partition leaders are balanced among the reachable voters. */
   static boolean areSpread(Map<String, ClusterView> views) {
     LongSummaryStatistics led =
         voters(views.values()).stream()

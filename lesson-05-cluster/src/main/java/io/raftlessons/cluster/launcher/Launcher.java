@@ -99,7 +99,7 @@ final class Launcher implements AutoCloseable {
   /** Time after {@code stop-timeout} in which a killed node can be reported as killed. */
   private static final long GRACE_MILLIS = 50;
 
-  /** Time between two questions to starting nodes. It only limits the load. */
+  /** Time between two questions to starting nodes. */
   private static final long POLL_MILLIS = 50;
 
   private final ClusterConfig config;

@@ -27,9 +27,7 @@ final class LocalNode {
   private static final int MAX_LINE_CHARS = 8192;
   private static final int LAST_LINES = 20;
 
-  /**
-   * How long the output of an ended process may stay open. It only delays the report of the end.
-   */
+  /** How long the output of an ended process may stay open. */
   private static final long OUTPUT_SECONDS = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalNode.class);

@@ -24,13 +24,13 @@ import tools.jackson.databind.JsonNode;
 /** The commands that show and change the members of the cluster. */
 final class MemberCommands extends BaseCommand {
 
-  /** Time between two questions about the progress. It only limits the load. */
+  /** Time between two questions about the progress. */
   private static final long POLL_MILLIS = 200;
 
   /** Maximum for {@code --seconds}, because the leader waits at most 600 seconds. */
   private static final int MAX_SECONDS = 600;
 
-  /** How long a user waits for the members. A command does not know the nodes' election timeout. */
+  /** How long a user waits for the list of members. */
   private static final Duration READ_LIMIT = Duration.ofSeconds(15);
 
   /** How long a user waits for a change. The error says whether the change may have been made. */

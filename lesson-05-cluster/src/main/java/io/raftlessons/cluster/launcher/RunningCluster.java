@@ -53,7 +53,7 @@ final class RunningCluster {
   /** Time for a node to find the leader, and to notice that a change takes too long. */
   private static final Duration MARGIN = Duration.ofSeconds(15);
 
-  /** Time before all nodes are asked again. It only limits the load. */
+  /** Time before all nodes are asked again. */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** Maximum time without a leader, and without new data of a backup. */

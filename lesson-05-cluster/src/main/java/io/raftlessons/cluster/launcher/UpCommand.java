@@ -26,7 +26,7 @@ final class UpCommand extends BaseCommand {
   /** The flag that allows drills. */
   static final String CHAOS = "--chaos";
 
-  /** Time between two questions to the launcher. It only limits the load. */
+  /** Time between two questions to the launcher. */
   private static final long POLL_MILLIS = 100;
 
   /** How long the command waits for the test of the S3 store. The nodes run in any case. */

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * copies, and when the segment must be replaced. {@link ReferenceSequencer} implements the rules.
  */
 public abstract class AbstractSequencer implements Sequencer {
-  // The next four times only limit how often clients are interrupted by a new segment. No answer
-  // has to arrive within them, so they do not depend on the network or on the election timeout.
+  // The next four times limit how often a new segment interrupts the clients.
 
   /** How long a node must have answered before a new segment begins in order to include it. */
   private static final long STEADY_NANOS = 1_000_000_000;

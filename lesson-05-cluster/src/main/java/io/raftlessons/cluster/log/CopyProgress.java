@@ -93,7 +93,12 @@ final class CopyProgress {
     silentAfter = runningTime + config.electionTimeoutNanos();
   }
 
-  /** Notes an answer without regard to pauses. Solutions for version 0.2 call this method. */
+  /**
+   * Notes an answer without regard to pauses. Solutions for version 0.2 call this method.
+   *
+   * @deprecated Use {@link #answered(long, long, long, LogConfig)}, which takes the running time.
+   */
+  @Deprecated(since = "0.7")
   void answered(long now, long sentAt, LogConfig config) {
     answered(now, now, sentAt, config);
   }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskSpace {
 
-  /** Time between two measurements. It only decides how old the reported space is. */
+  /** Time between two measurements. */
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
   private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);

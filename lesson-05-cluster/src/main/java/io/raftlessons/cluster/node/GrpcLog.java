@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrpcLog extends Handler {
 
-  /** Time before a message is logged again. It only limits the size of the log. */
+  /** Time before a message is logged again. */
   private static final Duration PAUSE = Duration.ofMinutes(5);
 
   /** Keeps the configuration, because the JDK forgets loggers that nothing refers to. */

@@ -23,7 +23,7 @@ record MemberMoves(ClusterConfig config, Raft raft, EventLoop loop) {
   /** Limit for one attempt. A change that takes longer is tried again. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Time between two comparisons. It only delays the update. */
+  /** Time between two comparisons. */
   private static final long PAUSE_NANOS = 200_000_000;
 
   private static final Logger log = LoggerFactory.getLogger(MemberMoves.class);

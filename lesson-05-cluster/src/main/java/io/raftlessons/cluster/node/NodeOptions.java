@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> tls) {
 
-  /** Time between two checks whether a snapshot is due. It only delays the snapshot. */
+  /** Time between two checks whether a snapshot is due. */
   private static final Duration LOOK_FOR_SNAPSHOT = Duration.ofSeconds(1);
 
   /** Longer than the time by which the starts of three nodes on a small machine differ. */

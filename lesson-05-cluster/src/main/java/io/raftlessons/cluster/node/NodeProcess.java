@@ -47,7 +47,7 @@ final class NodeProcess implements AutoCloseable {
   /** Exit code of a node that stopped because of a fault, or whose stop ran out of time. */
   private static final int FAULT = 3;
 
-  /** Time between two checks for a fault. It only delays the end of a node that has failed. */
+  /** Time between two checks for a fault. */
   private static final long FAULT_POLL_MILLIS = 1_000;
 
   /** Free bytes below which the disk counts as full: a new log file needs 16 MiB. */

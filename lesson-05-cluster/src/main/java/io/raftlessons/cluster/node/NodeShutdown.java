@@ -17,10 +17,7 @@ import org.slf4j.LoggerFactory;
  * soon as its work is done, and {@link StopLimits} has its time limit. Thread-safe.
  */
 final class NodeShutdown {
-  /**
-   * How long the clients of this node may wait for the next leaders to answer their calls. The time
-   * depends on the users' handlers and not on the network.
-   */
+  /** How long the clients of this node may wait for the next leaders to answer their calls. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
   private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);

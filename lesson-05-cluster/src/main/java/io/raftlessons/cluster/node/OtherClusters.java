@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class OtherClusters implements AutoCloseable {
-  /** Time between two checks. It only delays the report. */
+  /** Time between two checks. */
   private static final long PAUSE_SECONDS = 5;
 
   private static final Logger log = LoggerFactory.getLogger(OtherClusters.class);

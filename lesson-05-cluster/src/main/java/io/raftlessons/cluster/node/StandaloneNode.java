@@ -19,7 +19,7 @@ public final class StandaloneNode {
   /** Limit for one attempt to join. The next attempt continues with the log that has arrived. */
   private static final Duration JOIN_LIMIT = Duration.ofMinutes(5);
 
-  /** Time between two attempts to join. It only limits the load. */
+  /** Time between two attempts to join. */
   private static final long PAUSE_MILLIS = 1_000;
 
   private static final Logger log = LoggerFactory.getLogger(StandaloneNode.class);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * lock, so it also works if the node is in a deadlock. Thread-safe.
  */
 public final class StartProgress {
-  /** Time between two checks whether the node is ready. It decides nothing. */
+  /** Time between two checks whether the node is ready. */
   private static final long POLL_MILLIS = 200;
 
   private static final Logger log = LoggerFactory.getLogger(StartProgress.class);

@@ -56,7 +56,7 @@ public final class OperatorClient {
   /** Limit for the next piece of a snapshot. Before the first, the node verifies the snapshot. */
   private static final Duration STALL_LIMIT = Duration.ofMinutes(1);
 
-  /** Time before the next node is asked. It only limits the load. */
+  /** Time before the next node is asked. */
   private static final long PAUSE_MILLIS = 100;
 
   /**

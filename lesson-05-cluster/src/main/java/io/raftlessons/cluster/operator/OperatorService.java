@@ -58,10 +58,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   /** The longest limit that an operator can choose for a change. */
   private static final long LONGEST_MILLIS = Duration.ofMinutes(10).toMillis();
 
-  /** Limit for verifying a snapshot, which fits into the heap. It depends only on the disk. */
+  /** Limit for verifying a snapshot, which fits into the heap. */
   private static final long OPEN_SECONDS = 60;
 
-  /** How long a requested snapshot may make no progress. It depends only on the disk. */
+  /** How long a requested snapshot may make no progress. */
   private static final Duration STALL_LIMIT = Duration.ofMinutes(1);
 
   private static final int MAX_READERS = 2;

@@ -43,7 +43,7 @@ public final class ClusterPage implements AdminRoutes, AutoCloseable {
   /** Each open page occupies a thread of the admin server. */
   private static final int MAX_VIEWERS = 8;
 
-  /** The pause between two states. It is fixed, because it suits the eye and not the network. */
+  /** The pause between two states. */
   private static final long PERIOD_MILLIS = 250;
 
   private static final String EVENTS = "/events";

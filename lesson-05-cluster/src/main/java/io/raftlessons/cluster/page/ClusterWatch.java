@@ -28,8 +28,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class ClusterWatch {
 
   /**
-   * How long a state waits for the answers of all members. The first one waits longer. The times
-   * are fixed, because they only pace the page: a later state contains the late answers.
+   * How long a state waits for the answers of all members. The first state waits longer. Late
+   * answers appear in a later state.
    */
   private static final long ANSWER_MILLIS = 200;
 

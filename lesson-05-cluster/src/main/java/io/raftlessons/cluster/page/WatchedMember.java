@@ -15,10 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** What a member of the cluster has answered last. Used by one thread. */
 final class WatchedMember {
 
-  /**
-   * After this time, the page shows a member as silent. It is fixed, because a viewer must see a
-   * pause at once, and the cluster decides nothing by it.
-   */
+  /** After this time without an answer, the page shows a member as silent. */
   private static final Duration TIME_LIMIT = Duration.ofSeconds(1);
 
   /** Parts of the answer that the page does not need from every node. */

@@ -5,10 +5,7 @@ package io.raftlessons.cluster.partition;
  * measures time and not records: how long this node needs to apply what it knows to be committed.
  */
 final class LagWatch {
-  /**
-   * A node that keeps up has the committed records in its own copy, so this limit does not depend
-   * on the network. It only affects what operators see.
-   */
+  /** How long a node may take to apply a committed record before it is reported as lagging. */
   static final long LIMIT_NANOS = 2_000_000_000;
 
   /** The last record that was known to be committed at {@link #targetAt}. */

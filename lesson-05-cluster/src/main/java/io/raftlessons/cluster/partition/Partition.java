@@ -63,10 +63,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   /** After this number of election timeouts, an attempt to lead is logged as late. */
   private static final int LATE = 3;
 
-  /**
-   * Time after the start of this node in which other nodes may still be starting. It only delays a
-   * warning, and depends on the start of a JVM and not on the network.
-   */
+  /** Time after the start of this node without a warning, because others may still be starting. */
   private static final long START_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(Partition.class);

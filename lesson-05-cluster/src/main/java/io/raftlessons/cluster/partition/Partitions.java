@@ -41,7 +41,7 @@ public final class Partitions implements Partition.Siblings {
    */
   private static final int DECLINE_TIME = 33;
 
-  /** The time between two publications for operators. No other node waits for a publication. */
+  /** The time between two publications for operators. */
   private static final long PUBLISH_NANOS = 100_000_000;
 
   /** The time between two publications while nothing happens. */

@@ -51,10 +51,7 @@ public final class Router {
   /** Maximum total size of the operations in progress. A single one may be larger. */
   private static final long MAX_BYTES = 32L << 20;
 
-  /**
-   * The pause after the first failed attempt. It doubles after each further one. The pauses only
-   * limit the rate of attempts, so they do not depend on the network.
-   */
+  /** The pause after the first failed attempt. It doubles after each further one. */
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
   /** The longest pause. It is short, because there may be a new leader at any time. */

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  */
 final class CopyReporter {
   /**
-   * After this time, a copy that still does not count is reported again. The time decides nothing.
-   * It is shorter than the minute after which {@code doctor} refers to the log.
+   * After this time, a copy that still does not count is reported again. The time is shorter than
+   * the minute after which {@code doctor} refers to the log.
    */
   private static final long REMINDER_NANOS = 45_000_000_000L;
 

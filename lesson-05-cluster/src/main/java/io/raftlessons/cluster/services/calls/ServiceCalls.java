@@ -83,13 +83,10 @@ public final class ServiceCalls {
   /** The time limit of a read in election timeouts. It leaves room for a new leader. */
   private static final int ELECTIONS_PER_READ = 10;
 
-  /** The pause before a retry. It is no time limit: it only keeps the loop from spinning. */
+  /** The pause before a retry, which keeps the loop from spinning. */
   private static final long PAUSE_NANOS = 50_000_000;
 
-  /**
-   * Callers that have waited for less time are never rejected. The time is fixed, because it shares
-   * the connections among clients and says nothing about nodes.
-   */
+  /** Callers that have waited for less than this time are never rejected. */
   private static final long SHORT_WAIT_NANOS = 10_000_000_000L;
 
   /** The pause between two checks of the number of callers. A late check rejects nobody early. */

@@ -42,10 +42,7 @@ final class Attempt {
    */
   private static final long SUSPENDS_WITHIN_NANOS = 1_000_000_000;
 
-  /**
-   * The pause before a refused command, which is certainly not in the log, is appended again. This
-   * node itself refuses it, so the pause does not depend on the network.
-   */
+  /** The pause before a refused command, which is certainly not in the log, is appended again. */
   private static final long AGAIN_NANOS = 50_000_000;
 
   private final EventLoop loop;

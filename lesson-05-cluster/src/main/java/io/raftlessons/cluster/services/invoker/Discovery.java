@@ -15,8 +15,9 @@ public final class Discovery {
       "application/vnd.restate.endpointmanifest.v4+json,"
           + " application/vnd.restate.endpointmanifest.v3+json";
 
-  // These times wait for a service and not for a node, so no setting of Raft fits.
+  /** How long a service may take to answer a discovery request. */
   private static final long TIMEOUT_MILLIS = 10_000;
+
   private static final long PROBE_MILLIS = 2_000;
   private static final int ID_BYTES = 8;
 

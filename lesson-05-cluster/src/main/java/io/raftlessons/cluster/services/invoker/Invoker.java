@@ -37,9 +37,6 @@ import org.slf4j.LoggerFactory;
  * <p>All state belongs to one event loop. {@link #accept} may be called from any thread.
  */
 public final class Invoker {
-  // These times concern the users' handlers or calls within this node. None of them waits for
-  // another node, so they do not follow from the election timeout.
-
   /** How long running attempts may take before a planned handover. */
   public static final Duration DRAIN_LIMIT = StopLimits.HANDLERS;
 

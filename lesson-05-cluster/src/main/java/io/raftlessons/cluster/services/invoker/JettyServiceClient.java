@@ -55,7 +55,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private static final int MAX_THREADS = 8;
   private static final int MAX_QUEUED = 10_000;
 
-  /** The time to connect to a service. Services are not members, so no setting of Raft fits. */
+  /** How long it may take to connect to a service. */
   private static final long CONNECT_MILLIS = 5_000;
 
   /** What a service may send before this node has read it. There may be a thousand connections. */

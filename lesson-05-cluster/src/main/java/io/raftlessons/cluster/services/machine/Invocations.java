@@ -50,21 +50,20 @@ final class Invocations {
   private static final long LONGEST_DELAY_MILLIS = Duration.ofDays(365).toMillis();
 
   /**
-   * Time within which the whole input of a call must arrive. It is fixed, because all replicas must
-   * use the same time, also for old logs.
+   * Time within which the whole input of a call must arrive. All replicas must use the same value,
+   * also for old logs.
    */
   private static final long INPUT_MILLIS = 60_000;
 
   /**
    * How long a client has to fetch the output of a call with {@code /send}, and how long after its
-   * timeout a command of the ingress may still arrive. It is fixed for the same reason as {@link
-   * #INPUT_MILLIS}.
+   * timeout a command of the ingress may still arrive. All replicas must use the same value.
    */
   private static final long GRACE_MILLIS = 60_000;
 
   /**
-   * Time without a step after which an invocation loses its ticket; see {@link JournalRoom}. It is
-   * fixed for the same reason as {@link #INPUT_MILLIS}.
+   * Time without a step after which an invocation loses its ticket; see {@link JournalRoom}. All
+   * replicas must use the same value.
    */
   private static final long IDLE_MILLIS = 10_000;
 

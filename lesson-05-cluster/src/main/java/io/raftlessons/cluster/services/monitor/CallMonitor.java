@@ -32,7 +32,7 @@ public final class CallMonitor {
   /** Number of handlers with numbers of their own. The rest count as {@link HandlerName#OTHER}. */
   private static final int MAX_HANDLERS = 200;
 
-  /** The pause between two scans. It is no time limit, and only says how old a report may be. */
+  /** The pause between two scans. */
   private static final long SCAN_NANOS = 1_000_000_000;
 
   /** The numbers of one handler, as in {@link CallReport.Counts}. */
