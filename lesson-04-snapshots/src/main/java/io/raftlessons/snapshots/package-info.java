@@ -1,9 +1,10 @@
 /**
  * Lesson 4: servers store their state in snapshots and delete old log entries (paper section 7).
  *
- * <p>A follower that needs deleted entries receives a snapshot instead (Figure 13). The raft loop
- * makes every decision, the snapshot loop reads and writes the chunks, and the apply loop calls the
- * state machine. A snapshot takes this way from the leader to the follower:
+ * <p>A follower that needs deleted entries receives a snapshot instead (Figure 13). Three event
+ * loops, each on a thread, take part. The raft loop makes every decision, the snapshot loop reads
+ * and writes the chunks, and the apply loop calls the state machine. A snapshot takes this way from
+ * the leader to the follower:
  *
  * <ol>
  *   <li>Leader, raft loop: {@link ReferenceSnapshots#fellBehind} creates an {@code Outgoing} for
