@@ -296,7 +296,7 @@ public final class ProbedDisk implements Disk {
     @Override
     public void endAppends() throws IOException {
       uncached.remove(this);
-      file.endAppends();
+      look("endAppends", () -> done(file::endAppends));
     }
 
     @Override
