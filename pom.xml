@@ -25,6 +25,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- On JDK 17, a compiler warning fails the build. Newer compilers have more warnings, so the profile newer-jdk sets this to false. -->
     <lint.failOnWarning>true</lint.failOnWarning>
+    <lint.checks>all,-processing</lint.checks>
 
     <!-- Pattern for the classes with tests. -Dtest=NAME takes precedence. -->
     <test.classes>**/*Test.java</test.classes>
@@ -207,7 +208,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
-          <configuration><failOnWarning>${lint.failOnWarning}</failOnWarning><compilerArgs><arg>-Xlint:all,-processing</arg></compilerArgs>
+          <configuration><failOnWarning>${lint.failOnWarning}</failOnWarning><compilerArgs><arg>-Xlint:${lint.checks}</arg></compilerArgs>
             <!-- Maven does not compile the student's classes, so that a mistake in them cannot stop the build. The tests compile them in memory. src/exercise/java is a source root only for editors. In Eclipse and VS Code the prefix keeps the patterns from matching, because an excluded file shows no compiler errors. -->
             <testExcludes><testExclude>${m2e.version}io/raftlessons/**/My*.java</testExclude><testExclude>${m2e.version}io/raftlessons/emptypage/lesson?/*.java</testExclude></testExcludes></configuration></plugin>
         <plugin>
@@ -353,10 +354,10 @@
       <properties><groups>slow &amp; !(${commands})</groups></properties>
     </profile>
     <profile>
-      <!-- Compilers after JDK 17 report more warnings. These warnings must not fail the build. -->
+      <!-- Compilers after JDK 17 report more warnings. These warnings must not fail the build, and a user sees only the compiler's default ones. -->
       <id>newer-jdk</id>
       <activation><jdk>[18,)</jdk></activation>
-      <properties><lint.failOnWarning>false</lint.failOnWarning></properties>
+      <properties><lint.failOnWarning>false</lint.failOnWarning><lint.checks>-processing</lint.checks></properties>
     </profile>
     <profile>
       <!-- google-java-format 1.28 does not run on JDK 25. A newer version may format differently, so "spotless:apply" works with it, but the build does not check the format. -->
