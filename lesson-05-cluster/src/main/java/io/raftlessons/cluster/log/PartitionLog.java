@@ -288,9 +288,7 @@ public final class PartitionLog {
         replacing = true; // SW-4: this node continues to lead until Raft answers
         step.readChain(partition);
       } else if (!replacing) {
-        homeReturn
-            .prepare(step, sequencer, incomplete)
-            .ifPresent(home -> handOver(step, home, "that is its home node")); // SW-8
+        homeReturn.prepare(step, sequencer, incomplete).ifPresent(home -> returnTo(step, home));
       }
     } else if (opener == null && mustOpen(step.runningTime())) {
       open(step, reasonToOpen());
@@ -299,6 +297,13 @@ public final class PartitionLog {
     if (sequencer != null) {
       sequencer.answerReads();
     }
+  }
+
+  /** Hands the partition over to its home node (SW-8). */
+  private void returnTo(LogStep step, String home) {
+    // With a short delay, this node would take the partition back from a far home node every time.
+    delay.change();
+    handOver(step, home, "that is its home node");
   }
 
   private boolean mustOpen(long now) {
