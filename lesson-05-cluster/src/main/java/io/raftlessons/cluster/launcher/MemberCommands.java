@@ -128,7 +128,8 @@ final class MemberCommands extends BaseCommand {
     Duration limit = Duration.ofSeconds(seconds);
     CompletableFuture<JsonNode> adding =
         CompletableFuture.supplyAsync(
-            () -> cluster.manage("POST", path + "&address=" + URLEncoder.encode(to, UTF_8), limit));
+            () -> cluster.manage("POST", path + "&address=" + URLEncoder.encode(to, UTF_8), limit),
+            task -> LocalNode.daemon(task, "add"));
     String seen = watch(name, adding, cluster, seconds);
     try {
       report(adding.join());
