@@ -64,7 +64,11 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   /** The size from which copying is worse than sending several small frames. */
   private static final int LONG_BYTES = 256 << 10;
 
-  /** The time between two pings, long enough for a service that is only busy. */
+  /**
+   * The time between two pings, long enough for a service that is only busy. A connection is closed
+   * if it does not answer a ping within half this time, and gets no new requests after a quarter of
+   * it.
+   */
   private static final long PING_MILLIS = 40_000;
 
   /** The most connections to a service. The setting for the number of calls is the real limit. */
@@ -72,7 +76,8 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(JettyServiceClient.class);
 
-  private final long pingMillis;
+  /** Runs the timers of pings; null for the scheduler of the client. */
+  private final @Nullable Scheduler pingTimers;
 
   /** Finds the addresses of hosts; null for the resolver of the system. */
   private final @Nullable SocketAddressResolver resolver;
@@ -86,21 +91,12 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
   private volatile boolean closed;
 
   public JettyServiceClient() {
-    this(PING_MILLIS);
+    this(null, null);
   }
 
-  /**
-   * @param pingMillis time between two pings. A connection is closed if it does not answer a ping
-   *     within half this time, and gets no new requests after a quarter of it. So a request that
-   *     was repeated after a timeout does not use the same connection
-   */
-  JettyServiceClient(long pingMillis) {
-    this(pingMillis, null);
-  }
-
-  JettyServiceClient(long pingMillis, @Nullable SocketAddressResolver resolver) {
+  JettyServiceClient(@Nullable SocketAddressResolver resolver, @Nullable Scheduler pingTimers) {
     this.resolver = resolver;
-    this.pingMillis = pingMillis;
+    this.pingTimers = pingTimers;
   }
 
   /** Starts the client in the background, so that the first request need not wait for it. */
@@ -160,7 +156,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     transport.setConnectionPoolFactory(
         destination -> {
           DuplexConnectionPool pool = new DuplexConnectionPool(destination, MAX_CONNECTIONS);
-          pool.setMaxDuration(pingMillis / 4);
+          pool.setMaxDuration(PING_MILLIS / 4);
           return pool;
         });
     HttpClient client = new HttpClient(transport);
@@ -175,7 +171,7 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
             resolver != null
                 ? resolver
                 : new SocketAddressResolver.Async(threads, timers, CONNECT_MILLIS)));
-    http2.addBean(new ServicePings(timers, pingMillis));
+    http2.addBean(new ServicePings(pingTimers != null ? pingTimers : timers, PING_MILLIS));
     // A handler may be silent for hours. Attempts have timeouts of their own.
     client.setIdleTimeout(0);
     client.setConnectTimeout(CONNECT_MILLIS);

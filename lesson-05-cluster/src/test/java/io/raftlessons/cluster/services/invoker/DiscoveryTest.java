@@ -30,7 +30,7 @@ class DiscoveryTest {
   private static final Map<String, String> HOSTS =
       Map.of("127.0.0.1", "127.0.0.1", "my_service", "127.0.0.1", "any_address", "0.0.0.0");
 
-  private final JettyServiceClient client = new JettyServiceClient(40_000, DiscoveryTest::resolve);
+  private final JettyServiceClient client = new JettyServiceClient(DiscoveryTest::resolve, null);
   private final Discovery discovery = new Discovery(client);
   private CannedService service;
 

@@ -13,10 +13,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.eclipse.jetty.util.component.AbstractLifeCycle;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,12 +37,15 @@ class JettyServiceClientTest {
   /** The header ":status: 200" in HPACK: entry 8 of the static table. */
   private static final int STATUS_200 = 0x88;
 
+  private static final int PATIENCE_MILLIS = 60_000;
+
   private final JettyServiceClient client = new JettyServiceClient();
   private ServerSocket server;
 
   @BeforeEach
   void listen() throws IOException {
     server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    server.setSoTimeout(PATIENCE_MILLIS);
   }
 
   @AfterEach
@@ -77,19 +84,10 @@ class JettyServiceClientTest {
   private CompletableFuture<Void> answerWithoutMessages() {
     return CompletableFuture.runAsync(
         () -> {
-          try (Socket socket = server.accept()) {
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            in.readNBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".length());
-            socket.getOutputStream().write(http2Frame(SETTINGS, 0, 0));
-            int type = SETTINGS;
-            while (type != HEADERS) {
-              int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
-              type = in.readUnsignedByte();
-              in.readNBytes(1 + Integer.BYTES + length);
-            }
+          try (Socket socket = acceptRequest()) {
             socket.getOutputStream().write(http2Frame(HEADERS, END_HEADERS, 1, STATUS_200));
             socket.getOutputStream().write(http2Frame(DATA, END_STREAM, 1));
-            while (in.read() >= 0) {} // until the client closes the connection
+            socket.getInputStream().readAllBytes(); // until the client closes the connection
           } catch (IOException e) {
             throw new AssertionError(e);
           }
@@ -133,39 +131,64 @@ class JettyServiceClientTest {
     return stream;
   }
 
-  /** Accepts a connection and says hello, but answers neither pings nor requests. */
-  private Socket acceptSilently() throws IOException {
+  /** Accepts a connection, says hello, and reads up to the head of the first request. */
+  private Socket acceptRequest() throws IOException {
     Socket socket = server.accept();
+    socket.setSoTimeout(PATIENCE_MILLIS);
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    in.readNBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".length());
     socket.getOutputStream().write(http2Frame(SETTINGS, 0, 0));
+    int type = SETTINGS;
+    while (type != HEADERS) {
+      int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+      type = in.readUnsignedByte();
+      in.readNBytes(1 + Integer.BYTES + length);
+    }
     return socket;
+  }
+
+  /** Timers that fire only when the test says so. */
+  private static final class ManualTimers extends AbstractLifeCycle implements Scheduler {
+    private final BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+
+    @Override
+    public Task schedule(Runnable task, long delay, TimeUnit unit) {
+      waiting.add(task);
+      return () -> waiting.remove(task);
+    }
+
+    void fireNext() throws InterruptedException {
+      Runnable next = waiting.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      assertThat(next).as("a timer").isNotNull();
+      next.run();
+    }
   }
 
   @Test
   void connectionThatAnswersNoPingIsClosed() throws Exception {
     CompletableFuture<String> ended = new CompletableFuture<>();
-    try (JettyServiceClient impatient = new JettyServiceClient(200)) {
-      open(impatient, ended::complete);
-      try (Socket dead = acceptSilently()) {
-        assertThat(ended.get(10, TimeUnit.SECONDS))
-            .isEqualTo("the service has not answered a ping for 100 ms");
-        assertThat(dead.getInputStream().readAllBytes()).isNotEmpty();
+    ManualTimers timers = new ManualTimers();
+    try (JettyServiceClient pinging = new JettyServiceClient(null, timers)) {
+      open(pinging, ended::complete);
+      try (Socket dead = acceptRequest()) {
+        timers.fireNext(); // sends the ping
+        assertThat(ended).isNotDone();
+        timers.fireNext(); // looks for the answer
+        assertThat(ended.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+            .isEqualTo("the service has not answered a ping for 20000 ms");
+        dead.getInputStream().readAllBytes(); // returns only when the client has closed
       }
     }
   }
 
   @Test
   void callAfterATimeoutUsesANewConnection() throws Exception {
-    try (JettyServiceClient impatient = new JettyServiceClient(1_000)) {
-      ServiceClient.Stream first = open(impatient, reason -> {});
-      try (Socket dead = acceptSilently()) {
-        Thread.sleep(300);
-        first.abort();
-        open(impatient, reason -> {});
-        server.setSoTimeout(500); // less than until the ping fails
-        try (Socket second = acceptSilently()) {
-          assertThat(dead.isClosed()).isFalse();
-          assertThat(second.getInputStream().read()).isEqualTo('P');
-        }
+    ServiceClient.Stream first = open(client, reason -> {});
+    try (Socket dead = acceptRequest()) {
+      first.abort();
+      open(client, reason -> {});
+      try (Socket second = acceptRequest()) {
+        assertThat(second.getPort()).isNotEqualTo(dead.getPort());
       }
     }
   }
@@ -182,7 +205,7 @@ class JettyServiceClientTest {
               ends.incrementAndGet();
               ended.complete(reason);
             });
-    assertThat(ended.get(10, TimeUnit.SECONDS)).isEmpty();
+    assertThat(ended.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isEmpty();
     stream.abort();
     client.close();
     answered.join();
