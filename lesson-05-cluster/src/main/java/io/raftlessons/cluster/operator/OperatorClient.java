@@ -22,10 +22,8 @@ import io.raftlessons.cluster.operator.wire.TransferRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
@@ -233,7 +231,7 @@ public final class OperatorClient {
   /**
    * Reads a snapshot from the node that answered the last request. After {@link #takeSnapshot()},
    * that node has the new snapshot. If it has already deleted it for newer ones, as under load, it
-   * sends the newest one.
+   * sends the newest one. If the connection breaks, the download continues on a new one.
    *
    * @param receiver receives the pieces in order; the first one contains the metadata
    * @throws OperatorException if the node has no snapshot, or fails or stalls while it sends it
@@ -245,23 +243,21 @@ public final class OperatorClient {
   void readSnapshot(String id, Duration stall, PieceReceiver receiver) throws IOException {
     ReadSnapshotRequest request =
         ReadSnapshotRequest.newBuilder().setCluster(cluster).setId(id).build();
+    SnapshotDownload download =
+        new SnapshotDownload(
+            rest -> calls.call(last, OperatorGrpc.getReadSnapshotMethod(), rest, NO_LIMIT),
+            receiver);
     // Cancels the call if the receiver fails. Otherwise, the node would wait for it.
     Context.CancellableContext context = Context.current().withCancellation();
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    AtomicLong received = new AtomicLong();
     String stalled = "no data arrived for %d s".formatted(stall.toSeconds());
     // gRPC gives the call the status of this cause.
     Exception cause = Status.DEADLINE_EXCEEDED.withDescription(stalled).asException();
-    StallWatch.start(ended, received::get, stall, () -> context.cancel(cause));
+    StallWatch.start(ended, download::pieces, stall, () -> context.cancel(cause));
     calls.keepAlive(last, ended);
     Context outer = context.attach();
     try {
-      Iterator<SnapshotPiece> pieces =
-          calls.call(last, OperatorGrpc.getReadSnapshotMethod(), request, NO_LIMIT);
-      while (pieces.hasNext()) {
-        receiver.take(pieces.next());
-        received.incrementAndGet();
-      }
+      download.run(request);
       return;
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.NOT_FOUND || id.equals(NEWEST)) {

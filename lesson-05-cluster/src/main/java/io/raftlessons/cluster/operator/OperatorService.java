@@ -351,7 +351,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       SnapshotSource source =
           raft.openSnapshot(id).orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
       SnapshotStream.begin(
-          source, (ServerCallStreamObserver<SnapshotPiece>) caller, reading::decrementAndGet);
+          source,
+          request.getOffset(),
+          (ServerCallStreamObserver<SnapshotPiece>) caller,
+          reading::decrementAndGet);
     } catch (CompletionException | IOException e) {
       reading.decrementAndGet();
       String why = "this node has no such snapshot: " + CallException.causeOf(e).getMessage();

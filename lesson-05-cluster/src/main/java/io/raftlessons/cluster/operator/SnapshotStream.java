@@ -30,44 +30,55 @@ final class SnapshotStream {
   private boolean closed;
 
   /**
-   * @param content the content of the source
+   * @param content the content of the source, from the byte {@code offset} on
    */
   private SnapshotStream(
       SnapshotSource source,
       InputStream content,
+      long offset,
       ServerCallStreamObserver<SnapshotPiece> receiver,
       Runnable ended) {
     this.source = source;
     this.content = content;
     this.receiver = receiver;
     this.ended = ended;
-    left = source.meta().getSize();
+    left = source.meta().getSize() - offset;
   }
 
   /**
    * Starts to send a snapshot. Must be called within the service method that answers the call.
    *
    * @param source closed when the stream ends
+   * @param offset how many bytes of the content the receiver already has
    * @param ended runs after everything was sent or the receiver has disconnected; it does not run
    *     if this method throws
-   * @throws IOException if the source cannot be read. In this case nothing was sent, and the source
-   *     is closed
+   * @throws IOException if the source cannot be read from the offset on. In this case nothing was
+   *     sent, and the source is closed
    */
   static void begin(
-      SnapshotSource source, ServerCallStreamObserver<SnapshotPiece> receiver, Runnable ended)
+      SnapshotSource source,
+      long offset,
+      ServerCallStreamObserver<SnapshotPiece> receiver,
+      Runnable ended)
       throws IOException {
     InputStream content;
     try {
+      if (offset < 0 || offset > source.meta().getSize()) {
+        throw new IOException(
+            "snapshot %s has no byte %s"
+                .formatted(source.meta().getId(), Long.toUnsignedString(offset)));
+      }
       content = source.stream();
+      content.skipNBytes(offset);
     } catch (IOException e) {
       source.close();
       throw e;
     }
-    SnapshotStream stream = new SnapshotStream(source, content, receiver, ended);
+    SnapshotStream stream = new SnapshotStream(source, content, offset, receiver, ended);
     receiver.setOnCancelHandler(stream::close);
     receiver.setOnReadyHandler(stream::send);
     ByteString meta = ByteString.copyFrom(MetaJson.encode(source.meta()));
-    receiver.onNext(SnapshotPiece.newBuilder().setMeta(meta).build());
+    receiver.onNext(SnapshotPiece.newBuilder().setMeta(meta).setOffset(offset).build());
     stream.send();
   }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class CatchUp {
   /**
    * The time without new bytes after which a transfer has stalled. It is long, because the other
-   * node first verifies its snapshot. A broken connection ends a download sooner.
+   * node first verifies its snapshot. A download from a dead node ends sooner.
    */
   static final long STALL_NANOS = 60_000_000_000L;
 

@@ -121,7 +121,7 @@ class SnapshotStreamTest {
     byte[] content = new byte[size];
     new Random(1).nextBytes(content);
     Source source = new Source(content, promised);
-    SnapshotStream.begin(source, caller, () -> ended++);
+    SnapshotStream.begin(source, 0, caller, () -> ended++);
     return source;
   }
 
@@ -146,6 +146,27 @@ class SnapshotStreamTest {
     caller.cancel.run();
     assertThat(source.closed).isEqualTo(1);
     assertThat(ended).isEqualTo(1);
+  }
+
+  @Test
+  void streamBeginsAtTheRequestedOffset() throws Exception {
+    caller.room = 100;
+    SnapshotStream.begin(new Source(new byte[] {1, 2, 3}, 3), 2, caller, () -> ended++);
+    assertThat(caller.pieces).hasSize(2);
+    assertThat(caller.pieces.get(0).getOffset()).isEqualTo(2);
+    assertThat(caller.pieces.get(1).getData().toByteArray()).containsExactly(3);
+    assertThat(caller.completed).isTrue();
+  }
+
+  @Test
+  void offsetOutsideTheSnapshotIsRefused() {
+    for (long offset : new long[] {-1, 4}) {
+      Source source = new Source(new byte[3], 3);
+      assertThatThrownBy(() -> SnapshotStream.begin(source, offset, caller, () -> ended++))
+          .hasMessageContaining("snapshot a has no byte");
+      assertThat(source.closed).isEqualTo(1);
+    }
+    assertThat(caller.pieces).isEmpty();
   }
 
   @Test
@@ -186,7 +207,7 @@ class SnapshotStreamTest {
             throw new IOException("no stream");
           }
         };
-    assertThatThrownBy(() -> SnapshotStream.begin(source, caller, () -> ended++))
+    assertThatThrownBy(() -> SnapshotStream.begin(source, 0, caller, () -> ended++))
         .hasMessage("no stream");
     assertThat(source.closed).isEqualTo(1);
     assertThat(caller.pieces).isEmpty();
