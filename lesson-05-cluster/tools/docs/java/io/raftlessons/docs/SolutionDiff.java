@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * Generates the block below {@code <!-- diff 3 -->}: what the {@code PlainRaft} of this lesson adds
- * to that of the lesson before.
+ * to that of the lesson before. Below {@code <!-- diff 2 tuned -->}, the block has what the {@code
+ * TunedRaft} of this lesson changes in its {@code PlainRaft}.
  */
 final class SolutionDiff {
   private final Path root;
@@ -21,20 +22,24 @@ final class SolutionDiff {
 
   List<String> generate(Directive directive) throws IOException {
     String number = directive.word(0, "a lesson");
-    if (!number.matches("[345]")) {
-      throw new DocsException("lesson " + number + " has no diff. Name lesson 3, 4 or 5");
+    boolean tuned = directive.words().contains("tuned");
+    if (!number.matches(tuned ? "[25]" : "[345]")) {
+      throw new DocsException(
+          "lesson " + number + " has no diff. Name lesson " + (tuned ? "2 or 5" : "3, 4 or 5"));
     }
     RaftLesson lesson = RaftLesson.numbered(Integer.parseInt(number));
     List<String> block = new ArrayList<>(List.of("```diff"));
-    LineDiff.changes(withoutImports(lesson.previous()), withoutImports(lesson))
+    LineDiff.changes(
+            withoutImports(tuned ? lesson : lesson.previous(), "PlainRaft.java"),
+            withoutImports(lesson, tuned ? "TunedRaft.java" : "PlainRaft.java"))
         .forEach(line -> block.add(line.stripTrailing()));
     block.add("```");
     return block;
   }
 
-  private String withoutImports(RaftLesson lesson) throws IOException {
+  private String withoutImports(RaftLesson lesson, String file) throws IOException {
     Path sources = root.resolve(lesson.directory()).resolve("src/main/java");
-    String source = TextFile.readString(sources.resolve(lesson.packagePath() + "/PlainRaft.java"));
+    String source = TextFile.readString(sources.resolve(lesson.packagePath() + "/" + file));
     return source.substring(source.indexOf("/**"));
   }
 }

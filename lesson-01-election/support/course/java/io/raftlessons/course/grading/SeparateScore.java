@@ -5,9 +5,14 @@ import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The score of a {@link SeparateExercise}.
@@ -15,24 +20,34 @@ import java.util.Map;
  * @param key the {@link SeparateExercise#key} of the exercise
  * @param report the lines for the student, of which the last one has the points
  * @param note why the files were not graded, or "" if they were graded
+ * @param figures the columns of a leaderboard by their names, in their order. Lower numbers are
+ *     better, and a text such as "more than 300" has no rank. No text contains "=" or ";"
  */
-public record SeparateScore(String key, int points, List<String> report, String note) {
+public record SeparateScore(
+    String key, int points, List<String> report, String note, Map<String, String> figures) {
   /** The name that selects the separate exercise instead of a test. */
   public static final String JOB = "separate exercise";
 
   /** The length of the longest report in characters. A report must fit into an outcome. */
   private static final int MAX_REPORT = 16_000;
 
+  private static final Pattern FIGURE = Pattern.compile("([^=;]+)=([^=;]+);");
+
   public SeparateScore {
     report = List.copyOf(report);
+  }
+
+  /** Creates a score without figures. */
+  public SeparateScore(String key, int points, List<String> report, String note) {
+    this(key, points, report, note, Map.of());
   }
 
   /** Grades the separate exercise in this JVM, and returns the score as the outcome of a test. */
   public static Outcome gradeHere() {
     try {
       SeparateScore score = SeparateExercise.of(Lesson.current()).orElseThrow().grade();
-      Grade grade =
-          new Grade(JOB, Grade.State.PASSED, score.points, score.points, 0, score.text(), "");
+      String text = score.figuresLine() + "\n" + score.text();
+      Grade grade = new Grade(JOB, Grade.State.PASSED, score.points, score.points, 0, text, "");
       return new Outcome(JOB, Colour.GREEN, 0, "", grade);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -46,6 +61,13 @@ public record SeparateScore(String key, int points, List<String> report, String 
   private static Outcome failed(String why) {
     return new Outcome(
         JOB, Colour.RED, 0, why.replaceAll("\\s+", " "), Grade.notRun(JOB, "not graded"));
+  }
+
+  /** Returns the figures as the line that precedes the report in an outcome. */
+  private String figuresLine() {
+    StringBuilder line = new StringBuilder();
+    figures.forEach((name, value) -> line.append(name).append('=').append(value).append(';'));
+    return line.toString();
   }
 
   /** Returns the report as one text. A report that is too long loses its middle. */
@@ -64,7 +86,13 @@ public record SeparateScore(String key, int points, List<String> report, String 
       return new SeparateScore(exercise.key(), 0, List.of(line), outcome.why());
     }
     Grade grade = outcome.grade();
-    return new SeparateScore(exercise.key(), grade.clean(), grade.why().lines().toList(), "");
+    List<String> lines = grade.why().lines().toList();
+    Map<String, String> figures = new LinkedHashMap<>();
+    for (Matcher figure = FIGURE.matcher(lines.get(0)); figure.find(); ) {
+      figures.put(figure.group(1), figure.group(2));
+    }
+    List<String> report = lines.subList(1, lines.size());
+    return new SeparateScore(exercise.key(), grade.clean(), report, "", figures);
   }
 
   /** Returns the lines that follow the report of the lesson. */
@@ -75,8 +103,24 @@ public record SeparateScore(String key, int points, List<String> report, String 
     return lines;
   }
 
-  /** Returns the field that a JSON file of the lesson's score gets. Gradescope keeps this field. */
+  /** Returns a figure as a number, or else as its text. A missing figure is "". */
+  public Object figure(String name) {
+    String text = figures.getOrDefault(name, "");
+    return text.matches("\\d+(\\.\\d+)?") ? new BigDecimal(text) : text;
+  }
+
+  /** Returns the fields that a JSON file of the lesson's score gets, in Gradescope's format. */
   public Map<String, Object> json() {
-    return Map.of("extra_data", Map.of(key, points));
+    List<Object> leaderboard = new ArrayList<>();
+    for (String name : figures.keySet()) {
+      if (figure(name) instanceof Number value) {
+        leaderboard.add(new TreeMap<>(Map.of("name", name, "value", value, "order", "asc")));
+      }
+    }
+    Map<String, Object> json = new TreeMap<>(Map.of("extra_data", Map.of(key, points)));
+    if (!leaderboard.isEmpty()) {
+      json.put("leaderboard", leaderboard);
+    }
+    return json;
   }
 }

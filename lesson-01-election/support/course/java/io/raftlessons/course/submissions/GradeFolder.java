@@ -178,6 +178,28 @@ public final class GradeFolder {
       csv.add(Csv.line(cells));
     }
     Files.write(grades.resolve("grades.csv"), csv);
+    writeLeaderboard();
+  }
+
+  /** Writes a row for each submission that has figures, and no file if there is no such row. */
+  private void writeLeaderboard() throws IOException {
+    List<Row> ranked =
+        rows.stream()
+            .filter(row -> row.separate().filter(score -> !score.figures().isEmpty()).isPresent())
+            .toList();
+    if (ranked.isEmpty()) {
+      return;
+    }
+    SeparateScore first = ranked.get(0).separate().orElseThrow();
+    List<String> csv = new ArrayList<>();
+    csv.add("student," + first.key() + "," + String.join(",", first.figures().keySet()));
+    for (Row row : ranked) {
+      SeparateScore score = row.separate().orElseThrow();
+      List<Object> cells = new ArrayList<>(List.of(row.submission().name(), score.points()));
+      first.figures().keySet().forEach(name -> cells.add(score.figure(name)));
+      csv.add(Csv.line(cells));
+    }
+    Files.write(grades.resolve("leaderboard.csv"), csv);
   }
 
   private void writeImports() throws IOException {

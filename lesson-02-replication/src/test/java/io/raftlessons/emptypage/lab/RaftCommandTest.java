@@ -86,12 +86,28 @@ class RaftCommandTest {
   }
 
   @Test
+  void passedStageShowsItsRowsOfTheTableOfCosts() throws IOException {
+    write("HEARTBEAT_TICKS = 5", "HEARTBEAT_TICKS = 10");
+    assertThat(lab("1"))
+        .containsPattern("messages in 100 idle ticks +40 +80 +57.2 +Followers")
+        .doesNotContain("burst");
+  }
+
+  @Test
+  void costsPrintsTheHintsOfThisLessonAndTunedPrintsTheDifference() {
+    assertThat(lab("costs")).contains("hintIndex", "/Progress.java").doesNotContain("snapshot");
+    assertThat(lab("tuned"))
+        .containsSubsequence("+++ TunedRaft.java of lesson 2", "-      nextIndex[from]--;");
+  }
+
+  @Test
   void failedStageStopsTheLaterOnesAndAlwaysTellsTheSameStory() throws IOException {
     write("votes.clear();", "");
     String report = lab();
     assertThat(report)
         .containsSubsequence(
             "FAILED", "waits", "Broken rule: A leader has the votes", "1. s", "0 of 100")
+        .doesNotContain("What does it cost?")
         .isEqualTo(lab());
     assertThat(passed).isFalse();
   }
@@ -213,12 +229,13 @@ class RaftCommandTest {
         .hasMessageContainingAll("MyRaft.java:", "undefined++");
   }
 
-  @Test
-  void classThatUsesOurSolutionIsRefused() throws IOException {
-    write("this.me = me;", "this.me = me; new PlainRaft(me, servers, saved, outside);");
+  @ParameterizedTest
+  @ValueSource(strings = {"PlainRaft", "TunedRaft"})
+  void classThatUsesOurSolutionIsRefused(String ours) throws IOException {
+    write("this.me = me;", "this.me = me; new " + ours + "(me, servers, saved, outside);");
     assertThatThrownBy(this::lab)
         .isInstanceOf(UsageException.class)
-        .hasMessageContaining("uses PlainRaft");
+        .hasMessageContaining("uses " + ours);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.raftlessons.course.GradeSubmission;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.submissions.EqualCode;
 import io.raftlessons.course.submissions.GradeFolder;
 import io.raftlessons.course.submissions.Roster;
@@ -16,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +79,10 @@ class SubmittedRaftTest {
     assertThat(root.resolve("out/a-right/score.json"))
         .content()
         .containsIgnoringWhitespaces("\"own_raft\": 100");
+    assertThat(Files.readAllLines(root.resolve("out/leaderboard.csv")))
+        .containsExactly(
+            "student,own_raft,idle_messages,failover_ticks,commit_ticks,burst_messages,burst_entries,burst_saves,repair_round_trips",
+            "\"a-right\",100,80,20.1,2,4.04,29,3.02,1001");
   }
 
   @Test
@@ -86,6 +92,15 @@ class SubmittedRaftTest {
     GradeSubmission.main(new String[] {submit("a", CLEAR, CLEAR).toString(), results.toString()});
     assertThat(Files.readString(results).replaceAll("\\s", ""))
         .startsWith("{\"score\":0,")
-        .contains("YourownRaft:100of100points", "\"extra_data\":{\"own_raft\":100}");
+        .contains("YourownRaft:100of100points", "\"extra_data\":{\"own_raft\":100}")
+        .contains("\"leaderboard\":[{\"name\":\"idle_messages\",\"order\":\"asc\",\"value\":80},");
+  }
+
+  @Test
+  void lowerBoundKeepsItsTextAndHasNoRankOnGradescope() {
+    SeparateScore score =
+        new SeparateScore("own_raft", 100, List.of(), "", Map.of("trips", "more than 714"));
+    assertThat(score.figure("trips")).isEqualTo("more than 714");
+    assertThat(score.json()).containsOnlyKeys("extra_data");
   }
 }

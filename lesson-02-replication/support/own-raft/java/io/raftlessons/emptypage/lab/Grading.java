@@ -3,7 +3,10 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
+import io.raftlessons.emptypage.cost.CostTable;
+import io.raftlessons.emptypage.cost.Costs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +26,11 @@ public final class Grading {
     /** Checks the solution in one stage, and hides what it prints. */
     Verdict check(Goal goal) throws InterruptedException;
 
+    /** Measures the costs of a solution that has passed a stage, and hides what it prints. */
+    default Costs measure(Goal passed) throws InterruptedException {
+      return Costs.NONE;
+    }
+
     /** Returns whether the solution has printed anything during a check. */
     boolean hasPrinted();
   }
@@ -33,6 +41,8 @@ public final class Grading {
 
   /** The verdicts so far, in the order of the goals. Only the last verdict can be a failure. */
   private final List<Verdict> verdicts = new ArrayList<>();
+
+  private Costs costs = Costs.NONE;
 
   /** Creates the grading of some stages of lesson 2. */
   public Grading(List<Goal> goals, Consumer<String> out) {
@@ -69,6 +79,10 @@ public final class Grading {
       }
       verdicts.add(verdict);
     }
+    if (passed()) {
+      costs = solution.measure(Collections.max(goals));
+      new CostTable(costs).lines().forEach(out);
+    }
     told().flatMap(Verdict::story).ifPresent(this::printStory);
     if (solution.hasPrinted()) {
       out.accept("");
@@ -81,6 +95,11 @@ public final class Grading {
 
   public List<Verdict> verdicts() {
     return List.copyOf(verdicts);
+  }
+
+  /** Returns the costs of the solution, which have no figures if a stage has failed. */
+  public Costs costs() {
+    return costs;
   }
 
   /** Returns whether no stage has failed. */

@@ -6,11 +6,14 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
+import io.raftlessons.emptypage.cost.Costs;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 
 /** A solution that runs in this JVM, with a {@link BlockingLimit}. */
 final class LoadedSolution implements Grading.Solution {
@@ -45,6 +48,18 @@ final class LoadedSolution implements Grading.Solution {
 
   @Override
   public Verdict check(Goal goal) throws InterruptedException {
+    return withHiddenPrints(
+        () -> Checker.check(implementation, goal, 0, walks -> progress.accept(goal, walks)),
+        place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
+  }
+
+  @Override
+  public Costs measure(Goal passed) throws InterruptedException {
+    return withHiddenPrints(() -> Costs.measure(implementation, passed), place -> Costs.NONE);
+  }
+
+  private <T> T withHiddenPrints(Supplier<T> task, Function<String, T> ifBlocked)
+      throws InterruptedException {
     PrintStream systemOut = System.out;
     PrintStream systemErr = System.err;
     PrintStream hidden =
@@ -63,9 +78,7 @@ final class LoadedSolution implements Grading.Solution {
     System.setOut(hidden);
     System.setErr(hidden);
     try {
-      return BlockingLimit.run(
-          () -> Checker.check(implementation, goal, 0, walks -> progress.accept(goal, walks)),
-          place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
+      return BlockingLimit.run(task, ifBlocked);
     } finally {
       System.setOut(systemOut);
       System.setErr(systemErr);

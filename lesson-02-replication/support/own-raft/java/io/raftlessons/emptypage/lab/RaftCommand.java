@@ -25,10 +25,10 @@ import java.util.regex.Pattern;
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
   private static final Pattern OUR_SOLUTION =
-      Pattern.compile("io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store))\\b");
+      Pattern.compile("io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
-      Usage: ./lab raft [1|2|3|run]
+      Usage: ./lab raft [1|2|3|run|costs|tuned]
 
         ./lab raft         grades MyRaft in three stages, up to the first one that fails
         ./lab raft 1       grades one stage: 1 elections, 2 replication, 3 crashes
@@ -36,10 +36,12 @@ public final class RaftCommand implements LessonCommand {
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft run     runs MyRaft in three processes. ./lab raft run --help says more
         ./lab watch raft   grades again whenever you save a file
+        ./lab raft costs   prints a hint for each row of the table of costs
+        ./lab raft tuned   prints our tuned solution as its difference from PlainRaft
       """;
   private static final String USAGE =
       """
-      Usage: ./lab raft [STAGE|start|diff|run]
+      Usage: ./lab raft [STAGE|start|diff|run|costs|tuned]
 
         ./lab raft start   copies your Raft from lesson %2$d. It never overwrites a file
         ./lab raft start --reference
@@ -52,6 +54,8 @@ public final class RaftCommand implements LessonCommand {
         ./lab raft run     runs your Raft in several processes. ./lab raft run --help says more
         ./lab watch raft   grades again whenever you save a file
         ./lab raft diff    prints our solution as its difference from that of lesson %2$d
+        ./lab raft costs   prints a hint for each row of the table of costs
+        ./lab raft tuned   prints our tuned solution as its difference from PlainRaft
       """;
 
   private final RaftLesson lesson;
@@ -81,6 +85,11 @@ public final class RaftCommand implements LessonCommand {
     if (first.equals("run")) {
       return new RunCommand(lesson.number(), args.subList(1, args.size()))
           .run(() -> RaftFiles.compile(lesson));
+    }
+    if (args.equals(List.of("costs")) || args.equals(List.of("tuned"))) {
+      Tuning tuning = new Tuning(lesson);
+      (first.equals("costs") ? tuning.hints() : tuning.diff()).forEach(out::println);
+      return true;
     }
     if (first.equals("start") || first.equals("diff")) {
       startOrCompare(args).forEach(out::println);

@@ -61,6 +61,6 @@ public final class SubmittedRaft implements SeparateExercise {
     }
     Grading grading = new Grading(lesson, lesson.goals(), report::add);
     grading.grade(new LoadedSolution(new RaftClass(lesson, classes), (goal, walks) -> {}));
-    return new SeparateScore(key(), grading.points(), report, "");
+    return new SeparateScore(key(), grading.points(), report, "", grading.costs().byId());
   }
 }

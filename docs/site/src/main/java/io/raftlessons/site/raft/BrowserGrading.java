@@ -5,6 +5,8 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
+import io.raftlessons.emptypage.cost.CostTable;
+import io.raftlessons.emptypage.cost.Costs;
 import io.raftlessons.emptypage.lab.Grading;
 import io.raftlessons.site.worker.Page;
 import java.util.ArrayList;
@@ -45,6 +47,9 @@ final class BrowserGrading implements Grading.Solution {
     Map<String, Object> result = result(grading.score());
     Optional<Verdict> told = grading.told();
     told.ifPresent(verdict -> result.put("story", story(verdict)));
+    if (!grading.costs().figures().isEmpty()) {
+      result.put("costs", costs(new CostTable(grading.costs())));
+    }
     result.put("printed", prints.take());
     return result;
   }
@@ -67,6 +72,12 @@ final class BrowserGrading implements Grading.Solution {
     return prints.discardedDuring(
         () ->
             Checker.check(reporting, goal, 0, walks -> progress = progress(goal, before + walks)));
+  }
+
+  @Override
+  public Costs measure(Goal passed) {
+    Implementation reporting = implementation.guardedBy(this::runAndReport);
+    return prints.discardedDuring(() -> Costs.measure(reporting, passed));
   }
 
   @Override
@@ -115,6 +126,20 @@ final class BrowserGrading implements Grading.Solution {
         "points", verdict.map(grading::points).orElse(0),
         "max", solution.lesson().points(goal),
         "state", verdict.map(found -> found.passed() ? "passed" : "failed").orElse("not run"));
+  }
+
+  private static Map<String, Object> costs(CostTable table) {
+    List<Object> rows = new ArrayList<>();
+    for (CostTable.Row row : table.rows()) {
+      rows.add(
+          Map.of(
+              "title", row.cost().title(),
+              "figures", List.of(row.yours(), row.plain(), row.tuned()),
+              "hint", row.cost().hint(),
+              "className", row.cost().className(),
+              "path", row.cost().path()));
+    }
+    return Map.of("rows", rows, "notes", table.mine().notes());
   }
 
   /** Returns a story for the page. Afterwards, the captured output belongs to this story only. */

@@ -209,6 +209,10 @@ class SiteBrowserTest {
     write(right);
     page.keyboard().press("Control+Enter");
     assertThat(page.locator("a[data-task='1']")).hasAttribute("data-state", "passed");
+    assertThat(page.locator(".costs tbody tr").first().locator("td"))
+        .containsText(new String[] {"messages in 100 idle ticks", "80", "80", "57.2"});
+    page.locator(".costs summary").first().click();
+    assertThat(page.locator(".costs a[href$='/replication/Followers.java.html']")).isVisible();
   }
 
   @Test

@@ -15,6 +15,13 @@
  *
  * @typedef {{lines: string[], play?: object}} Story
  *
+ * @typedef {object} CostRow
+ * @property {string} title
+ * @property {string[]} figures those of the student's Raft, of PlainRaft and of TunedRaft
+ * @property {string} hint
+ * @property {string} className the production class that keeps this cost low
+ * @property {string} path the path of that class in the repository
+ *
  * @typedef {object} Result what a program's function `grade` returns
  * @property {boolean} passed
  * @property {string} headline
@@ -28,6 +35,7 @@
  * @property {string[]} [printed]
  * @property {string} [printedIn] the title of the test that the printed lines belong to
  * @property {Story} [story]
+ * @property {{rows: CostRow[], notes: string[]}} [costs]
  */
 
 class Results {
@@ -92,6 +100,7 @@ class Results {
       otherFailures,
       notes.filter(isWarning).map(paragraph),
       this.#rows(result),
+      result.costs && this.#costs(result.costs),
       el('details', {}, el('summary', {}, 'The report as plain text'), el('pre', {}, result.report.join('\n'))));
   }
 
@@ -148,6 +157,23 @@ class Results {
     return last.length > 0 && el('section', {},
       el('h3', {}, 'Your code printed', printedIn && ` in the test "${printedIn}"`, last.length < printed.length && ` (the last ${last.length} lines)`),
       el('pre', {className: 'printed', tabIndex: 0}, last.join('\n')));
+  }
+
+  /** The links open another tab, so that the student keeps the result and the editor. */
+  #costs({rows, notes}) {
+    const link = (address, text) => el('a', {href: ROOT + address, target: '_blank'}, text);
+    const name = row => el('details', {},
+      el('summary', {}, row.title),
+      el('p', {}, row.hint, ' In production: ', link(`${row.path}.html`, row.className), '.'));
+    return el('section', {className: 'costs'},
+      el('h3', {}, 'What does it cost?'),
+      el('p', {}, 'Lower is better, and no points depend on it. Open a row for its hint. The manual has ',
+        link('docs/plain-raft.html#what-does-it-cost', 'the workloads'), ', and ',
+        link('docs/plain-raft.html#the-tuned-solution', 'what TunedRaft changes'), '.'),
+      el('table', {},
+        el('thead', {}, el('tr', {}, ['cost', 'yours', 'PlainRaft', 'TunedRaft'].map(title => el('th', {}, title)))),
+        el('tbody', {}, rows.map(row => el('tr', {}, [name(row), ...row.figures].map(cell => el('td', {}, cell)))))),
+      notes.map(note => el('p', {}, note)));
   }
 
   #rows({rows = [], points}) {

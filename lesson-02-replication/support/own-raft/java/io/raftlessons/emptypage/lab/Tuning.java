@@ -1,0 +1,34 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.TextFile;
+import io.raftlessons.emptypage.cost.Cost;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Returns the lines of {@code ./lab raft costs} and {@code ./lab raft tuned} in a lesson. */
+record Tuning(RaftLesson lesson) {
+  /** Returns the hint and the production class of each row of the table of costs. */
+  List<String> hints() {
+    List<String> lines = new ArrayList<>();
+    for (Cost cost : Cost.upTo(Collections.max(lesson.goals()))) {
+      lines.addAll(List.of(cost.title(), "  " + cost.hint(), "  ../" + cost.path(), ""));
+    }
+    lines.add("./lab raft measures these costs. ../docs/plain-raft.md describes the workloads.");
+    return lines;
+  }
+
+  /** Compares TunedRaft with PlainRaft. Lessons 3 and 4 share the TunedRaft of lesson 5. */
+  List<String> diff() throws IOException {
+    RaftLesson home = lesson == RaftLesson.FIGURE_2 ? lesson : RaftLesson.STORE;
+    List<String> lines = new ArrayList<>();
+    lines.add("--- PlainRaft.java of lesson " + home.number());
+    lines.add("+++ TunedRaft.java of lesson " + home.number());
+    lines.addAll(
+        LineDiff.changes(
+            TextFile.readString(LessonStep.ours(home, LessonStep.PLAIN_RAFT)),
+            TextFile.readString(LessonStep.ours(home, "TunedRaft.java"))));
+    return lines;
+  }
+}
