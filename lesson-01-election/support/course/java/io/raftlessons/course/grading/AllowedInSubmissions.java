@@ -61,6 +61,7 @@ public final class AllowedInSubmissions {
           "java.time",
           "java.util.function",
           "java.util.random",
+          "java.util.regex",
           "java.util.stream",
           "com.google.protobuf",
           "io.raftlessons.wire",
@@ -89,7 +90,13 @@ public final class AllowedInSubmissions {
           "io.raftlessons.cluster.services.machine.ReferenceSuspensionRules",
           "io.raftlessons.cluster.services.machine.SuspensionRules",
           "io.raftlessons.replication.keyvalue.PersistentMap",
-          "java.util.concurrent.TimeUnit");
+          "java.util.concurrent.ConcurrentLinkedQueue",
+          "java.util.concurrent.CopyOnWriteArrayList",
+          "java.util.concurrent.TimeUnit",
+          "java.util.concurrent.atomic.AtomicBoolean",
+          "java.util.concurrent.atomic.AtomicInteger",
+          "java.util.concurrent.atomic.AtomicLong",
+          "java.util.concurrent.atomic.AtomicReference");
 
   /**
    * Classes of which a submission may use only some members, with a pattern for the names of these

@@ -39,6 +39,11 @@ public final class ScoreFiles {
     Files.writeString(directory.resolve("score.html"), new ScorePage(score).html());
   }
 
+  /** Replaces the page of the tests by a page with a text, whose first line is the heading. */
+  public static void writePage(Path directory, List<String> text) throws IOException {
+    Files.writeString(directory.resolve("score.html"), ScorePage.ofText(text));
+  }
+
   private static void writeJson(Path file, Map<String, Object> json, Map<String, Object> more)
       throws IOException {
     json.putAll(more);

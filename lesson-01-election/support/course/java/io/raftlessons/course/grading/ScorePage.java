@@ -3,6 +3,7 @@ package io.raftlessons.course.grading;
 import io.raftlessons.course.grading.Score.Line;
 import io.raftlessons.course.grading.Score.Row;
 import io.raftlessons.course.testrun.Grade;
+import java.util.List;
 
 /**
  * Creates an HTML page with the score. The page needs no other file, and has a light and a dark
@@ -28,7 +29,10 @@ final class ScorePage {
       a { color: inherit; }
       </style></head><body>
       <h1>%1$s</h1>
-      <p>%2$s</p>
+      """;
+  private static final String TABLE =
+      """
+      <p>%s</p>
       <table><thead><tr><th scope="col">Test</th><th scope="col">Points</th><th scope="col">State</th><th scope="col">What was seen</th></tr></thead><tbody>
       """;
 
@@ -38,11 +42,19 @@ final class ScorePage {
     this.score = score;
   }
 
+  /** Returns a page with a text, whose first line is the heading. */
+  static String ofText(List<String> text) {
+    return String.format(HEAD, escape(text.get(0)))
+        + "<pre style=\"white-space: pre-wrap\">"
+        + escape(String.join("\n", text.subList(1, text.size())))
+        + "</pre></body></html>\n";
+  }
+
   String html() {
     StringBuilder html = new StringBuilder();
     String title =
         String.format("%s: %d of %d points", score.lesson().name(), score.points(), score.max());
-    html.append(String.format(HEAD, escape(title), escape(about())));
+    html.append(String.format(HEAD, escape(title))).append(String.format(TABLE, escape(about())));
     for (Row row : score.rows()) {
       html.append(
           String.format(

@@ -5,7 +5,6 @@ import io.raftlessons.course.Section;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.ScoreFiles;
-import io.raftlessons.course.grading.ScoreText;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
@@ -102,18 +101,22 @@ public final class GradeFolder {
       Optional<Hunt.Result> hunt = grader.hunt(work);
       Optional<SeparateScore> separate = grader.gradeSeparately(work);
       equalCode.add(name, keepFiles(work, Files.createDirectories(grades.resolve(name))));
-      List<String> text = new ArrayList<>(new ScoreText(score, true).lines());
-      hunt.ifPresent(result -> text.addAll(result.lines()));
-      separate.ifPresent(result -> text.addAll(result.lines()));
+      SubmissionReport parts = new SubmissionReport(Optional.of(score), hunt, separate);
+      List<String> text = parts.lines();
       ScoreFiles.write(
           grades.resolve(name), score, text, separate.map(SeparateScore::json).orElse(Map.of()));
       List<String> report = new ArrayList<>(List.of(sandbox.inWords()));
       report.addAll(text);
       Files.write(grades.resolve(name).resolve("report.txt"), report);
-      out.println(text.get(0));
-      separate
-          .map(SeparateScore::report)
-          .ifPresent(lines -> out.println("  " + lines.get(lines.size() - 1)));
+      if (parts.hasOnlySeparateExercise()) {
+        ScoreFiles.writePage(grades.resolve(name), text);
+        out.println(name + ": " + text.get(0));
+      } else {
+        out.println(text.get(0));
+        separate
+            .map(SeparateScore::report)
+            .ifPresent(lines -> out.println("  " + lines.get(lines.size() - 1)));
+      }
       return row(submission, score, hunt.map(Hunt.Result::points).orElse(0), separate);
     } catch (IOException | RuntimeException e) {
       // A problem with one submission must not prevent the grading of the others.

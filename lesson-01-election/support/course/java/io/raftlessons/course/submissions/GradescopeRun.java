@@ -3,7 +3,6 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.Json;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.ScoreFiles;
-import io.raftlessons.course.grading.ScoreText;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
@@ -126,9 +125,7 @@ public final class GradescopeRun {
     List<String> text = new ArrayList<>();
     notGraded.forEach((part, why) -> text.add("Not graded: " + part + ", because " + why + "."));
     text.add(heading);
-    score.ifPresent(result -> text.addAll(new ScoreText(result, true).lines()));
-    hunt.ifPresent(result -> text.addAll(result.lines()));
-    separate.ifPresent(result -> text.addAll(result.lines()));
+    text.addAll(new SubmissionReport(score, hunt, separate).lines());
 
     Map<String, Object> json = new LinkedHashMap<>();
     score.ifPresent(result -> json.putAll(ScoreFiles.gradescope(result, text)));

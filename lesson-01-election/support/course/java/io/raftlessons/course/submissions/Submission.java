@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
  */
 public record Submission(
     Path exercises, List<String> missing, List<String> tests, List<String> others) {
+  /** The start of the message about files that were not submitted. */
+  static final String MISSING = "missing: ";
+
   private static final int MAX_NAMES = 5;
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package (io\\.raftlessons[\\w.]*);");
 
@@ -47,9 +50,16 @@ public record Submission(
   public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
       throws IOException {
     SubmittedFiles submitted = SubmittedFiles.read(lesson.number(), sources);
+    // The own Raft comes first, so that it is graded even if the other files are refused.
+    Map<String, String> ownRaft = submitted.ownRaft();
+    for (Map.Entry<String, String> file : ownRaft.entrySet()) {
+      write(exercises.resolve(file.getKey()), file.getValue());
+    }
+    Map<String, String> texts = submitted.texts();
+    ownRaft.keySet().forEach(path -> texts.remove(path.substring(path.lastIndexOf('/') + 1)));
     List<String> missing = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
-      if (!submitted.texts().containsKey(part.name() + ".java")) {
+      if (!texts.containsKey(part.name() + ".java")) {
         missing.add(part.name() + ".java");
         write(exercises.resolve(part.file()), Starter.of(part)); // other files may use this class
       }
@@ -57,9 +67,8 @@ public record Submission(
     List<String> tests = new ArrayList<>();
     List<String> others = new ArrayList<>(submitted.others());
     Set<String> ofOtherLessons = filesOfOtherLessons(lesson);
-    for (Map.Entry<String, String> file : submitted.texts().entrySet()) {
-      if (ofOtherLessons.contains(file.getKey())
-          && SubmittedFiles.emptyPageLesson(file.getValue()).isEmpty()) {
+    for (Map.Entry<String, String> file : texts.entrySet()) {
+      if (ofOtherLessons.contains(file.getKey())) {
         others.add(file.getKey());
         continue;
       }
@@ -97,7 +106,7 @@ public record Submission(
   /** Returns which files are missing and, if there are other files, which were found instead. */
   String whatIsMissing() {
     String found = String.join(", ", others.subList(0, Math.min(MAX_NAMES, others.size())));
-    return "missing: "
+    return MISSING
         + String.join(", ", missing)
         + (others.isEmpty() ? "" : "; found: " + found)
         + (others.size() > MAX_NAMES ? ", ..." : "");

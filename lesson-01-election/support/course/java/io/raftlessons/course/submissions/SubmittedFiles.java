@@ -1,6 +1,8 @@
 package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.SourceFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,53 +10,41 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * Reads the Java files of a submission whose names begin with {@code My}. The files can be in
- * directories, in zip files, and in zip files inside of these.
+ * Reads the Java files of a submission. The files can be in directories, in zip files, and in zip
+ * files inside of these.
  */
 final class SubmittedFiles {
-  /**
-   * Matches the name of a student's file. Moodle and Canvas may add the student's name before the
-   * name of the file, and a number after it to distinguish two uploads, as in {@code
-   * doejane_12_34_MyElection-1.java}.
-   */
-  private static final Pattern JAVA =
-      Pattern.compile("(?:.+_(?:\\d+|file)_)?(My\\w*?)(?:[- ]\\(?\\d+\\)?)?\\.java");
-
-  private static final Pattern EMPTY_PAGE =
-      Pattern.compile("(?m)^package io\\.raftlessons\\.emptypage(?:\\.lesson(\\d))?;");
-
   private static final int MAX_BYTES = 1 << 20;
   private static final int MAX_ZIP_BYTES = 50 << 20;
-  private static final int MAX_FILES = 2_000;
+  private static final int MAX_FILES = 50_000; // a built clone of the repository fits
+  private static final int MAX_JAVA_BYTES = 50 << 20;
+  private static final int MAX_ZIPS = 2_000;
   private static final int MAX_NESTED_ZIPS = 3;
 
-  private final Map<String, String> texts = new TreeMap<>();
+  private final List<SourceFile> javaFiles = new ArrayList<>();
 
-  /** The path of each file in the submission, for error messages. */
-  private final Map<String, String> origins = new TreeMap<>();
+  /** The names of the files that are not in {@link #javaFiles}. */
+  private final List<String> unread = new ArrayList<>();
 
-  private final List<String> others = new ArrayList<>();
-  private final String lesson;
+  private final OwnRaftFiles ownRaft;
   private int files;
+  private int zips;
+  private int javaBytes;
 
   private SubmittedFiles(String lesson) {
-    this.lesson = lesson;
+    ownRaft = new OwnRaftFiles(lesson);
   }
 
   /**
@@ -62,8 +52,7 @@ final class SubmittedFiles {
    *
    * @param lesson the number of the lesson that is graded
    * @param sources directories, zip files and single files
-   * @throws IOException if a file cannot be read, if it is too large, or if there are two versions
-   *     of it
+   * @throws IOException if a file cannot be read, or if it is too large
    */
   static SubmittedFiles read(String lesson, List<Path> sources) throws IOException {
     SubmittedFiles submitted = new SubmittedFiles(lesson);
@@ -77,22 +66,53 @@ final class SubmittedFiles {
     return submitted;
   }
 
-  /** Returns the texts of the student's files by name, such as {@code MyElection.java}. */
-  Map<String, String> texts() {
-    return Collections.unmodifiableMap(texts);
+  /**
+   * Returns the files of the student's own Raft by their paths below a source root.
+   *
+   * @throws IOException if there are two versions of a file
+   */
+  Map<String, String> ownRaft() throws IOException {
+    Map<String, String> texts = new TreeMap<>();
+    Optional<SourceFile> myRaft = ownRaft.myRaft(javaFiles);
+    if (myRaft.isPresent()) {
+      for (SourceFile file : ownRaft.usedBy(myRaft.get(), javaFiles)) {
+        texts.put(ownRaft.packagePath() + "/" + file.name(), file.text());
+      }
+    }
+    return texts;
   }
 
-  /** Returns the names of all other files. */
+  /**
+   * Returns the texts of the exercises and the tests by name, such as {@code MyElection.java}.
+   *
+   * @throws IOException if there are two versions of a file
+   */
+  Map<String, String> texts() throws IOException {
+    Map<String, String> texts = new TreeMap<>();
+    Map<String, String> origins = new TreeMap<>();
+    for (SourceFile file : javaFiles.stream().filter(this::isExerciseOrTest).toList()) {
+      String first = texts.put(file.name(), file.text());
+      String origin = origins.put(file.name(), file.path());
+      if (first != null && !first.equals(file.text())) {
+        throw new IOException(
+            "two versions of %s were handed in: %s and %s"
+                .formatted(file.name(), origin, file.path()));
+      }
+    }
+    return texts;
+  }
+
+  /** Returns the names of the files that are not in {@link #texts}. */
   List<String> others() {
-    return List.copyOf(others);
+    Stream<String> read =
+        javaFiles.stream().filter(file -> !isExerciseOrTest(file)).map(SourceFile::name);
+    return Stream.concat(read, unread.stream()).toList();
   }
 
-  /** Returns the number of the lesson to whose empty page a text belongs; empty for other texts. */
-  static Optional<String> emptyPageLesson(String text) {
-    Matcher declared = EMPTY_PAGE.matcher(text);
-    return declared.find()
-        ? Optional.of(Objects.requireNonNullElse(declared.group(1), "2"))
-        : Optional.empty();
+  private boolean isExerciseOrTest(SourceFile file) {
+    return file.name().startsWith("My")
+        && (!OwnRaftFiles.isOfAnyLesson(file)
+            || (ownRaft.isOfThisLesson(file) && file.name().endsWith("Test.java")));
   }
 
   private void addDirectory(Path directory) throws IOException {
@@ -130,7 +150,7 @@ final class SubmittedFiles {
         ZipEntry entry = entries.nextElement();
         if (!entry.isDirectory()) {
           try (InputStream in = archive.getInputStream(entry)) {
-            if (isZip(entry.getName()) && depth < MAX_NESTED_ZIPS) {
+            if (isZip(entry.getName()) && depth < MAX_NESTED_ZIPS && zips < MAX_ZIPS) {
               addNestedZip(in, entry.getName(), depth + 1);
             } else {
               add(entry.getName(), in);
@@ -145,6 +165,7 @@ final class SubmittedFiles {
 
   private void addNestedZip(InputStream in, String name, int depth) throws IOException {
     files++;
+    zips++;
     Path copy = Files.createTempFile("submission", ".zip");
     try {
       Files.write(copy, in.readNBytes(MAX_ZIP_BYTES));
@@ -157,28 +178,23 @@ final class SubmittedFiles {
   private void add(String path, InputStream in) throws IOException {
     files++;
     String name = path.replaceAll(".*[/\\\\]", "");
-    Matcher java = JAVA.matcher(name);
-    if (!java.matches()) {
-      if (!name.startsWith(".")) {
-        others.add(name);
+    Optional<String> java = SourceFile.nameOf(name);
+    if (java.isPresent()) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      javaBytes += bytes.length;
+      if (javaBytes > MAX_JAVA_BYTES) {
+        throw new IOException("the Java files have more than " + MAX_JAVA_BYTES + " bytes");
       }
-      return;
+      if (bytes.length <= MAX_BYTES) {
+        javaFiles.add(new SourceFile(path, TextFile.decode(bytes).normalized()));
+        return;
+      }
+      if (java.get().startsWith("My")) {
+        throw new IOException(name + " is larger than " + MAX_BYTES + " bytes");
+      }
     }
-    byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-    if (bytes.length > MAX_BYTES) {
-      throw new IOException(name + " is larger than " + MAX_BYTES + " bytes");
-    }
-    String key = java.group(1) + ".java";
-    String text = TextFile.decode(bytes).normalized();
-    if (!emptyPageLesson(text).orElse(lesson).equals(lesson)) {
-      others.add(key); // each lesson has a MyRaft.java of its own
-      return;
-    }
-    String first = texts.put(key, text);
-    String origin = origins.put(key, path);
-    if (first != null && !first.equals(text)) {
-      throw new IOException(
-          String.format("two versions of %s were handed in: %s and %s", key, origin, path));
+    if (!name.startsWith(".")) {
+      unread.add(name);
     }
   }
 }

@@ -52,7 +52,9 @@ class SubmittedRaftTest {
   @Test
   @Tag("slow")
   void tableHasTheScoreOfMyRaftOrTheReasonBesideThePointsOfTheLesson() throws Exception {
-    submit("a-right", CLEAR, CLEAR);
+    Files.writeString(
+        submit("a-right", CLEAR, CLEAR + "new Timeouts();").resolve("Timeouts.java"),
+        "package io.raftlessons.emptypage; class Timeouts {}");
     submit("b-forgets", "votedFor = saved.votedFor();", "votedFor = NOBODY;");
     submit("c-clock", CLEAR, "System.nanoTime();");
     submit("d-ours", CLEAR, "new PlainRaft(me, servers, null, outside);");
@@ -75,7 +77,11 @@ class SubmittedRaftTest {
     assertThat(rows.get(7)).endsWith(",\"\",\"\",\"\"");
     assertThat(root.resolve("out/b-forgets/report.txt"))
         .content()
-        .containsSubsequence("Stage 3", "one candidate", "Your own Raft: 70 of 100 points");
+        .containsSubsequence("Your own Raft: 70 of 100 points", "Stage 3", "one candidate")
+        .doesNotContain("0/100");
+    assertThat(root.resolve("out/b-forgets/score.html"))
+        .content()
+        .contains("<h1>Your own Raft: 70 of 100 points");
     assertThat(root.resolve("out/a-right/score.json"))
         .content()
         .containsIgnoringWhitespaces("\"own_raft\": 100");

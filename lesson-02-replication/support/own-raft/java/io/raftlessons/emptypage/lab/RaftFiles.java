@@ -6,9 +6,13 @@ import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.SourceFile;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +31,7 @@ public final class RaftFiles {
   }
 
   /**
-   * Compiles MyRaft and the student's other classes beside it.
+   * Compiles MyRaft and the other files that {@link OwnRaftFiles} selects.
    *
    * @throws UsageException if the lesson has no MyRaft
    */
@@ -44,10 +48,11 @@ public final class RaftFiles {
           """
               .formatted(lesson.number(), lesson.previous().number()));
     }
-    List<Path> files = files(lesson);
+    List<Path> files = new ArrayList<>();
     Map<String, String> texts = new TreeMap<>();
-    for (Path file : files) {
-      texts.put(lesson.packagePath() + "/" + file.getFileName(), TextFile.readString(file));
+    for (SourceFile file : used(lesson)) {
+      files.add(Path.of(file.path()));
+      texts.put(lesson.packagePath() + "/" + file.name(), file.text());
     }
     // The compiler opens every jar that it sees, and a solution needs only lesson 2's classes.
     try (MutantCompiler compiler =
@@ -63,7 +68,7 @@ public final class RaftFiles {
   }
 
   static Path myRaft(RaftLesson lesson) {
-    return directory(lesson).resolve("MyRaft.java");
+    return directory(lesson).resolve(OwnRaftFiles.MY_RAFT);
   }
 
   /** Returns a path for a message: relative to the working directory if the file is below it. */
@@ -77,12 +82,37 @@ public final class RaftFiles {
     return StudentImplementation.root(module(lesson)).resolve(lesson.packagePath());
   }
 
-  /** Returns the student's files without the tests, in a lesson that is started. */
+  /** Returns the files that are graded, in a lesson that is started. */
+  private static List<SourceFile> used(RaftLesson lesson) throws IOException {
+    List<SourceFile> sources = new ArrayList<>();
+    Path root = StudentImplementation.root(module(lesson));
+    try (Stream<Path> all = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
+        if (SourceFile.nameOf(file.toString()).isPresent()) {
+          sources.add(read(file));
+        }
+      }
+    }
+    OwnRaftFiles rule = new OwnRaftFiles(Integer.toString(lesson.number()));
+    SourceFile myRaft = read(myRaft(lesson));
+    try {
+      return rule.usedBy(myRaft, sources);
+    } catch (IOException twoVersions) {
+      throw new UsageException(String.valueOf(twoVersions.getMessage()));
+    }
+  }
+
+  private static SourceFile read(Path file) throws IOException {
+    return new SourceFile(file.toString(), TextFile.readString(file));
+  }
+
+  /** Returns the graded files and the other classes beside MyRaft, in a lesson that is started. */
   static List<Path> files(RaftLesson lesson) throws IOException {
+    Stream<Path> used = used(lesson).stream().map(file -> Path.of(file.path()));
     try (Stream<Path> all = Files.list(directory(lesson))) {
-      return all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"))
-          .sorted()
-          .toList();
+      Stream<Path> beside =
+          all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"));
+      return Stream.concat(beside, used).distinct().sorted().toList();
     }
   }
 

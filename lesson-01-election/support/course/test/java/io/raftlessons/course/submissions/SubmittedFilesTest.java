@@ -58,8 +58,8 @@ class SubmittedFilesTest {
     read("2/MyRaft.java", header.formatted("").getBytes(StandardCharsets.UTF_8));
     read("4/MyRaft.java", header.formatted(".lesson4").getBytes(StandardCharsets.UTF_8));
     String wanted = header.formatted(".lesson3");
-    assertThat(read("3/MyRaft.java", wanted.getBytes(StandardCharsets.UTF_8)).texts())
-        .isEqualTo(Map.of("MyRaft.java", wanted));
+    assertThat(read("3/MyRaft.java", wanted.getBytes(StandardCharsets.UTF_8)).ownRaft())
+        .isEqualTo(Map.of("io/raftlessons/emptypage/lesson3/MyRaft.java", wanted));
   }
 
   @ParameterizedTest
@@ -86,13 +86,13 @@ class SubmittedFilesTest {
   void twoVersionsOfAFileAreRejectedButTwoCopiesAreNot() throws IOException {
     read("a/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
     read("b/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
-    assertThatThrownBy(() -> read("c/MyElection.java", new byte[0]))
+    assertThatThrownBy(() -> read("c/MyElection.java", new byte[0]).texts())
         .hasMessage(
             "two versions of MyElection.java were handed in: b/MyElection.java and c/MyElection.java");
   }
 
   @Test
-  void otherFilesAreListedButNotRead() throws IOException {
+  void otherFilesAreOnlyListed() throws IOException {
     SubmittedFiles files = read("Election.java", new byte[0]);
     assertThat(files.texts()).isEmpty();
     assertThat(files.others()).containsExactly("Election.java");

@@ -1,0 +1,164 @@
+package io.raftlessons.course.exercise;
+
+import io.raftlessons.course.Lesson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Decides which files make up a student's own Raft. {@code ./lab raft} and the instructor's grader
+ * both use this class, so they compile the same files.
+ *
+ * <p>The files are MyRaft.java, in lesson 5 also MyStore.java, and the helpers that these files
+ * use. A helper lies beside MyRaft.java, or declares the package of MyRaft. Tests and copies of the
+ * course's own classes are never helpers.
+ */
+public final class OwnRaftFiles {
+  public static final String MY_RAFT = "MyRaft.java";
+
+  private static final String PACKAGE = "io.raftlessons.emptypage";
+
+  private final String lesson;
+  private final String packageName;
+
+  /** Creates the rule for the lesson with a number, such as "2". */
+  public OwnRaftFiles(String lesson) {
+    this.lesson = lesson;
+    packageName = PACKAGE + (lesson.equals("2") ? "" : ".lesson" + lesson);
+  }
+
+  /** Returns whether a file declares the package of the own Raft of any lesson. */
+  public static boolean isOfAnyLesson(SourceFile file) {
+    return file.packageName().replaceFirst("\\.lesson\\d$", "").equals(PACKAGE);
+  }
+
+  /** Returns whether a file declares the package of the own Raft of this lesson. */
+  public boolean isOfThisLesson(SourceFile file) {
+    return file.packageName().equals(packageName);
+  }
+
+  /** Returns the directory of the files below a source root. */
+  public String packagePath() {
+    return packageName.replace('.', '/');
+  }
+
+  /**
+   * Returns the MyRaft.java of this lesson among files in any directories; empty if there is none.
+   *
+   * @throws IOException if there are two versions, and neither is recognizable as a stray copy
+   */
+  public Optional<SourceFile> myRaft(List<SourceFile> all) throws IOException {
+    List<SourceFile> versions =
+        all.stream().filter(file -> file.name().equals(MY_RAFT) && isOfThisLesson(file)).toList();
+    if (versions.isEmpty()) {
+      return Optional.empty();
+    }
+    String usual = "src/exercise/java/" + packagePath() + "/";
+    return Optional.of(original(prefer(versions, file -> file.directory().endsWith(usual))));
+  }
+
+  /**
+   * Returns MyRaft.java and the other files of the solution.
+   *
+   * @throws IOException if a helper has two versions, and neither is recognizable as a stray copy
+   */
+  public List<SourceFile> usedBy(SourceFile myRaft, List<SourceFile> all) throws IOException {
+    Predicate<SourceFile> isBeside = file -> file.directory().equals(myRaft.directory());
+    List<SourceFile> unused = new ArrayList<>();
+    for (SourceFile file : all) {
+      if (!file.name().equals(MY_RAFT)
+          && !file.name().endsWith("Test.java")
+          && (isBeside.test(file) || isOfThisLesson(file))
+          && !isOfCourse(file)) {
+        unused.add(file);
+      }
+    }
+    List<SourceFile> used = new ArrayList<>(List.of(myRaft));
+    Set<String> declared = new HashSet<>(myRaft.topLevelTypes());
+    for (int i = 0; i < used.size(); i++) {
+      Set<String> words = new TreeSet<>(used.get(i).tokens());
+      if (lesson.equals("5")) {
+        words.add("MyStore");
+      }
+      Set<String> offered = typesIn(unused);
+      for (String word : words) {
+        List<SourceFile> versions =
+            offered.contains(word) && !declared.contains(word) ? filesOf(word, unused) : List.of();
+        if (!versions.isEmpty()) {
+          List<SourceFile> nearest = prefer(versions, isBeside);
+          SourceFile helper = original(prefer(nearest, file -> file.name().equals(word + ".java")));
+          used.add(helper);
+          declared.addAll(helper.topLevelTypes());
+          unused.removeIf(file -> file.name().equals(helper.name()));
+        }
+      }
+    }
+    return used;
+  }
+
+  private static Set<String> typesIn(List<SourceFile> files) {
+    Set<String> types = new HashSet<>();
+    files.forEach(file -> types.addAll(typesOf(file)));
+    return types;
+  }
+
+  private static List<SourceFile> filesOf(String type, List<SourceFile> files) {
+    return files.stream().filter(file -> typesOf(file).contains(type)).toList();
+  }
+
+  /** Includes the name of the file, so that the compiler reports a broken declaration. */
+  private static Set<String> typesOf(SourceFile file) {
+    Set<String> types = new HashSet<>(file.topLevelTypes());
+    types.add(file.name().replace(".java", ""));
+    return types;
+  }
+
+  /** Returns whether the course has a class with the package and the name of a file. */
+  private static boolean isOfCourse(SourceFile file) throws IOException {
+    if (!file.packageName().matches("io\\.raftlessons(\\.\\w+){1,9}")) {
+      return false;
+    }
+    String path = file.packageName().replace('.', '/') + "/" + file.name();
+    for (Lesson each : Lesson.all()) {
+      for (Path root : List.of(Path.of("src/main/java"), Path.of("src/test/java"))) {
+        if (Files.exists(each.directory().resolve(root).resolve(path))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Ignores stray copies, such as {@code backup/MyRaft.java} and {@code MyRaft (1).java}. */
+  private static SourceFile original(List<SourceFile> versions) throws IOException {
+    List<SourceFile> outermost =
+        prefer(
+            versions,
+            file ->
+                versions.stream()
+                    .allMatch(other -> other.directory().startsWith(file.directory())));
+    List<SourceFile> left = prefer(outermost, SourceFile::hasPlainName);
+    SourceFile first = left.get(0);
+    for (SourceFile other : left) {
+      if (!other.text().equals(first.text())) {
+        throw new IOException(
+            "there are two versions of %s: %s and %s. Remove one of them"
+                .formatted(first.name(), first.path(), other.path()));
+      }
+    }
+    return first;
+  }
+
+  /** Returns the files that meet a condition, or all files if none does. */
+  private static List<SourceFile> prefer(List<SourceFile> files, Predicate<SourceFile> condition) {
+    List<SourceFile> preferred = files.stream().filter(condition).toList();
+    return preferred.isEmpty() ? files : preferred;
+  }
+}
