@@ -71,6 +71,15 @@ class StorePlayTest {
   }
 
   @Test
+  void diagramShowsTheFieldsThatAReceiverChecksAndTheSavedSnapshot() {
+    play("compact s0", "heartbeat s0", "deliver all");
+
+    assertThat(page())
+        .contains("RequestVote t1 lastLog=0:0", "Heartbeat t1 prevLog=1:1 commit=1")
+        .contains("ok up to 1 t1", "writes the snapshot 1:1(s0 s1 s2) with the state");
+  }
+
+  @Test
   void listOfClientsShowsALostAnswerAndTheAnswerToTheRetry() {
     play("request-lost s0 c0 APPEND a v1", "deliver all", "retry s0 c0", "deliver all");
     play("request s0 c1 GET a", "deliver all");

@@ -3,6 +3,7 @@ package io.raftlessons.course.play;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.testrun.TestTimeLimit;
 import io.raftlessons.course.trace.Scenarios;
 import io.raftlessons.script.Script;
 import java.io.File;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.UnaryOperator;
 
 /** Starts the page that the arguments of {@code ./lab play} describe. */
 public final class PlayCommand {
@@ -43,8 +45,12 @@ public final class PlayCommand {
     }
     try {
       PlayAnswers answers = new PlayAnswers((directory, bug) -> Optional.of(lesson));
-      return new PlayServer(
-          PlayPage.html(lesson, start), new TimedAnswers(answers::answer, TIME_LIMIT), port);
+      // A breakpoint may pause the servers for any time.
+      UnaryOperator<String> limited =
+          TestTimeLimit.isDebugged()
+              ? answers::answer
+              : new TimedAnswers(answers::answer, TIME_LIMIT);
+      return new PlayServer(PlayPage.html(lesson, start), limited, port);
     } catch (BindException e) {
       throw new UsageException("port " + port + " is in use. Choose another one with --port");
     }

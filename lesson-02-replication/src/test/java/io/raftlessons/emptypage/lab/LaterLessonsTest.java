@@ -162,6 +162,20 @@ class LaterLessonsTest {
   }
 
   @Test
+  @Tag("slow")
+  void electionBugInStage5GetsTheHintOfStage1AndNamesTheCopiesThatHaveIt() throws IOException {
+    String oneVote = "votedFor == NOBODY || votedFor == from";
+    Files.writeString(file(2, "MyRaft.java"), solution(2, "Raft"));
+    for (int lesson : List.of(3, 4)) {
+      Files.writeString(
+          file(lesson, "MyRaft.java"), solution(lesson, "Raft").replace(oneVote, "true"));
+    }
+    assertThat(lab(4, "5"))
+        .contains("For a hint: ./lab hint raft 1", "Your copy in lesson 3")
+        .doesNotContain("Your copy in lesson 2");
+  }
+
+  @Test
   void diffShowsOnlyTheChangesAndTheWholeStore() {
     assertThat(lab(4, "diff"))
         .startsWith("--- PlainRaft.java of lesson 3")

@@ -263,6 +263,36 @@ class RaftCommandTest {
   }
 
   @Test
+  void passedStageNamesTheNextOne() throws IOException {
+    write();
+    assertThat(lab("1").lines()).last().asString().contains("Next: stage 2", "./lab raft 2");
+  }
+
+  @Test
+  void classThatTheInstructorsGraderRefusesGetsAWarning() throws IOException {
+    write("votes.clear();", "votes.clear(); if (me < 0) { new java.util.Scanner(\"\"); }");
+    assertThat(lab("1")).contains("grader would give 0 points: MyRaft uses java.util.Scanner");
+  }
+
+  @Test
+  void storyOfADeepSearchIsReplayedUntilTheBugIsFixed() throws IOException {
+    write("votes.clear();", "");
+    assertThat(lab("1", "--deep")).contains("Stage 1 FAILED").doesNotContain("points");
+    assertThat(passed).isFalse();
+    assertThat(lab("replay")).containsSubsequence("Move 1", "deliver s", "Broken rule: ");
+    write();
+    assertThat(lab("replay")).doesNotContain("Broken rule");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--deep soon, number of seconds", "9 --deep, no stage '9'", "replay, no story"})
+  void wrongSearchOrReplayIsRefused(String args, String message) {
+    assertThatThrownBy(() -> lab(args.split(" ")))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
   void unknownStageIsRefused() {
     assertThatThrownBy(() -> lab("4"))
         .isInstanceOf(UsageException.class)

@@ -27,6 +27,9 @@ public final class Referee {
 
     void saved(Disk before, Disk disk);
 
+    /** Receives a new snapshot before the referee judges it, so also a wrong one. */
+    default void savesSnapshot(Snapshot snapshot) {}
+
     void applied(int index, Entry entry);
 
     void restored(Snapshot snapshot);

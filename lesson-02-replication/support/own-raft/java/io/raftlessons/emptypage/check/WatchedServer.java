@@ -445,6 +445,7 @@ public final class WatchedServer {
     private void saved(Saved state, Snapshot snapshot) {
       Disk before = referee.disk(id);
       if (!snapshot.equals(before.snapshot())) {
+        listener.savesSnapshot(snapshot);
         referee.snapshotRules.requireExact(WatchedServer.this, "saves", snapshot);
       }
       referee.save(id, Objects.requireNonNull(state, "save(null)"), snapshot);

@@ -83,7 +83,7 @@ public final class Grading {
       costs = solution.measure(Collections.max(goals));
       new CostTable(costs).lines().forEach(out);
     }
-    told().flatMap(Verdict::story).ifPresent(this::printStory);
+    told().flatMap(Verdict::story).ifPresent(story -> printStory(story, out));
     if (solution.hasPrinted()) {
       out.accept("");
       out.accept(
@@ -143,7 +143,7 @@ public final class Grading {
             .formatted(goal.number(), goal.title(), result, points, lesson.points(goal)));
   }
 
-  private void printStory(Story story) {
+  static void printStory(Story story, Consumer<String> out) {
     out.accept("");
     story.lines().forEach(out);
     if (!story.moves().isEmpty()) {

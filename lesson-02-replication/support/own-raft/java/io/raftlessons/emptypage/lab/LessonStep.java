@@ -33,8 +33,7 @@ public record LessonStep(RaftLesson lesson) {
       return startedAlready();
     }
     RaftLesson previous = lesson.previous();
-    if (!RaftFiles.isStarted(previous)
-        || TextFile.readString(RaftFiles.myRaft(previous)).contains(EMPTY_TICK)) {
+    if (!RaftFiles.isWritten(previous)) {
       throw new UsageException(
           "you have not written MyRaft in %s. Do that first, or start from our solution:\n"
                   .formatted(previous.directory())

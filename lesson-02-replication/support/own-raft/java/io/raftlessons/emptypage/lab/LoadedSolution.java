@@ -48,8 +48,13 @@ final class LoadedSolution implements Grading.Solution {
 
   @Override
   public Verdict check(Goal goal) throws InterruptedException {
+    return check(goal, 0);
+  }
+
+  /** Checks the solution with the seeds from {@code firstSeed} on. */
+  Verdict check(Goal goal, long firstSeed) throws InterruptedException {
     return withHiddenPrints(
-        () -> Checker.check(implementation, goal, 0, walks -> progress.accept(goal, walks)),
+        () -> Checker.check(implementation, goal, firstSeed, walks -> progress.accept(goal, walks)),
         place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
   }
 

@@ -314,16 +314,21 @@ final class PlayedServer implements Server {
     @Override
     public void saved(Disk before, Disk disk) {
       term = Math.max(term, disk.whole().currentTerm());
-      if (!disk.equals(before)) {
-        done.add(
-            "writes " + (goal.hasChanges() ? StoryWording.change(before, disk) : Words.disk(disk)));
+      String change = goal.hasChanges() ? StoryWording.change(before, disk) : Words.disk(disk);
+      if (!disk.equals(before) && !change.isEmpty()) {
+        done.add("writes " + change);
       }
+    }
+
+    @Override
+    public void savesSnapshot(Snapshot snapshot) {
+      done.add("writes " + StoryWording.snapshot(snapshot));
     }
 
     @Override
     public void restored(Snapshot snapshot) {
       if (snapshot.index() > 0) {
-        done.add("restores the snapshot " + Words.snapshot(snapshot));
+        done.add("restores " + StoryWording.snapshot(snapshot));
       }
     }
 

@@ -12,6 +12,8 @@ final class ProgressLine {
   /** The progress that the terminal shows; "" if it shows none. */
   private String shown = "";
 
+  private boolean ended;
+
   ProgressLine(PrintStream out, boolean visible) {
     this.out = out;
     this.visible = visible;
@@ -32,16 +34,34 @@ final class ProgressLine {
     }
   }
 
-  synchronized void show(Goal goal, int walks) {
+  void show(Goal goal, int walks) {
     if (visible) {
       int percent = 100 * walks / goal.walks();
-      replace("Stage %d  %-24s %2d %%".formatted(goal.number(), goal.title(), percent));
+      show("Stage %d  %-24s %2d %%".formatted(goal.number(), goal.title(), percent));
     }
   }
 
-  synchronized void println(String line) {
+  synchronized void show(String text) {
+    if (visible && !ended) {
+      replace(text);
+    }
+  }
+
+  synchronized void clear() {
     replace("");
-    out.println(line);
+  }
+
+  synchronized void println(String line) {
+    if (!ended) {
+      clear();
+      out.println(line);
+    }
+  }
+
+  /** Prints the last line. Another thread may still report progress, which is then dropped. */
+  synchronized void end(String line) {
+    println(line);
+    ended = true;
   }
 
   private void replace(String text) {

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,12 +30,17 @@ public final class RaftCommand implements LessonCommand {
       Pattern.compile("io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
-      Usage: ./lab raft [1|2|3|run|costs|tuned]
+      Usage: ./lab raft [1|2|3|replay|run|costs|tuned] [--deep [SECONDS]]
 
         ./lab raft         grades MyRaft in three stages, up to the first one that fails
         ./lab raft 1       grades one stage: 1 elections, 2 replication, 3 crashes
         ./lab hint raft 1  prints the next of three hints for a stage
         ./lab play raft    opens the story of the last failure with your servers
+        ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
+                           stays. ./lab raft 2 --deep 60 searches one stage for about 60 seconds
+        ./lab raft replay  plays the last story in the terminal. replay FILE plays a saved story
+        ./lab debug raft replay
+                           does the same under a debugger, which may pause for any time
         ./lab raft run     runs MyRaft in three processes. ./lab raft run --help says more
         ./lab watch raft   grades again whenever you save a file
         ./lab raft costs   prints a hint for each row of the table of costs
@@ -41,7 +48,7 @@ public final class RaftCommand implements LessonCommand {
       """;
   private static final String USAGE =
       """
-      Usage: ./lab raft [STAGE|start|diff|run|costs|tuned]
+      Usage: ./lab raft [STAGE|start|diff|replay|run|costs|tuned] [--deep [SECONDS]]
 
         ./lab raft start   copies your Raft from lesson %2$d. It never overwrites a file
         ./lab raft start --reference
@@ -51,6 +58,11 @@ public final class RaftCommand implements LessonCommand {
       %3$s
         ./lab hint raft %1$d  prints the next of three hints for a stage
         ./lab play raft    opens the story of the last failure with your servers
+        ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
+                           stays. ./lab raft %1$d --deep 60 searches one stage for about 60 seconds
+        ./lab raft replay  plays the last story in the terminal. replay FILE plays a saved story
+        ./lab debug raft replay
+                           does the same under a debugger, which may pause for any time
         ./lab raft run     runs your Raft in several processes. ./lab raft run --help says more
         ./lab watch raft   grades again whenever you save a file
         ./lab raft diff    prints our solution as its difference from that of lesson %2$d
@@ -95,11 +107,33 @@ public final class RaftCommand implements LessonCommand {
       startOrCompare(args).forEach(out::println);
       return true;
     }
-    if (args.size() > 1 || lesson.goals(first).isEmpty()) {
-      throw new UsageException(
-          "there is no stage '" + String.join(" ", args) + "'.\n" + usage().strip());
+    if (first.equals("replay") && args.size() <= 2) {
+      return replay(args.size() == 1 ? lastStory : new StoryFile(args.get(1)), out);
     }
-    return grade(lesson.goals(first), out);
+    int deep = args.indexOf("--deep");
+    if (deep >= 0) {
+      List<Goal> goals = goals(args.subList(0, deep));
+      return search(goals, seconds(args.subList(deep + 1, args.size())), out);
+    }
+    return grade(goals(args), out);
+  }
+
+  private List<Goal> goals(List<String> args) {
+    String stage = String.join(" ", args);
+    if (lesson.goals(stage).isEmpty()) {
+      throw new UsageException("there is no stage '" + stage + "'.\n" + usage().strip());
+    }
+    return lesson.goals(stage);
+  }
+
+  private static long seconds(List<String> args) {
+    String text = String.join(" ", args);
+    if (!text.matches("\\d{0,9}")) {
+      throw new UsageException(
+          "--deep takes a number of seconds, not '%s'. Write it as in ./lab raft 2 --deep 60"
+              .formatted(text));
+    }
+    return text.isEmpty() ? Long.MAX_VALUE : Long.parseLong(text);
   }
 
   private String usage() {
@@ -133,9 +167,7 @@ public final class RaftCommand implements LessonCommand {
 
   private boolean grade(List<Goal> goals, PrintStream out)
       throws IOException, InterruptedException {
-    Map<String, byte[]> classes = RaftFiles.compile(lesson);
-    classes.values().forEach(RaftCommand::refuseOurSolution);
-    UnrepeatableCalls.in(classes.values()).forEach(out::println);
+    Map<String, byte[]> classes = compile(out);
     ProgressLine progress = ProgressLine.onTerminal(out);
     LoadedSolution solution;
     try {
@@ -151,19 +183,60 @@ public final class RaftCommand implements LessonCommand {
     lastStory.delete();
     Grading grading = new Grading(lesson, goals, progress::println);
     grading.grade(solution);
-    Optional<Verdict> told = grading.told();
-    Optional<Story> story = told.flatMap(Verdict::story).filter(found -> !found.moves().isEmpty());
-    if (story.isPresent()) {
-      lastStory.write(told.orElseThrow().goal(), story.get());
+    SubmittedParts.refusal(classes)
+        .ifPresent(why -> out.println("An instructor's grader would give 0 points: " + why + "."));
+    if (grading.told().isPresent()) {
+      followUp(grading.told().orElseThrow(), progress);
     }
-    if (!grading.passed()) {
-      out.println(
-          "For a hint: ./lab hint raft "
-              + grading.verdicts().get(grading.verdicts().size() - 1).goal().number());
-    } else if (lesson != RaftLesson.FIGURE_2 && goals.equals(lesson.goals())) {
-      out.println("./lab raft run starts your cluster. ./lab raft diff shows our solution.");
-    }
+    NextStep.after(lesson, grading.verdicts()).forEach(out::println);
     return grading.passed();
+  }
+
+  private Map<String, byte[]> compile(PrintStream out) throws IOException {
+    Map<String, byte[]> classes = RaftFiles.compile(lesson);
+    classes.values().forEach(RaftCommand::refuseOurSolution);
+    UnrepeatableCalls.in(classes.values()).forEach(out::println);
+    return classes;
+  }
+
+  /** Saves the story of a verdict, and looks for its bug in the earlier lessons. */
+  private void followUp(Verdict told, ProgressLine progress)
+      throws IOException, InterruptedException {
+    Story story = told.story().orElseThrow();
+    if (!story.moves().isEmpty()) {
+      lastStory.write(told.goal(), story);
+      if (!told.passed()) {
+        new EarlierCopies(lesson, progress).report(told);
+      }
+    }
+  }
+
+  private boolean search(List<Goal> goals, long seconds, PrintStream out)
+      throws IOException, InterruptedException {
+    ProgressLine progress = ProgressLine.onTerminal(out);
+    DeepSearch search = new DeepSearch(goals, progress);
+    LoadedSolution solution = new LoadedSolution(new RaftClass(lesson, compile(out)), search::show);
+    long start = System.nanoTime();
+    Optional<Verdict> failed =
+        search.run(
+            solution::check,
+            () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start) < seconds);
+    if (failed.isPresent()) {
+      Grading.printStory(failed.get().story().orElseThrow(), out::println);
+      followUp(failed.get(), progress);
+      NextStep.after(lesson, List.of(failed.get())).forEach(out::println);
+    }
+    return failed.isEmpty();
+  }
+
+  private boolean replay(StoryFile story, PrintStream out) throws IOException {
+    Optional<Goal> goal = story.goal();
+    if (goal.isEmpty()) {
+      throw new UsageException(
+          "there is no story in %s. ./lab raft saves one when a stage fails"
+              .formatted(story.name()));
+    }
+    return new StoryReplay(storyPlay(story.name(), goal.get()), out).run(story.lines());
   }
 
   @Override
@@ -203,14 +276,17 @@ public final class RaftCommand implements LessonCommand {
     }
     Goal played =
         goal.orElse(lesson == RaftLesson.FIGURE_2 ? Goal.REPLICATION : lesson.goals().get(0));
-    if (!lesson.goals().contains(played)) {
+    StoryPlay play = storyPlay(name, played);
+    System.setProperty("raft.impl", "mine"); // the page says whose servers it shows
+    return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
+  }
+
+  private StoryPlay storyPlay(String name, Goal goal) throws IOException {
+    if (!lesson.goals().contains(goal)) {
       throw new UsageException(
           "%s is a story of stage %d. Play it in %s"
-              .formatted(name, played.number(), RaftLesson.numbered(played.lesson()).directory()));
+              .formatted(name, goal.number(), RaftLesson.numbered(goal.lesson()).directory()));
     }
-    System.setProperty("raft.impl", "mine"); // the page says whose servers it shows
-    StoryPlay play =
-        new StoryPlay(new RaftClass(lesson, RaftFiles.compile(lesson)).implementation(), played);
-    return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
+    return new StoryPlay(new RaftClass(lesson, RaftFiles.compile(lesson)).implementation(), goal);
   }
 }

@@ -67,6 +67,11 @@ public final class RaftFiles {
     return Files.isRegularFile(myRaft(lesson));
   }
 
+  /** Returns whether a lesson has a MyRaft that is more than the starter of lesson 2. */
+  static boolean isWritten(RaftLesson lesson) throws IOException {
+    return isStarted(lesson) && !read(myRaft(lesson)).text().contains(LessonStep.EMPTY_TICK);
+  }
+
   static Path myRaft(RaftLesson lesson) {
     return directory(lesson).resolve(OwnRaftFiles.MY_RAFT);
   }

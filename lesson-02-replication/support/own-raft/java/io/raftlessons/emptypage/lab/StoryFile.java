@@ -22,6 +22,10 @@ record StoryFile(String name) {
     Files.write(path, lines);
   }
 
+  List<String> lines() throws IOException {
+    return TextFile.readLines(Path.of(name));
+  }
+
   void delete() throws IOException {
     Files.deleteIfExists(Path.of(name));
   }

@@ -6,6 +6,8 @@ import io.raftlessons.course.trace.MessageText;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.check.Disk;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Words;
@@ -24,6 +26,7 @@ import java.util.stream.Collectors;
 
 /** Describes the messages and the disks of the student's servers in the trace and on the page. */
 record StoryWording(Goal goal) implements Wording {
+  private static final int MAX_STATE_CHARS = 80;
   private static final Wording FIGURE_2 = new ReplicationWording();
 
   @Override
@@ -31,7 +34,7 @@ record StoryWording(Goal goal) implements Wording {
     return isOfFigure2(message) ? FIGURE_2.message(message) : label(message);
   }
 
-  /** Returns the technical name of a message. */
+  /** Returns the technical name of a message, with each field that its receiver checks. */
   String label(Envelope message) {
     String term = " t" + message.getTerm();
     if (Envelopes.isProbe(message)) {
@@ -41,7 +44,22 @@ record StoryWording(Goal goal) implements Wording {
       Snapshot snapshot = Envelopes.unwrapSnapshot(message).snapshot();
       return "InstallSnapshot " + snapshot.index() + ":" + snapshot.term() + voters(message) + term;
     }
-    return MessageText.label(message) + voters(message);
+    Message said = Envelopes.unwrap(message);
+    String name = MessageText.label(message) + voters(message);
+    if (said instanceof RequestVote request) {
+      return name + " lastLog=" + request.lastLogIndex() + ":" + request.lastLogTerm();
+    } else if (said instanceof AppendEntries request) {
+      return "%s prevLog=%d:%d commit=%d"
+          .formatted(
+              request.entries().isEmpty() ? name : name + term,
+              request.prevLogIndex(),
+              request.prevLogTerm(),
+              request.leaderCommit());
+    } else if (said instanceof AppendEntriesReply reply) {
+      // A refusal can also be due to the term, so its name must not blame the log.
+      return reply.success() ? name + term : "refused" + term + " prevLog=" + reply.prevLogIndex();
+    }
+    return name;
   }
 
   /** Returns the meaning of a message, as its sender would say it. */
@@ -111,7 +129,19 @@ record StoryWording(Goal goal) implements Wording {
         snapshot.index() == 0 ? "" : " snapshot=" + last);
   }
 
-  /** Describes only what a save has changed, because the whole state would fill the diagram. */
+  /** Describes a snapshot with the start of its state. */
+  static String snapshot(Snapshot snapshot) {
+    String state = String.valueOf(snapshot.state()).replaceAll("\\s+", " ");
+    return "the snapshot %s with the state \"%s\""
+        .formatted(
+            Words.snapshot(snapshot),
+            state.length() > MAX_STATE_CHARS ? state.substring(0, MAX_STATE_CHARS) + "..." : state);
+  }
+
+  /**
+   * Describes only what a save has changed besides the snapshot, because the whole state would fill
+   * the diagram.
+   */
   static String change(Disk before, Disk disk) {
     StringJoiner parts = new StringJoiner(", ");
     if (disk.whole().currentTerm() != before.whole().currentTerm()) {
@@ -119,9 +149,6 @@ record StoryWording(Goal goal) implements Wording {
     }
     if (disk.whole().votedFor() != before.whole().votedFor()) {
       parts.add("votedFor=" + vote(disk));
-    }
-    if (!disk.snapshot().equals(before.snapshot())) {
-      parts.add("the snapshot " + Words.snapshot(disk.snapshot()));
     }
     List<Entry> old = before.whole().log();
     List<Entry> log = disk.whole().log();

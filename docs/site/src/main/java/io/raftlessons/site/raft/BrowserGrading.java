@@ -8,6 +8,7 @@ import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
 import io.raftlessons.emptypage.lab.Grading;
+import io.raftlessons.emptypage.lab.NextStep;
 import io.raftlessons.site.worker.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,7 +45,9 @@ final class BrowserGrading implements Grading.Solution {
   /** Grades the stages, and returns the result in the format of the page. */
   Map<String, Object> run() throws InterruptedException {
     grading.grade(this);
-    Map<String, Object> result = result(grading.score());
+    List<String> nextStep = NextStep.after(solution.lesson(), grading.verdicts());
+    report.addAll(nextStep);
+    Map<String, Object> result = result(grading.score(), nextStep);
     Optional<Verdict> told = grading.told();
     told.ifPresent(verdict -> result.put("story", story(verdict)));
     if (!grading.costs().figures().isEmpty()) {
@@ -65,7 +68,7 @@ final class BrowserGrading implements Grading.Solution {
     if (before > 0) {
       Map<String, Object> passed = progress(goal, before);
       Goal last = goals.get(goals.indexOf(goal) - 1);
-      passed.put("first", result("Stage " + last.number() + " has passed."));
+      passed.put("first", result("Stage " + last.number() + " has passed.", List.of()));
       Page.progress(passed);
     }
     Implementation reporting = implementation.guardedBy(this::runAndReport);
@@ -94,18 +97,19 @@ final class BrowserGrading implements Grading.Solution {
     return new LinkedHashMap<>(Map.of("done", done, "total", walks(goals), "title", title));
   }
 
-  private Map<String, Object> result(String headline) {
+  private Map<String, Object> result(String headline, List<String> nextStep) {
     List<Verdict> verdicts = grading.verdicts();
     List<Object> rows = new ArrayList<>();
     for (int i = 0; i < goals.size(); i++) {
       rows.add(row(goals.get(i), verdicts.stream().skip(i).findFirst()));
     }
-    List<String> notes =
-        verdicts.stream()
-            .filter(verdict -> verdict.story().isPresent())
-            .filter(verdict -> !grading.told().equals(Optional.of(verdict)))
-            .map(verdict -> Grading.lostPoints(verdict.goal()))
-            .toList();
+    List<String> notes = new ArrayList<>();
+    verdicts.stream()
+        .filter(verdict -> verdict.story().isPresent())
+        .filter(verdict -> !grading.told().equals(Optional.of(verdict)))
+        .map(verdict -> Grading.lostPoints(verdict.goal()))
+        .forEach(notes::add);
+    notes.addAll(nextStep);
     return new LinkedHashMap<>(
         Map.of(
             "passed", grading.passed(),

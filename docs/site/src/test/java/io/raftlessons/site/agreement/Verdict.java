@@ -29,8 +29,8 @@ record Verdict(boolean passed, List<String> report, List<String> red) {
     result
         .path("report")
         .forEach(line -> report.add(line.asString().replaceFirst(" +[\\d.]+ s$", "")));
-    // The page has a tab with the hints of a stage instead of this line.
-    report.removeIf(line -> line.startsWith("For a hint: ./lab hint raft"));
+    // Only a clone has the instructor's check of the classes.
+    report.removeIf(line -> line.startsWith("An instructor's grader would"));
     List<String> red = new ArrayList<>();
     if (withTests) {
       for (JsonNode test : result.path("red")) {

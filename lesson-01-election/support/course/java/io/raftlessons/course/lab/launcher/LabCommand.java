@@ -92,7 +92,7 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         return ofTest(word(1).replaceFirst("[#$].*", "") + ".java");
       default:
         String first = word(name().equals("watch") ? 1 : 0);
-        if (first.equals(RAFT)) {
+        if (first.equals(RAFT) || (name().equals("debug") && word(1).equals(RAFT))) {
           return ofRaft();
         }
         return first.matches("[1-9]\\..*") ? ofExercise(first) : lesson;

@@ -11,6 +11,7 @@
 /** Matches a command of ./lab in a sentence. A capital letter distinguishes the name of a test from the next word. */
 const LAB_COMMAND = new RegExp(`(\\./lab(?: (?:${[
   '(?:start|hint|solution|watch) \\d\\.\\d',
+  'hint raft \\d',
   'raft(?: run| diff| start(?: --reference)?| \\d)?',
   'play(?: raft| \\S+(?= --mine))?(?: --mine)?',
   '(?:bug|trace) [\\w-]+',

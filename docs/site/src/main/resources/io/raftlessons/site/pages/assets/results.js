@@ -85,8 +85,8 @@ class Results {
     // `passed` is also true if some exercises are not started, so the points decide.
     const complete = result.passed && result.points === result.max;
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
-    // The grader's note on the next exercise would repeat or contradict the buttons.
-    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && note.startsWith('Next: exercise')));
+    // The grader's note on the next exercise or stage would repeat or contradict the buttons.
+    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|\.\/lab raft)/.test(note)));
     // Every other exercise may add a warning. The warnings must not push the first failure out of view.
     const isWarning = note => note.startsWith('warning:');
     const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));
