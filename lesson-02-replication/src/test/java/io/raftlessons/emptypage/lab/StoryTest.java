@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.play.PlayAnswers;
@@ -11,6 +12,7 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.script.CommandRun;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,16 @@ class StoryTest {
     assertThat(moves).last().asString().containsPattern(": heartbeat\nsends s\\d  AppendEntries");
   }
 
+  @Test
+  void leaderThatFailsWhileItStepsDownIsNotShownAsALeaderOfTheNewTerm() {
+    StoryPlay play = new StoryPlay(Implementation.of(FailsWhenDeposed::new), Goal.ELECTION);
+    CommandRun run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());
+    List.of("cluster s0 s1 s2", "timeout s0", "deliver all", "timeout s1").forEach(run::run);
+
+    assertThatThrownBy(() -> run.run("deliver s1 > s0")).hasMessageContaining("deposed");
+    assertThat(run.situation().server("s0").field("role")).isEqualTo("FOLLOWER");
+  }
+
   private static Story story(Implementation implementation, Goal goal) {
     return Checker.check(implementation, goal).story().orElseThrow();
   }
@@ -106,6 +118,21 @@ class StoryTest {
     @Override
     public void propose(String command) {
       right.propose(command);
+    }
+  }
+
+  private static final class FailsWhenDeposed extends Changed {
+    FailsWhenDeposed(int me, int servers, Saved saved, Outside outside) {
+      super(me, servers, saved, outside);
+    }
+
+    @Override
+    public void receive(int from, Message message) {
+      boolean led = isLeader();
+      super.receive(from, message);
+      if (led && !isLeader()) {
+        throw new IllegalStateException("deposed");
+      }
     }
   }
 

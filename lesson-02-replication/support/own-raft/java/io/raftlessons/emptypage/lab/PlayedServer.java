@@ -12,6 +12,7 @@ import io.raftlessons.emptypage.check.Disk;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Messages;
 import io.raftlessons.emptypage.check.Referee;
+import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.WatchedServer;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.run.Envelopes;
@@ -98,6 +99,10 @@ final class PlayedServer implements Server {
   static final class Running implements Referee.Listener {
     /** The input of a step that receives a message which the diagram does not show. */
     private static final String HIDDEN = "hidden message";
+
+    /** The rules that a leader breaks if it adopts a higher term and goes on leading. */
+    private static final Set<Rule> RULES_OF_LEADING =
+        Set.of(Rule.HIGHER_TERM, Rule.LEADER_HAS_MAJORITY, Rule.LEADER_HAS_MAJORITY_OF_VOTERS);
 
     final Goal goal;
     final Referee referee;
@@ -244,14 +249,19 @@ final class PlayedServer implements Server {
       }
       String before = role;
       boolean led = !input.equals("start") && watched().isLeader();
+      int termBefore = term;
       boolean breaksRule = false;
+      boolean hasSteppedDown = false;
       try {
         call.run();
       } catch (BrokenRule broken) {
         breaksRule = true;
+        // A broken rule ends the call before the referee asks the server whether it still leads.
+        hasSteppedDown = led && term > termBefore && !RULES_OF_LEADING.contains(broken.rule());
         throw violation(broken);
       } finally {
-        role = watched().isLeader() ? "LEADER" : role.equals("LEADER") ? "FOLLOWER" : role;
+        boolean leads = watched().isLeader() && !hasSteppedDown;
+        role = leads ? "LEADER" : role.equals("LEADER") ? "FOLLOWER" : role;
         if (goal.hasChanges() && role.equals("LEADER") != led) {
           done.add(led ? "steps down" : "leads term " + term);
         }

@@ -25,7 +25,8 @@ record StoryReplay(StoryPlay play, PrintStream out) {
       }
     } catch (Violation broken) {
       print(run.takeTrace());
-      out.println("Broken rule: " + broken.getMessage());
+      out.println("Broken rule: " + broken.rule());
+      out.println(String.valueOf(broken.getMessage()).replace(broken.rule() + ": ", ""));
       return false;
     } catch (ScriptException impossible) {
       out.println("Your servers no longer follow this story: " + impossible.reason());

@@ -87,18 +87,18 @@ class Results {
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The grader's note on the next exercise or stage would repeat or contradict the buttons.
     const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|\.\/lab raft)/.test(note)));
-    // Every other exercise may add a warning. The warnings must not push the first failure out of view.
-    const isWarning = note => note.startsWith('warning:');
+    // Every other exercise may add a warning. Warnings and hints must not push the first failure out of view.
+    const comesLast = note => note.startsWith('warning:') || note.includes('./lab hint raft');
     const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));
     const [firstFailure, ...otherFailures] = this.#failures(result);
     this.say(tone, result.headline.replace(/\s+[\d.]+ s$/, ''),
       nextSteps.length > 0 && el('p', {}, nextSteps.map(step => [step, ' '])),
-      notes.filter(note => !isWarning(note)).map(paragraph),
+      notes.filter(note => !comesLast(note)).map(paragraph),
       firstFailure,
       this.#printed(result),
       el('div', {id: 'story'}, result.story && this.#story(result.story)),
       otherFailures,
-      notes.filter(isWarning).map(paragraph),
+      notes.filter(comesLast).map(paragraph),
       this.#rows(result),
       result.costs && this.#costs(result.costs),
       el('details', {}, el('summary', {}, 'The report as plain text'), el('pre', {}, result.report.join('\n'))));
