@@ -26,6 +26,9 @@ import java.util.zip.ZipFile;
  * files inside of these.
  */
 final class SubmittedFiles {
+  /** The folder of the repository whose fixtures have the names of a student's files. */
+  private static final String FIXTURES = "docs/site/src/test/resources/";
+
   private static final int MAX_BYTES = 1 << 20;
   private static final int MAX_ZIP_BYTES = 50 << 20;
   private static final int MAX_FILES = 50_000; // a built clone of the repository fits
@@ -178,6 +181,9 @@ final class SubmittedFiles {
   private void add(String path, InputStream in) throws IOException {
     files++;
     String name = path.replaceAll(".*[/\\\\]", "");
+    if (path.replace('\\', '/').contains(FIXTURES)) {
+      return;
+    }
     Optional<String> java = SourceFile.nameOf(name);
     if (java.isPresent()) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);

@@ -92,6 +92,13 @@ class SubmittedFilesTest {
   }
 
   @Test
+  void fixturesInAWholeRepositoryAreIgnored() throws IOException {
+    read("lesson/src/exercise/java/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    assertThat(read("docs/site/src/test/resources/a/MyElection.java", new byte[0]).texts())
+        .isEqualTo(Map.of("MyElection.java", TEXT));
+  }
+
+  @Test
   void otherFilesAreOnlyListed() throws IOException {
     SubmittedFiles files = read("Election.java", new byte[0]);
     assertThat(files.texts()).isEmpty();
