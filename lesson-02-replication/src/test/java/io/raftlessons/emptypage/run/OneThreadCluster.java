@@ -70,7 +70,10 @@ final class OneThreadCluster {
 
   void tick(int ticks) {
     for (int i = 0; i < ticks; i++) {
-      servers.values().forEach(StoreServer::tick);
+      for (StoreServer server : servers.values()) {
+        server.tickRaft();
+        server.tickService();
+      }
       while (!network.isEmpty()) {
         Envelope next = network.remove();
         int to = Servers.number(next.getTo());

@@ -27,7 +27,7 @@ final class ClusterConsole {
   private static final String STORE_COMMANDS =
       """
         append color ish appends to a value
-        chaos            kills servers while clients write. 'chaos 60' takes 60 seconds
+        chaos            causes faults and checks all answers. 'chaos 60' takes 60 seconds
         wipe             deletes the directories of all servers, and comes back from S3
       """;
   private static final String QUIT =
@@ -227,7 +227,7 @@ final class ClusterConsole {
     new Workloads(cluster, out).fill(count);
   }
 
-  /** Returns true if each confirmed write is there exactly once. */
+  /** Returns true if all answers to the test clients are linearizable. */
   boolean chaos(int seconds) throws IOException, InterruptedException {
     cluster.start(data.wanted());
     cluster.requireMajority();

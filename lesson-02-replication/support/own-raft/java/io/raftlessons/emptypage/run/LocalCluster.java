@@ -72,6 +72,7 @@ final class LocalCluster implements AutoCloseable {
   private final int firstPort;
   private final PrintStream out;
   private final Map<String, Server> running = new TreeMap<>();
+  private final TickPace pace = new TickPace(System::nanoTime);
   private boolean closed;
 
   /** The number of servers that have stopped without being killed. */
@@ -187,6 +188,7 @@ final class LocalCluster implements AutoCloseable {
         server.httpPort = Integer.parseInt(words[1]);
         server.raftPort = Integer.parseInt(words[2]);
         out.println(describe(server.name));
+        server.input.println("slowdown " + pace.slowdown());
         for (Server peer : running.values()) {
           if (peer.raftPort != 0) {
             peer.input.println(server.name + " " + HttpApi.HOST + ":" + server.raftPort);
@@ -200,6 +202,7 @@ final class LocalCluster implements AutoCloseable {
           out.println(server.name + " is the leader of term " + server.leaderTerm);
         }
       }
+      case "roundtrip" -> noteRoundTrip(Long.parseLong(words[1]));
       case "voters" -> noteVoters(Integer.parseInt(words[1]), List.of(words[2].split(",")));
       case "snapshot" -> server.snapshotIndex = Integer.parseInt(words[1]);
       case "installed" ->
@@ -207,6 +210,20 @@ final class LocalCluster implements AutoCloseable {
       default -> out.println(server.name + ": " + line); // a warning of the JVM
     }
     notifyAll();
+  }
+
+  private void noteRoundTrip(long millis) {
+    int before = pace.slowdown();
+    pace.measured(millis).ifPresent(out::println);
+    if (pace.slowdown() != before) {
+      tellAll("slowdown " + pace.slowdown());
+    }
+  }
+
+  private void tellAll(String line) {
+    running.values().stream()
+        .filter(server -> server.httpPort != 0)
+        .forEach(server -> server.input.println(line));
   }
 
   private void noteVoters(int index, List<String> voters) {
@@ -223,6 +240,7 @@ final class LocalCluster implements AutoCloseable {
     if (running.remove(server.name, server)) {
       server.process.destroyForcibly();
       failures++;
+      tellAll("stopped " + server.name);
       out.println(server.name + " has stopped");
       notifyAll();
     }
@@ -233,6 +251,7 @@ final class LocalCluster implements AutoCloseable {
     Server server = running.remove(name);
     if (server != null) {
       server.process.destroyForcibly().onExit().join();
+      tellAll("stopped " + name);
     }
     return server != null;
   }
@@ -291,7 +310,8 @@ final class LocalCluster implements AutoCloseable {
     return leader();
   }
 
-  private Optional<String> leader() {
+  /** Returns the leader with the highest term; empty if no server leads. */
+  synchronized Optional<String> leader() {
     return running.values().stream()
         .filter(server -> server.leaderTerm != 0 && data.wanted().contains(server.name))
         .max(comparingInt(server -> server.leaderTerm))

@@ -31,6 +31,7 @@ final class RunManual {
   private static final String DATA =
       """
 
+      A tick takes 10 ms. If the servers answer each other slowly, it takes up to 50 ms.
       Each server saves to a text file below target/raft-run. ./mvnw clean deletes that directory.
       """;
   private static final String MEMBERS =

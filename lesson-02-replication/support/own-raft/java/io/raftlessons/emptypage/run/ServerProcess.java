@@ -33,20 +33,28 @@ import java.util.function.Consumer;
  * The main class of one server. Its arguments are the lesson, whether it runs our solution, the
  * number of the server, its directory and its HTTP port. Only the main thread calls the solution.
  *
- * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code leads TERM} and the reports of
- * its {@link StoreServer} on its standard output. It reads {@code NAME ADDRESS} for each peer,
- * {@code add NAME} and {@code remove NAME} from its standard input. The process ends when that
- * input ends, so it cannot outlive the command that started it.
+ * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code leads TERM}, {@code roundtrip
+ * MILLIS} and the reports of its {@link StoreServer} on its standard output. It reads these lines
+ * from its standard input, and ends with that input, so it cannot outlive its command:
+ *
+ * <ul>
+ *   <li>{@code NAME ADDRESS} and {@code stopped NAME}: a server has started or stopped.
+ *   <li>{@code add NAME} and {@code remove NAME}: a leader changes the voters.
+ *   <li>{@code slowdown FACTOR}: the {@link TickPace} has changed.
+ *   <li>{@code cut} and {@code heal}: between these lines, Raft gets no ticks, and the server
+ *       exchanges only pings with its peers.
+ * </ul>
  */
 public final class ServerProcess {
   private static final long CLUSTER = 0x656d707479L;
-  private static final long TICK_NANOS = MILLISECONDS.toNanos(10);
+  private static final long TICK_NANOS = MILLISECONDS.toNanos(TickPace.TICK_MILLIS);
+  private static final int PING_TICKS = 10;
   private static final int STUCK_SECONDS = 5;
   private static final int MAX_MESSAGE_BYTES = 8 << 20;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Time to connect. Without it, a restarted server would depose a leader that it cannot hear. */
-  private static final long FIRST_TICK_NANOS = MILLISECONDS.toNanos(1_500);
+  /** The longest time for which Raft's first tick waits for a peer that does not answer. */
+  private static final long CONNECT_NANOS = SECONDS.toNanos(10);
 
   private final Program program;
   private final Class<?> raft;
@@ -63,6 +71,11 @@ public final class ServerProcess {
 
   /** The servers whose addresses the transport has. */
   private final Set<String> peers = ConcurrentHashMap.newKeySet();
+
+  /** The length of Raft's ticks, as a multiple of {@link #TICK_NANOS}. */
+  private volatile int slowdown = 1;
+
+  private volatile boolean cutOff;
 
   private ServerProcess(Program program, Class<?> raft, PrintStream reports) {
     this.program = program;
@@ -90,29 +103,42 @@ public final class ServerProcess {
                 .bind(HttpApi.HOST, 0)
                 .maxMessageBytes(MAX_MESSAGE_BYTES)
                 .build());
-    transport.handle(envelope -> inbox.offer(server -> server.receive(envelope)));
-    transport.whenBroken(cause -> stop("its network has failed: " + cause));
-    transport.start();
-    new Thread(() -> readInput(transport), "input").start();
-    HttpApi http = new HttpApi(program, httpPort, REQUEST_TIMEOUT, new InboxBackend());
-    Implementation classes = program.implementation();
-    watch(Thread.currentThread());
     Consumer<Envelope.Builder> network =
         envelope -> {
           if (peers.contains(envelope.getTo())) {
             transport.send(envelope.setCluster(CLUSTER).build());
           }
         };
+    Pings pings = new Pings(Servers.name(me), network, System::nanoTime);
+    transport.handle(envelope -> inbox.offer(server -> receive(envelope, server, pings)));
+    transport.whenBroken(cause -> stop("its network has failed: " + cause));
+    transport.start();
+    new Thread(() -> readInput(transport, pings), "input").start();
+    HttpApi http = new HttpApi(program, httpPort, REQUEST_TIMEOUT, new InboxBackend());
+    Implementation classes = program.implementation();
+    watch(Thread.currentThread());
     StoreServer.Environment environment =
         new StoreServer.Environment(
             new RealDisk(directory),
-            network,
+            envelope -> {
+              if (!cutOff) {
+                network.accept(envelope);
+              }
+            },
             reports::println,
             new SplittableRandom(),
             System::currentTimeMillis);
     StoreServer server = new StoreServer(program, classes, me, environment);
     reports.println("ready " + http.port() + " " + transport.port());
-    serve(server);
+    serve(server, pings);
+  }
+
+  private void receive(Envelope envelope, StoreServer server, Pings pings) {
+    if (Pings.isPingOrAnswer(envelope)) {
+      pings.receive(envelope).ifPresent(time -> reports.println("roundtrip " + time.toMillis()));
+    } else if (!cutOff) {
+      server.receive(envelope);
+    }
   }
 
   private final class InboxBackend implements HttpApi.Backend {
@@ -135,8 +161,11 @@ public final class ServerProcess {
     }
   }
 
-  private void serve(StoreServer server) throws InterruptedException {
-    long nextTick = System.nanoTime() + FIRST_TICK_NANOS;
+  private void serve(StoreServer server, Pings pings) throws InterruptedException {
+    long start = System.nanoTime();
+    long nextTick = start;
+    long ticks = 0;
+    boolean connected = false;
     int reportedTerm = 0;
     while (true) {
       Consumer<StoreServer> task = inbox.poll(nextTick - System.nanoTime(), NANOSECONDS);
@@ -144,7 +173,15 @@ public final class ServerProcess {
         task.accept(server);
       }
       if (System.nanoTime() - nextTick >= 0) {
-        server.tick();
+        // A server that ticks before it can hear the leader would campaign, and depose the leader.
+        connected |= pings.isConnected() || System.nanoTime() - start > CONNECT_NANOS;
+        if (connected && !cutOff && ticks % slowdown == 0) {
+          server.tickRaft();
+        }
+        server.tickService();
+        if (ticks++ % PING_TICKS == 0) {
+          pings.pingAll();
+        }
         // Missed ticks are skipped: after a pause they would all fire before the waiting
         // heartbeats.
         nextTick = System.nanoTime() + TICK_NANOS;
@@ -157,20 +194,26 @@ public final class ServerProcess {
     }
   }
 
-  private void readInput(GrpcTransport transport) {
+  private void readInput(GrpcTransport transport, Pings pings) {
     try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         String[] words = line.split(" ", 2);
-        if (words[0].equals("add") || words[0].equals("remove")) {
-          inbox.offer(
-              server -> server.changeVoter(Servers.number(words[1]), words[0].equals("add")));
-        } else {
-          transport.addPeer(words[0], words[1]);
-          peers.add(words[0]);
+        switch (words[0]) {
+          case "add", "remove" ->
+              inbox.offer(
+                  server -> server.changeVoter(Servers.number(words[1]), words[0].equals("add")));
+          case "slowdown" -> slowdown = Integer.parseInt(words[1]);
+          case "cut", "heal" -> cutOff = words[0].equals("cut");
+          case "stopped" -> inbox.put(server -> pings.stopped(words[1]));
+          default -> {
+            transport.addPeer(words[0], words[1]);
+            peers.add(words[0]);
+            inbox.put(server -> pings.started(words[0]));
+          }
         }
       }
       Runtime.getRuntime().halt(0);
-    } catch (IOException e) {
+    } catch (IOException | InterruptedException e) {
       stop("cannot read its input: " + e.getMessage());
     }
   }

@@ -118,9 +118,13 @@ final class StoreServer {
     return journal;
   }
 
-  void tick() {
+  void tickRaft() {
     raft.tick();
     runCalls();
+  }
+
+  /** Lets 10 ms pass for retries and snapshots, whose pace does not follow Raft's ticks. */
+  void tickService() {
     if (++ticks % RETRY_TICKS == 0) {
       service.retry();
       runCalls();

@@ -1,19 +1,15 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.replication.history.Operation;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A client that appends numbered words, and later checks that the store has each word exactly once.
- * One thread at a time calls its methods.
+ * A client that appends numbered words and reads, and records its calls in a history. One thread at
+ * a time calls its methods.
  */
 final class TestClient {
   /** Sends one attempt of a request to any server. */
@@ -21,7 +17,7 @@ final class TestClient {
     Answer send(String method, String path, String body);
   }
 
-  /** Thrown if a request is refused, or has no answer in time. */
+  /** Thrown if a request is refused, has no answer in time, or has two different answers. */
   static final class RequestFailed extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -30,26 +26,28 @@ final class TestClient {
     }
   }
 
-  /** Limits the length of a value, which each answer and each session contains. */
-  private static final int WORDS_PER_KEY = 100;
-
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int PAUSE_MILLIS = 50;
 
+  private final String name;
   private final int id;
   private final Connection connection;
+  private final ChaosHistory history;
 
-  /** The confirmed words by key, in the order of their writes. */
-  private final Map<String, List<String>> confirmed = new TreeMap<>();
+  /** The number of the last request. Reads and writes share the numbers. */
+  private int number;
 
-  /** The number of the last confirmed write. */
   private int writes;
-
   private int retries;
 
-  TestClient(int id, Connection connection) {
+  /**
+   * @param name a small letter, which begins the words of this client
+   */
+  TestClient(char name, int id, Connection connection, ChaosHistory history) {
+    this.name = String.valueOf(name);
     this.id = id;
     this.connection = connection;
+    this.history = history;
   }
 
   int writes() {
@@ -60,64 +58,46 @@ final class TestClient {
     return retries;
   }
 
-  /** Appends the next word, and waits until the store confirms it. */
-  void write() throws RequestFailed, InterruptedException {
-    append(writes + 1);
+  /** Appends the next word, and returns the call when the store has confirmed it. */
+  Operation write() throws RequestFailed, InterruptedException {
+    number++;
+    Operation write = call(history.nextKey(), name + number);
+    history.add(write);
     writes++;
-    confirmed.computeIfAbsent(key(writes), key -> new ArrayList<>()).add(word(writes));
+    return write;
   }
 
-  /** Repeats the last write, as a client does if the answer was lost. */
-  void repeat() throws RequestFailed, InterruptedException {
+  void read(String key) throws RequestFailed, InterruptedException {
+    number++;
+    history.add(call(key, ""));
+  }
+
+  /** Repeats a write, as a client does if the answer was lost. No request may lie between. */
+  void repeat(Operation write) throws RequestFailed, InterruptedException {
     retries++;
-    append(writes);
+    Operation retry = call(write.key(), write.value());
+    if (!retry.output().equals(write.output())) {
+      throw new RequestFailed(
+          ChaosHistory.describe(List.of(write, retry))
+              + "Both calls are request %d of client %d. A retry must get the first answer, and must"
+                  .formatted(number, id)
+              + " not be applied again. Check the sessions, also in snapshots.");
+    }
   }
 
-  private void append(int number) throws RequestFailed, InterruptedException {
-    String path = key(number) + "?client=" + id + "&number=" + number;
-    Answer answer = send("POST", path, word(number));
+  /** Appends a word, or reads if the word is empty. Retries until the store answers. */
+  private Operation call(String key, String word) throws RequestFailed, InterruptedException {
+    String method = word.isEmpty() ? "GET" : "POST";
+    String path = HttpApi.PATH + key + "?client=" + id + "&number=" + number;
+    long began = history.now();
+    Answer answer = untilAnswered(() -> connection.send(method, path, word), () -> retries++);
     if (answer.status() == Service.STATE_FULL.status()) {
       throw new UsageException("There is no verdict: " + answer.text()); // a right store fills, too
     }
-    if (answer.status() != 200) {
-      throw new RequestFailed("The append to " + path + " failed: " + answer.text());
+    if (answer.status() != 200 && answer.status() != 404) {
+      throw new RequestFailed(method + " " + path + " failed: " + answer.text());
     }
-  }
-
-  /** Reads all keys. Returns the first difference to the confirmed writes; empty if none. */
-  Optional<String> check() throws RequestFailed, InterruptedException {
-    for (Map.Entry<String, List<String>> written : confirmed.entrySet()) {
-      String key = written.getKey();
-      Answer answer = send("GET", key, "");
-      if (answer.status() != 200 && answer.status() != 404) {
-        throw new RequestFailed("The read of " + key + " failed: " + answer.text());
-      }
-      String value = answer.status() == 200 ? answer.text() : "";
-      List<String> found = List.of(value.split("(?=w)", -1));
-      for (String word : written.getValue()) {
-        int copies = Collections.frequency(found, word);
-        if (copies != 1) {
-          return Optional.of(
-              "The confirmed append of %s is %s the value of %s. %s"
-                  .formatted(
-                      word,
-                      copies == 0 ? "missing in" : copies + " times in",
-                      key,
-                      copies == 0
-                          ? "A write was answered before its commit, or a snapshot has lost it."
-                          : "A retry was applied again: check the sessions, also in snapshots."));
-        }
-      }
-      if (!found.equals(written.getValue())) {
-        return Optional.of("The value of " + key + " is not its appends in their order: " + value);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private Answer send(String method, String path, String body)
-      throws RequestFailed, InterruptedException {
-    return untilAnswered(() -> connection.send(method, HttpApi.PATH + path, body), () -> retries++);
+    return history.answered(name, key, word, began, answer.status() == 200 ? answer.text() : "");
   }
 
   /** Repeats an attempt while its outcome is unknown. */
@@ -135,13 +115,5 @@ final class TestClient {
       answer = attempt.get();
     }
     return answer;
-  }
-
-  private String key(int number) {
-    return "chaos" + id + "part" + (number - 1) / WORDS_PER_KEY;
-  }
-
-  private static String word(int number) {
-    return "w" + number;
   }
 }

@@ -2,6 +2,8 @@ package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.run.TestClient.RequestFailed;
+import io.raftlessons.replication.history.Operation;
+import io.raftlessons.replication.history.Operation.Kind;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -17,18 +19,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Runs the commands {@code fill} and {@code chaos}, in which several clients write at once. */
+/** Runs the commands {@code fill} and {@code chaos}, in which several clients call at once. */
 final class Workloads {
   static final int CHAOS_SECONDS = 20;
 
   private static final int CLIENTS = 4;
 
-  /** A test client repeats each write whose number is a multiple of this one. */
+  /** A test client repeats one of this many writes. */
   private static final int LOST_ANSWERS = 5;
 
   private static final int UP_MILLIS = 1_500;
   private static final int DOWN_MILLIS = 1_000;
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+
+  /** The time to wait for the successor of a leader that is cut off. Two voters elect none. */
+  private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final String ADVICE =
+      """
+      Run ./lab raft, which tells a short story if it finds the mistake. If it passes, search on with
+      ./lab raft --deep. If that passes too, follow the lines above through your code, and look for
+      a limit that only a long run reaches, such as == on an Integer above 127.
+      After a change, start with ./lab raft run --fresh, because the saved data may be wrong.""";
 
   private interface Writer {
     void run(int client) throws RequestFailed, InterruptedException;
@@ -77,35 +89,38 @@ final class Workloads {
     }
   }
 
-  /** Kills servers while clients write. Returns true if each confirmed write is there once. */
+  /** Causes faults while clients append and read. Returns true if all answers are linearizable. */
   boolean chaos(int seconds) throws IOException, InterruptedException {
-    out.printf("Clients append with retries for %d seconds, while servers are killed.%n", seconds);
+    out.printf(
+        "Clients append and read for %d seconds, while servers are killed or cut off.%n", seconds);
     int firstId = ThreadLocalRandom.current().nextInt(1_000_000, ClientPool.FIRST_ID - CLIENTS);
+    ChaosHistory history = new ChaosHistory("chaos" + firstId + "part", System::nanoTime);
     List<TestClient> clients = new ArrayList<>();
     for (int i = 0; i <= CLIENTS; i++) {
-      clients.add(new TestClient(firstId + i, this::send));
+      clients.add(new TestClient((char) ('a' + i), firstId + i, this::send, history));
     }
     AtomicBoolean ended = new AtomicBoolean();
     Writer writer =
         number -> {
           TestClient client = clients.get(number);
-          while (!ended.get()) {
-            client.write();
+          while (!ended.get() && !history.isFull()) {
+            Operation write = client.write();
             if (client.writes() % LOST_ANSWERS == 0) {
-              client.repeat();
+              client.repeat(write);
             }
+            client.read(write.key());
           }
         };
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
     try {
       // This client retries only at the end, when its session has to come from a snapshot.
       TestClient late = clients.get(CLIENTS);
-      late.write();
+      Operation early = late.write();
       List<Future<?>> writers = start(threads, writer);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-      int kills = 0;
+      int faults = 0;
       do { // a writer ends early if a request has failed, or if a server has stopped by itself
-        killAndRestart(kills++);
+        causeFault(faults++);
       } while (System.nanoTime() - end < 0 && writers.stream().noneMatch(Future::isDone));
       ended.set(true);
       await(writers);
@@ -113,8 +128,11 @@ final class Workloads {
       all.forEach(cluster::kill);
       out.println("All servers were killed at once");
       cluster.start(all);
-      late.repeat();
-      return judge(clients, kills + all.size());
+      late.repeat(early);
+      for (String key : history.keys()) {
+        late.read(key);
+      }
+      return judge(history, clients, faults + 1);
     } catch (RequestFailed e) {
       return failed(e.getMessage());
     } finally {
@@ -123,13 +141,17 @@ final class Workloads {
     }
   }
 
-  /** Kills the leader, and in every third round a follower instead. */
-  private void killAndRestart(int round) throws IOException, InterruptedException, RequestFailed {
+  /** Kills the leader, cuts the leader off, or kills a follower, in turn. */
+  private void causeFault(int round) throws IOException, InterruptedException, RequestFailed {
     TimeUnit.MILLISECONDS.sleep(UP_MILLIS);
     String leader =
         cluster
             .awaitLeader(ELECTION_TIMEOUT)
             .orElseThrow(() -> new RequestFailed("No leader was elected."));
+    if (round % 3 == 1) {
+      cutOff(leader);
+      return;
+    }
     String victim =
         cluster.readyVoters().stream()
             .filter(name -> round % 3 == 2 && !name.equals(leader))
@@ -141,25 +163,36 @@ final class Workloads {
     cluster.start(List.of(victim));
   }
 
-  private boolean judge(List<TestClient> clients, int kills)
-      throws RequestFailed, InterruptedException {
-    out.printf(
-        "Confirmed writes: %d. Retries: %d. Kills: %d.%n",
-        clients.stream().mapToInt(TestClient::writes).sum(),
-        clients.stream().mapToInt(TestClient::retries).sum(),
-        kills);
-    for (TestClient client : clients) {
-      Optional<String> mistake = client.check();
-      if (mistake.isPresent()) {
-        return failed(mistake.get());
-      }
+  /** Lets a leader miss its successor while clients still reach it. That provokes stale reads. */
+  private void cutOff(String leader) throws InterruptedException {
+    cluster.tell(leader, "cut");
+    out.println(leader + " was cut off from the other servers, and its clock stands still");
+    try {
+      cluster.await(SUCCESSOR_TIMEOUT, () -> !cluster.leader().orElse(leader).equals(leader));
+      TimeUnit.MILLISECONDS.sleep(DOWN_MILLIS);
+    } finally {
+      cluster.tell(leader, "heal");
     }
-    out.println("PASSED: every confirmed write is there exactly once.");
+    out.println(leader + " is connected again");
+  }
+
+  private boolean judge(ChaosHistory history, List<TestClient> clients, int faults) {
+    out.printf(
+        "Confirmed writes: %d. Reads: %d. Retries: %d. Faults: %d.%n",
+        history.count(Kind.APPEND),
+        history.count(Kind.GET),
+        clients.stream().mapToInt(TestClient::retries).sum(),
+        faults);
+    Optional<String> contradiction = history.check();
+    if (contradiction.isPresent()) {
+      return failed(contradiction.get());
+    }
+    out.println("PASSED: every confirmed write is there exactly once, and no read was stale.");
     return true;
   }
 
   private boolean failed(String reason) {
-    out.println("FAILED: " + reason + "\nRun ./lab raft to find the mistake.");
+    out.println("FAILED: " + reason + "\n" + ADVICE);
     return false;
   }
 

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lesson5.PlainStore;
+import io.raftlessons.emptypage.run.TestClient.RequestFailed;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
+import io.raftlessons.replication.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -136,7 +139,8 @@ class LaterLessonsTest {
 
   @Test
   void testClientDoesNotBlameAStoreThatIsFull() {
-    TestClient client = new TestClient(7, (method, path, body) -> Service.STATE_FULL);
+    TestClient client =
+        new TestClient('a', 7, (method, path, body) -> Service.STATE_FULL, history());
     assertThatThrownBy(client::write)
         .isInstanceOf(UsageException.class)
         .hasMessageContainingAll("no verdict", "--fresh");
@@ -153,7 +157,8 @@ class LaterLessonsTest {
           // The store answers the retry, and also applies it in the name of another client.
           return retry ? new Request(99, 1, "APPEND", request.key(), request.value()) : request;
         };
-    assertThat(verdict(startWith(appliesRetries))).contains("w2 is 2 times in", "sessions");
+    assertThat(verdict(startWith(appliesRetries)))
+        .contains("a2 was applied more than once", "sessions");
   }
 
   @Test
@@ -163,28 +168,45 @@ class LaterLessonsTest {
             old.method().equals("APPEND")
                 ? new Request(old.client(), old.number(), "PUT", old.key(), old.value())
                 : old;
-    assertThat(verdict(startWith(overwrites))).contains("w1 is missing");
+    assertThat(verdict(startWith(overwrites)))
+        .contains("appends a2 and gets \"a2\"", "write is missing");
   }
 
-  /** Lets a test client write twice and retry once. Returns its complaint, or "". */
-  private static String verdict(OneThreadCluster cluster) throws Exception {
+  @Test
+  void testClientReportsARetryWithAnotherAnswer() throws Exception {
+    AtomicLong numbers = new AtomicLong();
     TestClient client =
         new TestClient(
+            'a',
             7,
-            (method, path, body) -> {
-              String[] words =
-                  path.substring(HttpApi.PATH.length()).split("\\?client=7&number=", 2);
-              return answer(
-                  method.equals("GET")
-                      ? cluster.request(cluster.leader(), "GET", words[0], "")
-                      : cluster.request(
-                          cluster.leader(),
-                          new Request(7, Integer.parseInt(words[1]), "APPEND", words[0], body)));
-            });
+            (method, path, body) -> new Answer(200, body.repeat((int) numbers.incrementAndGet())),
+            history());
+    Operation write = client.write();
+    assertThatThrownBy(() -> client.repeat(write))
+        .isInstanceOf(RequestFailed.class)
+        .hasMessageContainingAll("gets \"a1\"", "gets \"a1a1\"", "request 1 of client 7");
+  }
+
+  private static ChaosHistory history() {
+    return new ChaosHistory("k", new AtomicLong()::incrementAndGet);
+  }
+
+  /** Lets a test client write twice, retry and read. Returns the contradiction, or "". */
+  private static String verdict(OneThreadCluster cluster) throws Exception {
+    TestClient.Connection connection =
+        (method, path, body) -> {
+          String[] words = path.substring(HttpApi.PATH.length()).split("\\?client=7&number=", 2);
+          String operation = method.equals("POST") ? "APPEND" : method;
+          Request request = new Request(7, Integer.parseInt(words[1]), operation, words[0], body);
+          return answer(cluster.request(cluster.leader(), request));
+        };
+    ChaosHistory history = history();
+    TestClient client = new TestClient('a', 7, connection, history);
     client.write();
-    client.write();
-    client.repeat();
-    return client.check().orElse("");
+    Operation second = client.write();
+    client.repeat(second);
+    client.read(second.key());
+    return history.check().orElse("");
   }
 
   /** Our store, with a filter before it. If the filter changes the client, both requests count. */
