@@ -48,7 +48,9 @@ class RunCommandTest {
   @Test
   @Tag("slow")
   void valueSurvivesTheKillOfTheLeader() throws Exception {
-    String typed = "put color light blue\nkill\nget color\nstart\nkill\nget color\nquit\n";
+    // A request can time out during an election on a busy machine, so each read is typed twice.
+    String get = "get color\nget color\n";
+    String typed = "put color light blue\nkill\n" + get + "start\nkill\n" + get + "quit\n";
     assertThat(run(typed, "--reference", "--port", "0")).as("%s", printed).isTrue();
 
     String text = printed.toString(UTF_8);

@@ -53,6 +53,9 @@ final class LocalCluster implements AutoCloseable {
 
     int raftPort;
 
+    /** Whether the server has reached its peers, or has stopped waiting for them. */
+    boolean connected;
+
     /** The term in which the server leads; 0 if it does not lead. */
     int leaderTerm;
 
@@ -202,6 +205,7 @@ final class LocalCluster implements AutoCloseable {
           out.println(server.name + " is the leader of term " + server.leaderTerm);
         }
       }
+      case "connected" -> server.connected = true;
       case "roundtrip" -> noteRoundTrip(Long.parseLong(words[1]));
       case "voters" -> noteVoters(Integer.parseInt(words[1]), List.of(words[2].split(",")));
       case "snapshot" -> server.snapshotIndex = Integer.parseInt(words[1]);
@@ -304,14 +308,18 @@ final class LocalCluster implements AutoCloseable {
         .isPresent();
   }
 
+  /** Waits until each running server has reached its peers. */
+  synchronized void awaitConnections() throws InterruptedException {
+    await(START_TIMEOUT, () -> running.values().stream().allMatch(server -> server.connected));
+  }
+
   /** Returns the leader with the highest term. Waits for one while a majority runs. */
   synchronized Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
     await(timeout, () -> leader().isPresent() || !hasMajority());
     return leader();
   }
 
-  /** Returns the leader with the highest term; empty if no server leads. */
-  synchronized Optional<String> leader() {
+  private Optional<String> leader() {
     return running.values().stream()
         .filter(server -> server.leaderTerm != 0 && data.wanted().contains(server.name))
         .max(comparingInt(server -> server.leaderTerm))

@@ -33,9 +33,10 @@ import java.util.function.Consumer;
  * The main class of one server. Its arguments are the lesson, whether it runs our solution, the
  * number of the server, its directory and its HTTP port. Only the main thread calls the solution.
  *
- * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code leads TERM}, {@code roundtrip
- * MILLIS} and the reports of its {@link StoreServer} on its standard output. It reads these lines
- * from its standard input, and ends with that input, so it cannot outlive its command:
+ * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code connected}, {@code leads TERM},
+ * {@code roundtrip MILLIS} and the reports of its {@link StoreServer} on its standard output. It
+ * reads these lines from its standard input, and ends with that input, so it cannot outlive its
+ * command:
  *
  * <ul>
  *   <li>{@code NAME ADDRESS} and {@code stopped NAME}: a server has started or stopped.
@@ -174,7 +175,10 @@ public final class ServerProcess {
       }
       if (System.nanoTime() - nextTick >= 0) {
         // A server that ticks before it can hear the leader would campaign, and depose the leader.
-        connected |= pings.isConnected() || System.nanoTime() - start > CONNECT_NANOS;
+        if (!connected && (pings.isConnected() || System.nanoTime() - start > CONNECT_NANOS)) {
+          connected = true;
+          reports.println("connected");
+        }
         if (connected && !cutOff && ticks % slowdown == 0) {
           server.tickRaft();
         }

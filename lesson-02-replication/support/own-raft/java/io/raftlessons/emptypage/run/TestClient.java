@@ -79,9 +79,9 @@ final class TestClient {
     if (!retry.output().equals(write.output())) {
       throw new RequestFailed(
           ChaosHistory.describe(List.of(write, retry))
-              + "Both calls are request %d of client %d. A retry must get the first answer, and must"
-                  .formatted(number, id)
-              + " not be applied again. Check the sessions, also in snapshots.");
+              + "Both calls are request %d of client %s. ".formatted(number, name)
+              + "A retry must get the first answer, and must not be applied again.\n"
+              + "Check the sessions, also in snapshots.");
     }
   }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,8 +33,8 @@ final class Workloads {
   private static final int DOWN_MILLIS = 1_000;
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
 
-  /** The time to wait for the successor of a leader that is cut off. Two voters elect none. */
-  private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(3);
+  /** The time for a write while the leader is cut off. With two voters, the write must wait. */
+  private static final int SUCCESSOR_SECONDS = 5;
 
   private static final String ADVICE =
       """
@@ -51,6 +52,9 @@ final class Workloads {
 
   /** The number of servers that had stopped by themselves before the command began. */
   private final int failuresBefore;
+
+  /** The leader that was cut off last; "" before the first one. */
+  private volatile String oldLeader = "";
 
   /** Prepares one command. */
   Workloads(LocalCluster cluster, PrintStream out) {
@@ -93,12 +97,15 @@ final class Workloads {
   boolean chaos(int seconds) throws IOException, InterruptedException {
     out.printf(
         "Clients append and read for %d seconds, while servers are killed or cut off.%n", seconds);
-    int firstId = ThreadLocalRandom.current().nextInt(1_000_000, ClientPool.FIRST_ID - CLIENTS);
+    int firstId = ThreadLocalRandom.current().nextInt(1_000_000, ClientPool.FIRST_ID / 2);
     ChaosHistory history = new ChaosHistory("chaos" + firstId + "part", System::nanoTime);
     List<TestClient> clients = new ArrayList<>();
     for (int i = 0; i <= CLIENTS; i++) {
       clients.add(new TestClient((char) ('a' + i), firstId + i, this::send, history));
     }
+    TestClient witness =
+        new TestClient('w', firstId + clients.size(), this::sendAsWitness, history);
+    clients.add(witness);
     AtomicBoolean ended = new AtomicBoolean();
     Writer writer =
         number -> {
@@ -111,7 +118,7 @@ final class Workloads {
             client.read(write.key());
           }
         };
-    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS + 1);
     try {
       // This client retries only at the end, when its session has to come from a snapshot.
       TestClient late = clients.get(CLIENTS);
@@ -120,7 +127,7 @@ final class Workloads {
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       int faults = 0;
       do { // a writer ends early if a request has failed, or if a server has stopped by itself
-        causeFault(faults++);
+        causeFault(faults++, witness, threads);
       } while (System.nanoTime() - end < 0 && writers.stream().noneMatch(Future::isDone));
       ended.set(true);
       await(writers);
@@ -142,14 +149,16 @@ final class Workloads {
   }
 
   /** Kills the leader, cuts the leader off, or kills a follower, in turn. */
-  private void causeFault(int round) throws IOException, InterruptedException, RequestFailed {
+  private void causeFault(int round, TestClient witness, ExecutorService threads)
+      throws IOException, InterruptedException, RequestFailed {
+    cluster.awaitConnections(); // or the next fault would leave no majority
     TimeUnit.MILLISECONDS.sleep(UP_MILLIS);
     String leader =
         cluster
             .awaitLeader(ELECTION_TIMEOUT)
             .orElseThrow(() -> new RequestFailed("No leader was elected."));
     if (round % 3 == 1) {
-      cutOff(leader);
+      cutOff(leader, witness, threads);
       return;
     }
     String victim =
@@ -163,17 +172,33 @@ final class Workloads {
     cluster.start(List.of(victim));
   }
 
-  /** Lets a leader miss its successor while clients still reach it. That provokes stale reads. */
-  private void cutOff(String leader) throws InterruptedException {
+  /**
+   * Lets a leader miss its successor. The witness writes through the successor and then reads at
+   * the old leader, which must not answer from its stale state.
+   */
+  private void cutOff(String leader, TestClient witness, ExecutorService threads)
+      throws InterruptedException, RequestFailed {
+    oldLeader = leader;
     cluster.tell(leader, "cut");
     out.println(leader + " was cut off from the other servers, and its clock stands still");
+    CountDownLatch written = new CountDownLatch(1);
+    Future<?> calls =
+        threads.submit(
+            () -> {
+              Operation write = witness.write();
+              written.countDown();
+              witness.read(write.key());
+              return write;
+            });
     try {
-      cluster.await(SUCCESSOR_TIMEOUT, () -> !cluster.leader().orElse(leader).equals(leader));
-      TimeUnit.MILLISECONDS.sleep(DOWN_MILLIS);
+      if (written.await(SUCCESSOR_SECONDS, TimeUnit.SECONDS)) {
+        TimeUnit.MILLISECONDS.sleep(DOWN_MILLIS);
+      }
     } finally {
       cluster.tell(leader, "heal");
     }
     out.println(leader + " is connected again");
+    await(List.of(calls));
   }
 
   private boolean judge(ChaosHistory history, List<TestClient> clients, int faults) {
@@ -196,12 +221,23 @@ final class Workloads {
     return false;
   }
 
-  /** Sends a request to a random voter. Fails if the solution has crashed a server. */
   private Answer send(String method, String path, String body) {
+    return sendToAny(cluster.readyVoters(), method, path, body);
+  }
+
+  /** Sends a read to the old leader, and a write to another voter. */
+  private Answer sendAsWitness(String method, String path, String body) {
+    boolean reads = method.equals("GET");
+    List<String> voters =
+        cluster.readyVoters().stream().filter(name -> name.equals(oldLeader) == reads).toList();
+    return sendToAny(voters, method, path, body);
+  }
+
+  /** Sends a request to a random one of the voters. Fails if the solution has crashed a server. */
+  private Answer sendToAny(List<String> voters, String method, String path, String body) {
     if (cluster.failures() != failuresBefore) {
       return new Answer(500, "a server has stopped by itself. Its message is above.");
     }
-    List<String> voters = cluster.readyVoters();
     return voters.stream()
         .skip(ThreadLocalRandom.current().nextInt(Math.max(1, voters.size())))
         .findFirst()

@@ -184,7 +184,7 @@ class LaterLessonsTest {
     Operation write = client.write();
     assertThatThrownBy(() -> client.repeat(write))
         .isInstanceOf(RequestFailed.class)
-        .hasMessageContainingAll("gets \"a1\"", "gets \"a1a1\"", "request 1 of client 7");
+        .hasMessageContainingAll("gets \"a1\"", "gets \"a1a1\"", "request 1 of client a");
   }
 
   private static ChaosHistory history() {
