@@ -58,7 +58,9 @@ public final class TunedRaft implements ReadServer {
   private Set<Integer> voters;
   private int votersIndex;
 
-  // The waiting reads, the last round of probes, and the last round that each server has answered
+  // The waiting reads, the last round of probes, and the last round that each server has answered.
+  // The round must never restart while this server runs, not even in a new term: an old answer in
+  // answeredRound would confirm a new read, although another server may lead by then.
   private final Queue<Read> reads = new ArrayDeque<>();
   private int round;
   private final int[] answeredRound = new int[MAX_SERVERS];
