@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -26,8 +27,9 @@ import java.util.zip.ZipFile;
  * files inside of these.
  */
 final class SubmittedFiles {
-  /** The folder of the repository whose fixtures have the names of a student's files. */
-  private static final String FIXTURES = "docs/site/src/test/resources/";
+  /** The folders of the repository whose fixtures have the names of a student's files. */
+  private static final Pattern FIXTURES =
+      Pattern.compile("(docs/site|lesson-0\\d-\\w+)/src/test/resources/");
 
   private static final int MAX_BYTES = 1 << 20;
   private static final int MAX_ZIP_BYTES = 50 << 20;
@@ -121,7 +123,8 @@ final class SubmittedFiles {
   private void addDirectory(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path file : all.limit(MAX_FILES).sorted().toList()) {
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+            && !isFixture(directory.relativize(file).toString())) {
           addFile(file, directory.relativize(file).toString());
         }
       }
@@ -138,6 +141,10 @@ final class SubmittedFiles {
     }
   }
 
+  private static boolean isFixture(String path) {
+    return FIXTURES.matcher(path.replace('\\', '/')).find();
+  }
+
   private static boolean isZip(String name) {
     return name.toLowerCase(Locale.ROOT).endsWith(".zip");
   }
@@ -151,7 +158,7 @@ final class SubmittedFiles {
       Enumeration<? extends ZipEntry> entries = archive.entries();
       while (files < MAX_FILES && entries.hasMoreElements()) {
         ZipEntry entry = entries.nextElement();
-        if (!entry.isDirectory()) {
+        if (!entry.isDirectory() && !isFixture(entry.getName())) {
           try (InputStream in = archive.getInputStream(entry)) {
             if (isZip(entry.getName()) && depth < MAX_NESTED_ZIPS && zips < MAX_ZIPS) {
               addNestedZip(in, entry.getName(), depth + 1);
@@ -181,9 +188,6 @@ final class SubmittedFiles {
   private void add(String path, InputStream in) throws IOException {
     files++;
     String name = path.replaceAll(".*[/\\\\]", "");
-    if (path.replace('\\', '/').contains(FIXTURES)) {
-      return;
-    }
     Optional<String> java = SourceFile.nameOf(name);
     if (java.isPresent()) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);

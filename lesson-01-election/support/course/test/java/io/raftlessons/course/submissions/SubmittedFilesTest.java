@@ -94,6 +94,7 @@ class SubmittedFilesTest {
   @Test
   void fixturesInAWholeRepositoryAreIgnored() throws IOException {
     read("lesson/src/exercise/java/MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    read("lesson-01-election/src/test/resources/old.zip", zip("MyElection.java", new byte[0]));
     assertThat(read("docs/site/src/test/resources/a/MyElection.java", new byte[0]).texts())
         .isEqualTo(Map.of("MyElection.java", TEXT));
   }
