@@ -116,15 +116,67 @@ class LaterVariantsTest {
     "3, removedServerNeverCampaigns, LEADER_IS_ELECTED, but it never campaigns.",
     "3, heartbeatClearsVote, ONE_VOTE_PER_TERM, s2 votes for s0 and for s1",
     "4, votersMissingInSnapshot, EXACT_SNAPSHOT, but the voters at index",
+    "3, ownCommitFlagSurvivesTerm, CHANGE_WAITS, has confirmed an entry of its term",
+    "3, asksServersUpToSize, CANDIDATE_ASKS_ITS_VOTERS, but never asks",
+    "3, ignoredChangeAltersVoters, VOTERS_ARE_IN_THE_LOG, as if it were removed",
     "5, readsAtDeposedLeader, LINEARIZABLE, the answer must be \"v1\"."
   })
-  void storyEndsWithTheHarm(int lesson, String name, Rule rule, String seen) {
+  void storyEndsWithTheBrokenRule(int lesson, String name, Rule rule, String seen) {
     Goal goal = RaftLesson.numbered(lesson).goals().get(0);
 
     Story story = Checker.check(load(lesson, name), goal).story().orElseThrow();
 
     assertThat(story.rule()).isEqualTo(rule);
     assertThat(story.seen()).contains(seen);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, ignoredChangeAltersVoters, has added no configuration to its log.",
+    "3, matchIndexResetOnlyForVoters, confirmed index",
+    "5, readIdIsClient, before the request (move"
+  })
+  void lastLinePointsToTheCause(int lesson, String name, String cause) {
+    Goal goal = RaftLesson.numbered(lesson).goals().get(0);
+
+    Story story = Checker.check(load(lesson, name), goal).story().orElseThrow();
+
+    assertThat(story.lines()).last().asString().contains(cause, "(move ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, changeBeforeOwnCommit, CHANGE_WAITS",
+    "4, installClearsVote, VOTE_IS_KEPT",
+    "5, readsBeforeNoop, READ_IS_CURRENT"
+  })
+  void precautionStopsAStoryBeforeItsHarm(int lesson, String name, Rule precaution) {
+    Goal goal = RaftLesson.numbered(lesson).goals().get(0);
+    Story story = Checker.check(load(lesson, name), goal).story().orElseThrow();
+    assertThat(story.rule().isPrecaution()).isFalse();
+
+    assertThat(playStrictly(load(lesson, name), goal, story.script()))
+        .contains(precaution.sentence());
+  }
+
+  @Test
+  void candidateThatLeavesOutAVoterBreaksAPrecaution() {
+    Implementation implementation = load(3, "asksServersUpToSize");
+    List<String> script =
+        new ArrayList<>(Checker.check(implementation, Goal.MEMBERS).story().orElseThrow().script());
+    script.set(script.size() - 1, "timeout s0\ntimeout s0");
+
+    assertThat(playStrictly(implementation, Goal.MEMBERS, script))
+        .contains(Rule.CAMPAIGN_IS_COMPLETE.sentence());
+  }
+
+  private static String playStrictly(
+      Implementation implementation, Goal goal, List<String> script) {
+    List<String> strict = new ArrayList<>(script);
+    strict.add(1, "strict");
+    StoryPlay play = new StoryPlay(implementation, goal);
+    return new PlayAnswers((lesson, bug) -> Optional.of(play))
+        .answer(play.lesson() + " free\n" + String.join("\n", strict));
   }
 
   @Test

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a story shows what the servers did, in its text and in its diagram. */
 @Tag("slow")
@@ -76,6 +78,16 @@ class StoryTest {
 
     assertThatThrownBy(() -> run.run("deliver s1 > s0")).hasMessageContaining("deposed");
     assertThat(run.situation().server("s0").field("role")).isEqualTo("FOLLOWER");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "matchNotReset, REPLICATION, confirmed index \\d in term \\d \\(move \\d+\\)",
+    "oldVoteReply, ELECTION, granted its vote in term \\d \\(move \\d+\\)",
+    "nextIndexBelowOne, ELECTION, answers an old request of term \\d \\(move \\d+\\)"
+  })
+  void lastLinePointsToTheOldMessage(String name, Goal goal, String cause) throws IOException {
+    assertThat(story(variant(name), goal).lines()).last().asString().containsPattern(cause);
   }
 
   private static Story story(Implementation implementation, Goal goal) {

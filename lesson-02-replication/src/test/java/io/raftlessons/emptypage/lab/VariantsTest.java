@@ -14,6 +14,7 @@ import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,17 @@ class VariantsTest {
   void independentDesignsPass(Goal goal) {
     assertPasses(Implementation.of(InboxRaft::new), goal);
     assertPasses(Implementation.of(WholeLogRaft::new), goal);
+  }
+
+  @Test
+  void slowDesignThatDoesNotSaveYetPassesStage2() throws IOException {
+    List<Variant.Edit> edits =
+        new ArrayList<>(
+            right().filter(one -> one.name().equals("slowest")).findAny().orElseThrow().edits());
+    edits.add(new Variant.Edit("outside.save(new Saved(currentTerm, votedFor, log));", ""));
+    Variant unsaved = new Variant(RaftLesson.FIGURE_2, "unsaved", 0, false, edits);
+
+    assertPasses(unsaved.load(Variant.compile(List.of(unsaved))), Goal.REPLICATION);
   }
 
   @Test

@@ -28,9 +28,6 @@ public final class Calm {
     void request(int server, Request request);
   }
 
-  /** Ticks within which the group must reach each aim. */
-  static final int DEADLINE = 1_000;
-
   /** Deadline of each short progress check, in ticks. It suffices to show a repeating exchange. */
   private static final int SHORT_DEADLINE = 100;
 
@@ -38,6 +35,9 @@ public final class Calm {
   private static final int STABLE = 70;
 
   private static final int IDLE = 60;
+
+  /** Commands that a busy leader gets at once, and between two compactions. */
+  private static final int BURST = 16;
 
   /** Ticks that allow for two of the longest election timeouts. */
   private static final int TWO_TIMEOUTS = 130;
@@ -58,7 +58,7 @@ public final class Calm {
 
   /** Requires a stable leader that finishes its old work, rests, and accepts new work. */
   public void requireProgress() {
-    rounds.whileProgressIsDue(() -> requireProgress(DEADLINE));
+    rounds.whileProgressIsDue(() -> requireProgress(rounds.deadline));
   }
 
   /**
@@ -82,6 +82,38 @@ public final class Calm {
   /** Requires an answer for each client: to the request that it waits for, or else to a GET. */
   public void requireAnswers() {
     rounds.whileProgressIsDue(new RepeatedCalls(referee, driver, rounds)::request);
+  }
+
+  /**
+   * Requires that the group applies many commands. Afterwards no message is in flight, so that
+   * single moves may follow.
+   *
+   * @param load the requests that take the place of the commands in stage 6
+   * @param client the client that sends the first request
+   */
+  public void requireManyCommands(int count, Load load, int client) {
+    rounds.whileProgressIsDue(
+        () -> {
+          awaitLeader(rounds.deadline);
+          RepeatedCalls calls = new RepeatedCalls(referee, driver, rounds);
+          for (int done = 1; done <= count; done++) {
+            boolean endsBurst = done % BURST == 0 || done == count;
+            WatchedServer leader = rounds.leader();
+            if (referee.goal.hasStore()) {
+              calls.request(load.request(referee.clients(), client, done));
+            } else if (endsBurst) {
+              awaitCommand(true, rounds.deadline + count * Rounds.TICKS_PER_ENTRY);
+            } else if (leader != null) {
+              driver.propose(leader.id, referee.nextCommand());
+            }
+            for (WatchedServer server : running) {
+              if (endsBurst && referee.goal.hasSnapshots() && server.lastApplied > 0) {
+                driver.compact(server.id, server.lastApplied);
+              }
+            }
+          }
+        });
+    driver.dropAll();
   }
 
   private void requireProgress(int deadline) {

@@ -3,12 +3,15 @@ package io.raftlessons.emptypage.check;
 import io.raftlessons.emptypage.store.Store.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The clients of stage 6. They number their requests, repeat them, and judge the answers. */
 public final class Clients {
-  /** Clients are numbered from 0 to {@code COUNT - 1}. */
+  /** The number of clients that may wait at the same time. Their ids are any numbers from 0 on. */
   public static final int COUNT = 4;
 
   /** In a move, a value with this prefix stands for one that no earlier write has: v1, v2, ... */
@@ -17,17 +20,36 @@ public final class Clients {
   private final Linearizability history = new Linearizability();
 
   /** The different requests of each client, in the order of their numbers. */
-  private final List<List<Request>> sent = new ArrayList<>();
+  private final Map<Integer, List<Request>> sent = new TreeMap<>();
 
-  /** Whether the answers to each client are lost until it sends a request again. */
-  private final boolean[] losesAnswers = new boolean[COUNT];
+  /** The clients whose answers are lost until they send a request again. */
+  private final Set<Integer> losingAnswers = new TreeSet<>();
 
   private int writes;
 
-  Clients() {
-    for (int client = 0; client < COUNT; client++) {
-      sent.add(new ArrayList<>());
+  Clients() {}
+
+  /** Returns the waiting clients and the first others. Small ids stand in for missing clients. */
+  Set<Integer> someIds() {
+    Set<Integer> ids = new TreeSet<>(history.waitingClients());
+    for (int id : sent.keySet()) {
+      if (ids.size() < COUNT) {
+        ids.add(id);
+      }
     }
+    for (int id = 0; ids.size() < COUNT; id++) {
+      ids.add(id);
+    }
+    return ids;
+  }
+
+  /** Returns whether a client waits, or one more may wait. Each doubles the cost of a judgement. */
+  public boolean admits(int client) {
+    return isWaiting(client) || history.waitingClients().size() < COUNT;
+  }
+
+  private List<Request> sentBy(int client) {
+    return sent.getOrDefault(client, List.of());
   }
 
   /** Returns whether the last request of a client has no answer yet. */
@@ -37,12 +59,12 @@ public final class Clients {
 
   /** Returns the different requests that a client has sent, in the order of their numbers. */
   public List<Request> requests(int client) {
-    return List.copyOf(sent.get(client));
+    return List.copyOf(sentBy(client));
   }
 
   /** Returns the request that a client waits for, or else a new one with these arguments. */
   public Request next(int client, String method, String key, String value) {
-    List<Request> own = sent.get(client);
+    List<Request> own = sentBy(client);
     return isWaiting(client)
         ? own.get(own.size() - 1)
         : new Request(client, own.size() + 1, method, key, value);
@@ -50,18 +72,17 @@ public final class Clients {
 
   /** Returns whether a request is a copy of an earlier one, or the next one of an idle client. */
   public boolean maySend(Request request) {
-    if (request.client() < 0 || request.client() >= COUNT) {
-      return false;
-    }
-    List<Request> own = sent.get(request.client());
-    return own.contains(request)
-        || (!isWaiting(request.client()) && request.number() == own.size() + 1);
+    List<Request> own = sentBy(request.client());
+    int number = request.number();
+    return number >= 1 && number <= own.size()
+        ? own.get(number - 1).equals(request)
+        : admits(request.client()) && !isWaiting(request.client()) && number == own.size() + 1;
   }
 
   /** Returns the request that a move sends after the requests so far. */
   Request choose(Move.Submission wanted) {
     Request like = wanted.request();
-    List<Request> own = sent.get(like.client());
+    List<Request> own = sentBy(like.client());
     int answered = own.size() - (isWaiting(like.client()) ? 1 : 0);
     if (wanted.choice() != Move.Choice.CURRENT && answered > 0) {
       return own.get(wanted.choice() == Move.Choice.FIRST ? 0 : answered - 1);
@@ -74,22 +95,26 @@ public final class Clients {
     if (!maySend(request)) {
       throw new IllegalArgumentException("the client cannot send " + Words.request(request));
     }
-    List<Request> own = sent.get(request.client());
+    List<Request> own = sent.computeIfAbsent(request.client(), absent -> new ArrayList<>());
     if (request.number() > own.size()) {
       own.add(request);
       history.begin(request);
       writes += request.method().equals("GET") ? 0 : 1;
     }
-    losesAnswers[request.client()] = answerIsLost;
+    if (answerIsLost) {
+      losingAnswers.add(request.client());
+    } else {
+      losingAnswers.remove(request.client());
+    }
   }
 
   /** Returns whether a request is the one that its client waits for. */
   boolean awaits(Request request) {
-    return isWaiting(request.client()) && request.number() == sent.get(request.client()).size();
+    return isWaiting(request.client()) && request.number() == sentBy(request.client()).size();
   }
 
   boolean losesAnswers(int client) {
-    return losesAnswers[client];
+    return losingAnswers.contains(client);
   }
 
   /** Judges the answer to an awaited request, even a lost one: a server cannot know of the loss. */

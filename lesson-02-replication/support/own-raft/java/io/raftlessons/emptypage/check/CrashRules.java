@@ -91,6 +91,14 @@ final class CrashRules implements Rules {
       throw Rule.TERM_NEVER_FALLS.broken(
           "%s saves term %s after term %s.", server, state.currentTerm(), before.currentTerm());
     }
+    if (referee.isStrict() && state.votedFor() == RaftServer.NOBODY) {
+      int vote = referee.term(state.currentTerm()).votedFor[server.id];
+      if (vote != RaftServer.NOBODY) {
+        throw Rule.VOTE_IS_KEPT.broken(
+            "%s has voted for %s in term %s, but now saves this term without a vote.",
+            server, Words.server(vote), state.currentTerm());
+      }
+    }
     List<Entry> log = state.log();
     int same = 0;
     while (same < Math.min(log.size(), before.log().size())

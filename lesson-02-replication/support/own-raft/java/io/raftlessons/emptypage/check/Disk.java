@@ -13,6 +13,13 @@ import java.util.List;
  * @param voters the newest configuration in the snapshot and the log, as bits
  */
 public record Disk(Saved whole, Snapshot snapshot, int voters) {
+  /** Returns whether this disk has all entries of an earlier one, in its log or its snapshot. */
+  boolean hasEntriesOf(Disk before) {
+    int last = before.whole.log().size() - 1;
+    return last < whole.log().size()
+        && (last < 0 || whole.log().get(last).term() == before.whole.log().get(last).term());
+  }
+
   /** Returns the state as the server has saved it, with the log that follows the snapshot. */
   public Saved afterSnapshot() {
     List<Entry> log = whole.log();

@@ -23,7 +23,7 @@ final class Figure2Plans {
   }
 
   void follow(long seed) {
-    if (walk.goal == Goal.ELECTION && seed % 10 == 4) {
+    if (walk.goal == Goal.ELECTION && !walk.variation.isUsed() && seed % 10 == 4) {
       timers(5 + Math.floorMod(seed / 10, 50));
       return;
     }
@@ -68,7 +68,7 @@ final class Figure2Plans {
           walk.restart(walk.anyOf(side));
         } else if (walk.chance(timer)) {
           walk.move(Kind.TIMER, walk.anyOf(side));
-        } else if (group.isLeader(actor) && walk.chance(propose)) {
+        } else if (walk.isLeader(actor) && walk.chance(propose)) {
           walk.propose(actor, 1);
         } else if (!walk.deliverWithin(side, walk.chance(disorder))) {
           walk.move(Kind.TIMER, actor);
@@ -89,7 +89,7 @@ final class Figure2Plans {
         current = leader;
       }
       int reached = walk.someServers(1 + random.nextInt(size));
-      for (int steps = random.nextInt(10); steps > 0 && group.isLeader(leader); steps--) {
+      for (int steps = random.nextInt(10); steps > 0 && walk.isLeader(leader); steps--) {
         int choice = random.nextInt(10);
         if (choice < 3) {
           walk.propose(leader, 1);
@@ -122,7 +122,7 @@ final class Figure2Plans {
       if (walk.oneIn(2)) {
         walk.sentTo(leader).stream().filter(message -> walk.oneIn(2)).forEach(walk::deliver);
       }
-      for (int i = random.nextInt(3); i > 0 && group.isLeader(leader); i--) {
+      for (int i = random.nextInt(3); i > 0 && walk.isLeader(leader); i--) {
         walk.heartbeat(leader);
         walk.exchange(leader, walk.oneIn(3) ? 1 - turn % 2 : walk.anyServer(), 16);
       }
@@ -130,9 +130,9 @@ final class Figure2Plans {
   }
 
   /**
-   * Lets s0 lead, then s1, then s0 again, and delivers the messages of s0's first term late. The
-   * entries of s1 stay in its log as a stale tail. The refusal of a late request can move nextIndex
-   * back too far, so that a short message ends before that tail begins.
+   * Lets role 0 lead, then role 1, then role 0 again, and delivers the messages of role 0's first
+   * term late. The entries of role 1 stay in its log as a stale tail. The refusal of a late request
+   * can move nextIndex back too far, so that a short message ends before that tail begins.
    */
   void staleTail() {
     walk.elect(0, walk.all());
@@ -157,13 +157,13 @@ final class Figure2Plans {
     }
     if (!toRival.isEmpty()) {
       if (walk.goal.hasChanges()) {
-        walk.restart(1); // as a leader, s1 may ignore the candidate
+        walk.restart(1); // as a leader, role 1 may ignore the candidate
       }
-      walk.deliver(toRival.get(toRival.size() - 1)); // s1 learns the new term
+      walk.deliver(toRival.get(toRival.size() - 1)); // role 1 learns the new term
     }
     for (int i = firstTerm - 1; i >= 0; i--) {
       Sent late = group.sent.get(i);
-      if (late.from() + late.to() == 1 && !walk.oneIn(4)) {
+      if (walk.from(late) + walk.to(late) == 1 && !walk.oneIn(4)) {
         group.dropAll();
         walk.deliver(late);
         walk.exchange(0, 1, 4);
@@ -173,8 +173,8 @@ final class Figure2Plans {
   }
 
   /**
-   * Lets s0 copy entries to s2 alone, lose them to s1, and lead again. The old confirmations of s2
-   * then describe entries that s0 no longer has.
+   * Lets role 0 copy entries to role 2 alone, lose them to role 1, and lead again. The old
+   * confirmations of role 2 then describe entries that role 0 no longer has.
    */
   private void overwrittenLeader() {
     walk.elect(0, walk.all());
@@ -193,8 +193,9 @@ final class Figure2Plans {
   }
 
   /**
-   * Lets some ticks of the timeout of s0 pass, gives s0 a reason to restart its timer, and lets the
-   * timer expire. The reason is a vote after an even number of ticks, and otherwise a heartbeat.
+   * Lets some ticks of the timeout of role 0 pass, gives role 0 a reason to restart its timer, and
+   * lets the timer expire. The reason is a vote after an even number of ticks, and otherwise a
+   * heartbeat.
    */
   private void timers(int ticks) {
     if (ticks % 2 == 1) {

@@ -5,21 +5,23 @@ import java.util.stream.Stream;
 
 /** A stage of the exercise. Each stage includes the rules of the stages before it. */
 public enum Goal {
-  ELECTION("a leader is elected", 30, 500),
-  REPLICATION("commands are replicated", 40, 2_400),
-  CRASHES("crashes lose nothing", 30, 1_200),
-  MEMBERS("the voters change", 70, 1_400),
-  SNAPSHOTS("the log stays short", 60, 1_400),
-  STORE("clients see one store", 50, 1_100);
+  ELECTION("a leader is elected", 30, 500, 100),
+  REPLICATION("commands are replicated", 40, 2_400, 200),
+  CRASHES("crashes lose nothing", 30, 1_200, 600),
+  MEMBERS("the voters change", 70, 1_000, 1_000),
+  SNAPSHOTS("the log stays short", 60, 1_000, 1_100),
+  STORE("clients see one store", 50, 800, 700);
 
   private final String title;
   private final int points;
-  private final int walks;
+  private final int walksOfNewGroups;
+  private final int walksOfUsedGroups;
 
-  Goal(String title, int points, int walks) {
+  Goal(String title, int points, int walksOfNewGroups, int walksOfUsedGroups) {
     this.title = title;
     this.points = points;
-    this.walks = walks;
+    this.walksOfNewGroups = walksOfNewGroups;
+    this.walksOfUsedGroups = walksOfUsedGroups;
   }
 
   /** Returns the stage with a number, such as "2", or the three stages of lesson 2 for "". */
@@ -50,7 +52,12 @@ public enum Goal {
 
   /** Returns the number of random walks that a server must pass. */
   public int walks() {
-    return walks;
+    return walksOfNewGroups + walksOfUsedGroups;
+  }
+
+  /** Returns how many of the walks begin with a new group. They are the first ones. */
+  int walksOfNewGroups() {
+    return walksOfNewGroups;
   }
 
   boolean hasCommands() {

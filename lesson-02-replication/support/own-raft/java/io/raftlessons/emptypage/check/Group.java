@@ -1,6 +1,8 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.Store.Request;
 import java.util.ArrayList;
@@ -36,6 +38,9 @@ final class Group implements Calm.Driver {
   /** The number of {@link #steps} up to the first won election, or 0 if they contain none. */
   int stepsUntilElected;
 
+  /** How often a server has sent or restored a snapshot, voted for a stranger, or lost an entry. */
+  int rareEvents;
+
   /** A hash of all messages and applied entries. */
   int digest;
 
@@ -49,10 +54,27 @@ final class Group implements Calm.Driver {
 
   private @Nullable BrokenRule broken;
 
-  Group(Implementation implementation, Goal goal, int size, @Nullable Narrator narrator) {
+  Group(
+      Implementation implementation,
+      Goal goal,
+      int size,
+      boolean isStrict,
+      @Nullable Narrator narrator) {
     this.narrator = narrator;
     referee = new Referee(implementation, goal, size);
+    if (isStrict) {
+      referee.applyPrecautions();
+    }
     sentInMove = new int[size];
+  }
+
+  /**
+   * Plays moves in a new group with the solution, the stage and the size of this one. The
+   * precautions apply only if this group has broken one.
+   */
+  Group replay(List<Move> others, @Nullable Narrator teller) {
+    return new Group(referee.implementation, referee.goal, referee.size(), isCareless(), teller)
+        .run(group -> others.forEach(group::play));
   }
 
   static boolean contains(int set, int server) {
@@ -80,12 +102,18 @@ final class Group implements Calm.Driver {
     return broken != null && broken.rule() == rule;
   }
 
+  /** Returns whether the group has failed at a {@linkplain Rule#isPrecaution precaution}. */
+  boolean isCareless() {
+    return broken != null && broken.rule().isPrecaution();
+  }
+
   /** Returns whether the group has failed because it makes no progress or floods the network. */
   boolean isStalled() {
     return breaks(Rule.LEADER_IS_ELECTED)
         || breaks(Rule.COMMANDS_ARE_APPLIED)
         || breaks(Rule.FEW_MESSAGES)
         || breaks(Rule.CHANGES_FINISH)
+        || breaks(Rule.CANDIDATE_ASKS_ITS_VOTERS)
         || leavesWorkUndone();
   }
 
@@ -132,8 +160,23 @@ final class Group implements Calm.Driver {
         }
       }
       case DELIVER -> deliver(move.delivered());
-      case PROPOSE -> propose(server, referee.nextCommand());
+      case PROPOSE -> propose(server, move.command());
       case RESTART -> start(server);
+      case LARGE_TERM -> {
+        referee.storeTerm(server, move.count());
+        start(server);
+      }
+      case BUSY ->
+          new Calm(referee, this, 0)
+              .requireManyCommands(
+                  move.workload().commands(), move.workload().load(), move.client());
+      case BURST -> {
+        for (int i = 0; i < move.count() && isLeader(server); i++) {
+          referee.server(server).propose(referee.nextCommand());
+        }
+        dropAll();
+      }
+      case SEND_SNAPSHOT -> referee.server(server).sendSnapshot(move.member());
       case CALM -> new Calm(referee, this, server).requireProgress();
       case SHORT_CALM -> new Calm(referee, this, server).requireEarlyProgress();
       case DISTURB -> new Calm(referee, this, 1 << server).disturb(server);
@@ -162,7 +205,11 @@ final class Group implements Calm.Driver {
         Sent message = find(wanted.delivered());
         yield message == null ? null : wanted.with(message);
       }
-      case PROPOSE, ADD -> isLeader(wanted.server()) ? wanted : null;
+      case PROPOSE ->
+          isLeader(wanted.server()) ? wanted.with(new Move.Proposal(referee.nextCommand())) : null;
+      case SEND_SNAPSHOT ->
+          referee.server(wanted.server()).maySendSnapshot(wanted.member()) ? wanted : null;
+      case ADD, BURST -> isLeader(wanted.server()) ? wanted : null;
       case REMOVE -> referee.server(wanted.server()).mayRemove(wanted.member()) ? wanted : null;
       case COMPACT -> {
         int delay = wanted.compaction().delay();
@@ -172,7 +219,9 @@ final class Group implements Calm.Driver {
       case REQUEST -> {
         Move.Submission like = wanted.submission();
         Request request = referee.clients().choose(like);
-        yield wanted.with(new Move.Submission(request, like.choice(), like.answerIsLost()));
+        yield referee.clients().maySend(request)
+            ? wanted.with(new Move.Submission(request, like.choice(), like.answerIsLost()))
+            : null;
       }
       default -> wanted;
     };
@@ -296,6 +345,11 @@ final class Group implements Calm.Driver {
           public void sent(int to, Object message) {
             Sent one = new Sent(moveId, sentInMove[to]++, server, to, message);
             inFlight.add(one);
+            boolean electsStranger =
+                message instanceof RequestVoteReply reply
+                    && reply.granted()
+                    && !contains(referee.voters(server), to);
+            rareEvents += message instanceof InstallSnapshot || electsStranger ? 1 : 0;
             digest = 31 * (31 * digest + referee.calls) + one.term() + to;
             if (!inLongMove) {
               sent.add(one);
@@ -307,6 +361,9 @@ final class Group implements Calm.Driver {
 
           @Override
           public void saved(Disk before, Disk disk) {
+            if (!disk.hasEntriesOf(before)) {
+              rareEvents += disk.voters() == before.voters() ? 1 : 3; // lost voters count more
+            }
             if (narrator != null
                 && !inLongMove
                 && (!disk.whole().log().equals(before.whole().log())
@@ -317,6 +374,7 @@ final class Group implements Calm.Driver {
 
           @Override
           public void restored(Snapshot snapshot) {
+            rareEvents++;
             if (narrator != null && !inLongMove && snapshot.index() > 0) {
               narrator.add("restores " + snapshot.index() + ":" + snapshot.term());
             }

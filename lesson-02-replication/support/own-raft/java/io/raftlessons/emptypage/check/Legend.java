@@ -23,7 +23,7 @@ final class Legend {
           new Notation(
               "(snapshot " + WITH_VOTERS + "),",
               "shows the last index:term(voters) of a snapshot."),
-          new Notation("(c\\d #\\d+)", "is a client and the number of its request."),
+          new Notation("(c\\d+ #\\d+)", "is a client and the number of its request."),
           new Notation("(\\(lost\\))", "marks an answer that does not reach its client."));
 
   private Legend() {}

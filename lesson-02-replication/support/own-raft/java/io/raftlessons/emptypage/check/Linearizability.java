@@ -51,6 +51,10 @@ final class Linearizability {
     open.put(request.client(), request);
   }
 
+  Set<Integer> waitingClients() {
+    return open.keySet();
+  }
+
   boolean isOpen(int client) {
     return open.containsKey(client);
   }

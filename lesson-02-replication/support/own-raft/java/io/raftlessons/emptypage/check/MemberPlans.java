@@ -18,12 +18,13 @@ final class MemberPlans {
     this.walk = walk;
     group = walk.group;
     random = walk.random;
-    firstSpare = Integer.bitCount(walk.referee.firstVoters);
+    firstSpare = walk.firstSpare();
   }
 
   /**
-   * Lets s0 and s1 campaign in the same term. s2 votes for s0, refuses its entries, and receives
-   * the request of s1 once it no longer ignores candidates. No earlier stage waits for that moment.
+   * Lets role 0 and role 1 campaign in the same term. Role 2 votes for role 0, refuses its entries,
+   * and receives the request of role 1 once it no longer ignores candidates. No earlier stage waits
+   * for that moment.
    */
   void splitVote() {
     walk.elect(0, walk.all());
@@ -32,7 +33,7 @@ final class MemberPlans {
     for (int server = 0; server < firstSpare; server++) {
       walk.restart(server);
     }
-    if (group.referee.saved(1).currentTerm() < group.referee.saved(0).currentTerm()) {
+    if (walk.saved(1).currentTerm() < walk.saved(0).currentTerm()) {
       walk.move(Kind.TIMER, 1);
     }
     walk.move(Kind.TIMER, 1);
@@ -66,7 +67,7 @@ final class MemberPlans {
       current = leader;
       int reached =
           walk.oneIn(3) ? walk.all() : walk.all() & ~(1 << walk.anyServer()) & ~(1 << previous);
-      for (int steps = random.nextInt(10); steps > 0 && group.isLeader(leader); steps--) {
+      for (int steps = random.nextInt(10); steps > 0 && walk.isLeader(leader); steps--) {
         switch (random.nextInt(9)) {
           case 0, 1, 2 -> walk.propose(leader, 1);
           case 3 -> walk.deliverOld(walk.all(), 3);
@@ -87,8 +88,8 @@ final class MemberPlans {
   }
 
   /**
-   * Lets s0 begin changes that reach few servers. A rival makes other changes with as few servers
-   * as it can, and may overwrite the log of s0. Then s0 campaigns again.
+   * Lets role 0 begin changes that reach few servers. A rival makes other changes with as few
+   * servers as it can, and may overwrite the log of role 0. Then role 0 campaigns again.
    */
   void rivalChanges() {
     walk.elect(0, walk.all());
@@ -125,7 +126,7 @@ final class MemberPlans {
    * Removes a server while a heartbeat to it is on its way, so that its replies come afterwards.
    */
   private void removeDuringHeartbeat(int leader, int other) {
-    if (walk.changesVoters && other != leader && group.referee.server(leader).mayRemove(other)) {
+    if (walk.changesVoters && other != leader && walk.mayRemove(leader, other)) {
       walk.heartbeat(leader);
       walk.remove(leader, other);
       walk.exchange(leader, other, 16);
@@ -133,7 +134,8 @@ final class MemberPlans {
   }
 
   /**
-   * Removes s2 while it lags behind, so that its refusals fetch entries for which it is no voter.
+   * Removes role 2 while it lags behind, so that its refusals fetch entries for which it is no
+   * voter.
    */
   void removedFollower() {
     int others = walk.all() & ~0b100;
@@ -148,8 +150,8 @@ final class MemberPlans {
   }
 
   /**
-   * Adds a voter without the knowledge of s1, or of the new voter itself. Then the group depends on
-   * a vote or on entries that pass between strangers.
+   * Adds a voter without the knowledge of role 1, or of the new voter itself. Then the group
+   * depends on a vote or on entries that pass between strangers.
    */
   void newcomer() {
     boolean newcomerKnows = !walk.oneIn(3);
@@ -188,7 +190,7 @@ final class MemberPlans {
     }
     walk.change(leader);
     walk.copy(leader, walk.anySubset(walk.all()));
-    if (group.isLeader(leader) && walk.oneIn(2)) {
+    if (walk.isLeader(leader) && walk.oneIn(2)) {
       walk.proposeCommand(leader);
       walk.copy(leader, 1 << (walk.oneIn(2) ? firstSpare : walk.anyServer()));
     }

@@ -5,11 +5,12 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * The rules of stage 4, which also record the configurations in which earlier rules count
- * majorities. No rule says when a change may begin: an early change breaks {@link
- * Rule#APPLIED_IS_SAFE}, so that the story shows the harm.
+ * majorities.
  */
 final class MemberRules implements Rules {
   private final Referee referee;
@@ -38,13 +39,13 @@ final class MemberRules implements Rules {
 
   @Override
   public void elected(WatchedServer server, Term term) {
-    record(term, 0, referee.saved(server.id).log());
+    record(server, term, 0, referee.saved(server.id).log());
   }
 
   @Override
   public void sent(WatchedServer server, int to, Message message, Term term) {
     if (message instanceof AppendEntries request) {
-      record(term, Math.max(0, request.prevLogIndex()), request.entries());
+      record(server, term, Math.max(0, request.prevLogIndex()), request.entries());
     }
   }
 
@@ -55,7 +56,7 @@ final class MemberRules implements Rules {
     if (term.leader != server.id) {
       return;
     }
-    record(term, 0, state.log());
+    record(server, term, 0, state.log());
     int old = referee.firstVoters;
     for (int next : term.configurations.values()) {
       if (Integer.bitCount(old ^ next) > 1
@@ -69,12 +70,43 @@ final class MemberRules implements Rules {
     }
   }
 
-  private static void record(Term term, int prevIndex, List<Entry> entries) {
+  private void record(WatchedServer leader, Term term, int prevIndex, List<Entry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       int voters = Configurations.votersIn(entries.get(i));
       if (voters != 0) {
+        if (referee.isStrict()
+            && entries.get(i).term() == term.number
+            && !term.configurations.containsKey(prevIndex + i + 1)) {
+          requireTurn(leader, term, prevIndex + i + 1, voters);
+        }
         term.configurations.put(prevIndex + i + 1, voters);
       }
+    }
+  }
+
+  /** Requires that the last configuration and an entry of the leader's term are committed. */
+  private void requireTurn(WatchedServer leader, Term term, int index, int voters) {
+    Map.Entry<Integer, Integer> last =
+        Objects.requireNonNull(term.configurations.lowerEntry(index));
+    if (last.getValue() == voters) {
+      return;
+    }
+    // The first leader cannot have missed a change of an earlier one.
+    int ownIndex = referee.leaders > 1 ? term.firstOwnIndex : 0;
+    int holders = 1 << leader.id;
+    for (int server = 0; server < referee.size(); server++) {
+      holders |= term.confirmed[server] >= Math.max(last.getKey(), ownIndex) ? 1 << server : 0;
+    }
+    if (!Configurations.isMajority(holders, last.getValue())) {
+      throw Rule.CHANGE_WAITS.broken(
+          "%s appends the voters %s at index %s. But no majority of %s has confirmed %s.",
+          leader,
+          Words.servers(voters),
+          index,
+          Words.servers(last.getValue()),
+          ownIndex > last.getKey()
+              ? "an entry of its term " + term.number
+              : "the configuration at index " + last.getKey());
     }
   }
 }

@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.check.Move.Kind;
+import io.raftlessons.emptypage.check.Variation.Interference;
 import io.raftlessons.emptypage.store.Store.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,9 @@ final class MixedWalk extends Walk {
       SplittableRandom random,
       int size,
       boolean changesVoters,
-      boolean compactsOften) {
-    super(group, random, size);
+      boolean compactsOften,
+      Variation variation) {
+    super(group, random, size, variation);
     this.changesVoters = changesVoters;
     this.compactsOften = compactsOften;
     referee = group.referee;
@@ -37,12 +39,45 @@ final class MixedWalk extends Walk {
    *
    * @param isFigure2 whether the plan knows neither of spare servers nor of snapshots
    */
-  static MixedWalk of(Group group, SplittableRandom random, boolean isFigure2) {
+  static MixedWalk of(
+      Group group, SplittableRandom random, boolean isFigure2, Variation variation) {
     Goal goal = group.referee.goal;
     boolean changes =
         (goal == Goal.MEMBERS && !isFigure2) || random.nextInt(goal.hasStore() ? 4 : 2) == 0;
-    int size = group.referee.size() - (isFigure2 && !changes ? goal.spareServers() : 0);
-    return new MixedWalk(group, random, size, changes, isFigure2 && random.nextInt(2) == 0);
+    int size = isFigure2 && !changes ? Math.max(3, variation.voters()) : group.referee.size();
+    boolean compacts = (isFigure2 || variation.isUsed()) && random.nextInt(2) == 0;
+    return new MixedWalk(group, random, size, changes, compacts, variation);
+  }
+
+  /** Returns the first server that is no voter at the start of the plan, or else the last one. */
+  int firstSpare() {
+    return Math.min(variation.voters(), size - 1);
+  }
+
+  /** Returns the newest configuration that a server has saved. */
+  int voters(int server) {
+    return variation.rolesOf(referee.voters(variation.server(server)));
+  }
+
+  boolean mayRemove(int leader, int member) {
+    return server(leader).mayRemove(variation.server(member));
+  }
+
+  boolean isWaiting(int client) {
+    return referee.clients().isWaiting(variation.clients().get(client));
+  }
+
+  @Override
+  void interfere(Interference event, int server) {
+    if (!goal.hasStore() || (event != Interference.READ && event != Interference.RETRY)) {
+      super.interfere(event, server);
+      return;
+    }
+    // A waiting client repeats its request in place of the read.
+    int client = oneIn(2) ? 0 : random.nextInt(Clients.COUNT);
+    Request read = new Request(client, 0, "GET", oneIn(5) ? "b" : "a", "");
+    Move.Choice choice = event == Interference.READ ? Move.Choice.CURRENT : anyChoice();
+    request(isLeader(server) ? server : leaderOrAny(all()), read, choice, oneIn(4));
   }
 
   /** Gives a server work: commands, changes or requests, as far as the stage has them. */
@@ -87,19 +122,21 @@ final class MixedWalk extends Walk {
   @Override
   void elect(int candidate, int voters) {
     int first = anyServer();
-    if (group.isLeader(candidate)
-        && referee.terms.lastKey() > referee.server(candidate).campaignTerm) {
+    if (isLeader(candidate) && referee.terms.lastKey() > server(candidate).campaignTerm) {
       heartbeat(candidate);
-      for (int i = 0; i < size && group.isLeader(candidate); i++) {
+      for (int i = 0; i < size && isLeader(candidate); i++) {
         exchange(candidate, (first + i) % size, 2); // an old leader has to learn the new term first
       }
     }
-    int silent = 0;
-    for (int tries = 0; tries < 4 && !group.isLeader(candidate); tries++) {
-      forgetLeader(silent);
+    if (variation.isUsed() && !isLeader(candidate) && oneIn(3)) {
+      move(Kind.TIMER, anyVoter(candidate)); // a rival, whose requests arrive late
+    }
+    int silent = variation.isUsed() && oneIn(2) ? voters & ~leaders() & ~(1 << candidate) : 0;
+    for (int tries = 0; tries < 4 && !isLeader(candidate); tries++) {
+      forgetLeader(silent, candidate);
       silent = 0;
       heartbeat(candidate);
-      for (int i = 0; i < size && !group.isLeader(candidate); i++) {
+      for (int i = 0; i < size && !isLeader(candidate); i++) {
         int voter = (first + i) % size;
         int link = (1 << candidate) | (1 << voter);
         if (voter != candidate && Group.contains(voters, voter) && deliverWithin(link, false)) {
@@ -109,17 +146,46 @@ final class MixedWalk extends Walk {
     }
   }
 
-  private void forgetLeader(int servers) {
+  private int leaders() {
+    int leaders = 0;
     for (int server = 0; server < size; server++) {
-      if (Group.contains(servers, server)) {
-        move(group.isLeader(server) || oneIn(2) ? Kind.RESTART : Kind.TIMER, server);
+      leaders |= isLeader(server) ? 1 << server : 0;
+    }
+    return leaders;
+  }
+
+  private void forgetLeader(int servers, int candidate) {
+    for (int server = 0; server < size; server++) {
+      if (!Group.contains(servers, server)) {
+        continue;
       }
+      if (!variation.isUsed() || oneIn(6)) {
+        move(isLeader(server) || oneIn(2) ? Kind.RESTART : Kind.TIMER, server);
+      } else if (isLeader(server)) {
+        depose(server, candidate);
+      } else {
+        forgetLeaderQuietly(server);
+      }
+    }
+  }
+
+  /** Lets a leader learn the term of a candidate, or miss its majority. Restarts it otherwise. */
+  private void depose(int leader, int candidate) {
+    if (!oneIn(4)) {
+      heartbeat(leader);
+      exchange(leader, candidate, 2);
+    }
+    for (int waits = 0; waits < 3 && isLeader(leader); waits++) {
+      move(Kind.WAIT, leader);
+    }
+    if (isLeader(leader)) {
+      move(Kind.RESTART, leader);
     }
   }
 
   @Override
   void calm() {
-    if (oneIn(3)) {
+    if (mayEnd() && oneIn(3)) {
       for (int server = 0; server < size; server++) {
         restart(server);
       }
@@ -132,34 +198,30 @@ final class MixedWalk extends Walk {
    * and changes come before any command, because they must not depend on one.
    */
   void settle(int unwanted) {
+    if (!mayEnd()) {
+      return;
+    }
     int stopped = unwanted;
-    while (stopped != 0 && !Rounds.isProgressDue(referee, stopped)) {
+    while (stopped != 0 && !Rounds.isProgressDue(referee, variation.serversOf(stopped))) {
       stopped &= ~(1 << anyOf(stopped));
     }
     if (goal.hasStore()) {
-      move(Kind.AWAIT_ANSWERS, stopped);
+      passTime(Kind.AWAIT_ANSWERS, stopped, null);
     }
     if (changesVoters && oneIn(2)) {
-      group.play(
-          new Move(group.moves.size(), Kind.AWAIT_CHANGE, stopped, new Move.Member(anyServer())));
+      passTime(Kind.AWAIT_CHANGE, stopped, new Move.Member(variation.server(anyServer())));
     }
-    move(Kind.CALM, stopped);
+    passTime(Kind.CALM, stopped, null);
     if (goal == Goal.SNAPSHOTS) {
-      move(Kind.AWAIT_SNAPSHOTS, stopped);
+      passTime(Kind.AWAIT_SNAPSHOTS, stopped, null);
     }
-  }
-
-  /** Returns whether this walk has checked the progress. Only long moves may follow that check. */
-  boolean hasSettled() {
-    return group.endsInLongMove();
   }
 
   /** Adds or removes some server. Now and then, the call asks for what is already the case. */
   void change(int leader) {
     int member = oneIn(4) ? leader : anyServer();
-    int strangers = all() & ~referee.voters(leader);
-    if (Group.contains(strangers, member) == oneIn(12)
-        && referee.server(leader).mayRemove(member)) {
+    int strangers = all() & ~voters(leader);
+    if (Group.contains(strangers, member) == oneIn(12) && mayRemove(leader, member)) {
       remove(leader, member);
     } else {
       add(leader, strangers == 0 || oneIn(4) ? member : anyOf(strangers));
@@ -167,23 +229,28 @@ final class MixedWalk extends Walk {
   }
 
   void add(int leader, int member) {
-    call(Kind.ADD, leader, new Move.Member(member));
+    playAndTick(Kind.ADD, leader, new Move.Member(variation.server(member)));
   }
 
   void remove(int leader, int member) {
-    call(Kind.REMOVE, leader, new Move.Member(member));
+    playAndTick(Kind.REMOVE, leader, new Move.Member(variation.server(member)));
   }
 
   @Override
   void compact(int server) {
     if (goal.hasSnapshots()) {
-      call(Kind.COMPACT, server, new Move.Compaction(oneIn(2) ? 0 : 1 + random.nextInt(2), 0));
+      playAndTick(
+          Kind.COMPACT,
+          server,
+          new Move.Compaction(oneIn(2) ? 0 : 1 + random.nextInt(variation.isUsed() ? 4 : 2), 0));
     }
   }
 
   /** Lets a client send a request. The clients choose its number. */
   void request(int server, Request like, Move.Choice choice, boolean answerIsLost) {
-    call(Kind.REQUEST, server, new Move.Submission(like, choice, answerIsLost));
+    int client = variation.clients().get(like.client());
+    Request request = new Request(client, 0, like.method(), like.key(), like.value());
+    playAndTick(Kind.REQUEST, server, new Move.Submission(request, choice, answerIsLost));
   }
 
   Move.Choice anyChoice() {
@@ -192,13 +259,9 @@ final class MixedWalk extends Walk {
         : oneIn(2) ? Move.Choice.LAST_ANSWERED : Move.Choice.FIRST;
   }
 
-  private void call(Kind kind, int server, Move.Detail detail) {
-    playAndTick(new Move(group.moves.size(), kind, server, detail));
-  }
-
   /** Does the same as {@link #replicate}, but the followers need not learn what is committed. */
   void copy(int leader, int followers) {
-    if (group.isLeader(leader) && (followers & ~(1 << leader)) != 0) {
+    if (isLeader(leader) && (followers & ~(1 << leader)) != 0) {
       heartbeat(leader);
       int first = anyServer();
       for (int i = 0; i < size; i++) {
@@ -214,7 +277,7 @@ final class MixedWalk extends Walk {
     List<Sent> old = new ArrayList<>();
     List<Sent> rare = new ArrayList<>();
     for (Sent late : group.sent) {
-      if (Group.contains(servers, late.from()) && Group.contains(servers, late.to())) {
+      if (Group.contains(servers, from(late)) && Group.contains(servers, to(late))) {
         old.add(late);
         if (!(late.message() instanceof Message)) {
           rare.add(late);
@@ -230,7 +293,7 @@ final class MixedWalk extends Walk {
   /** Returns a server and a smallest majority of its voters, as far as some servers contain one. */
   int majority(int server, int among) {
     int chosen = 1 << server;
-    int voters = referee.voters(server);
+    int voters = voters(server);
     while (!Configurations.isMajority(chosen, voters) && (voters & among & ~chosen) != 0) {
       chosen |= 1 << anyOf(voters & among & ~chosen);
     }
@@ -239,7 +302,7 @@ final class MixedWalk extends Walk {
 
   /** Returns one of the voters of a server. */
   int anyVoter(int server) {
-    int voters = referee.voters(server) & all();
+    int voters = voters(server) & all();
     return voters == 0 ? server : anyOf(voters);
   }
 

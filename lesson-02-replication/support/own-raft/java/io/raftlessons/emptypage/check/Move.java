@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * One step of a walk.
  *
  * @param id unique in a walk, and unchanged when other moves are removed
- * @param server the server that acts; for a long move other than {@code DISTURB}, the stopped
- *     servers as bits
+ * @param server the server that acts; for a long move other than {@code DISTURB} and {@code BURST},
+ *     the stopped servers as bits
  * @param detail what the kind of move needs besides; null if it needs nothing
  */
 record Move(int id, Kind kind, int server, @Nullable Detail detail) {
@@ -39,14 +39,34 @@ record Move(int id, Kind kind, int server, @Nullable Detail detail) {
     /** Runs {@link Calm#requireSnapshots}. */
     AWAIT_SNAPSHOTS,
     /** Runs {@link Calm#requireAnswers}. */
-    AWAIT_ANSWERS
+    AWAIT_ANSWERS,
+    /** Restarts a new server in a term that it could have reached by campaigning alone. */
+    LARGE_TERM,
+    /** Runs {@link Calm#requireManyCommands}. */
+    BUSY,
+    /** Gives many commands to a leader, and loses its messages. */
+    BURST,
+    /** Sends the saved snapshot of a leader in its name, as another right design could. */
+    SEND_SNAPSHOT
   }
 
   /** The argument of a move. A group adapts it if earlier moves were removed. */
   interface Detail {}
 
-  /** The server that {@code ADD}, {@code REMOVE} or {@code AWAIT_CHANGE} adds or removes. */
+  /**
+   * The server that {@code ADD}, {@code REMOVE} or {@code AWAIT_CHANGE} adds or removes, or the
+   * receiver of a snapshot.
+   */
   record Member(int server) implements Detail {}
+
+  /** The command of {@code PROPOSE}. The group chooses it when the move is played. */
+  record Proposal(String command) implements Detail {}
+
+  /** The term of {@code LARGE_TERM}, or the number of commands of {@code BURST}. */
+  record Count(int value) implements Detail {}
+
+  /** The argument of {@code BUSY}. The load and its first client count only in stage 6. */
+  record Workload(int commands, Load load, int client) implements Detail {}
 
   /**
    * The argument of {@code COMPACT}.
@@ -82,12 +102,53 @@ record Move(int id, Kind kind, int server, @Nullable Detail detail) {
     return ((Member) Objects.requireNonNull(detail)).server();
   }
 
+  String command() {
+    return ((Proposal) Objects.requireNonNull(detail)).command();
+  }
+
+  int count() {
+    return ((Count) Objects.requireNonNull(detail)).value();
+  }
+
+  Workload workload() {
+    return (Workload) Objects.requireNonNull(detail);
+  }
+
+  /** Returns whether this move only makes terms, indexes or request numbers large. */
+  boolean enlarges() {
+    return kind == Kind.LARGE_TERM || kind == Kind.BURST || kind == Kind.BUSY;
+  }
+
   Compaction compaction() {
     return (Compaction) Objects.requireNonNull(detail);
   }
 
   Submission submission() {
     return (Submission) Objects.requireNonNull(detail);
+  }
+
+  /** Returns whether this move is a call of a client or an operator. */
+  boolean isCall() {
+    return kind == Kind.PROPOSE || kind == Kind.ADD || kind == Kind.REMOVE || kind == Kind.REQUEST;
+  }
+
+  /** Returns the client that sends requests in this move, or -1. */
+  int client() {
+    return kind == Kind.REQUEST
+        ? submission().request().client()
+        : kind == Kind.BUSY ? workload().client() : -1;
+  }
+
+  /** Returns this move with another client, if it has one. */
+  Move by(int client) {
+    if (detail instanceof Submission old) {
+      Request like = old.request();
+      Request request = new Request(client, 0, like.method(), like.key(), like.value());
+      return with(new Submission(request, old.choice(), old.answerIsLost()));
+    }
+    return detail instanceof Workload old
+        ? with(new Workload(old.commands(), old.load(), client))
+        : this;
   }
 
   Move with(Detail adapted) {
@@ -113,6 +174,8 @@ record Move(int id, Kind kind, int server, @Nullable Detail detail) {
         || kind == Kind.DISTURB
         || kind == Kind.AWAIT_CHANGE
         || kind == Kind.AWAIT_SNAPSHOTS
-        || kind == Kind.AWAIT_ANSWERS;
+        || kind == Kind.AWAIT_ANSWERS
+        || kind == Kind.BUSY
+        || kind == Kind.BURST;
   }
 }

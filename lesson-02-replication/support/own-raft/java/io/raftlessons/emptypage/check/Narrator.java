@@ -53,6 +53,21 @@ final class Narrator {
       case PROPOSE -> server + ": propose " + referee.nextCommand();
       case RESTART ->
           server + ": crashes and restarts with " + Words.disk(referee.disk(move.server()));
+      case LARGE_TERM ->
+          server + ": has campaigned alone for long, and restarts in term " + move.count();
+      case BUSY -> {
+        int count = move.workload().commands();
+        String requests = move.workload().load().inWords(move.client(), count);
+        yield timePasses(
+            move,
+            "; " + (referee.goal.hasStore() ? requests : "the leader gets " + count + " commands"));
+      }
+      case BURST -> server + ": gets " + move.count() + " commands, and its messages are lost";
+      case SEND_SNAPSHOT ->
+          "the checker sends the saved snapshot of the leader "
+              + server
+              + " to "
+              + Words.server(move.member());
       case CALM, SHORT_CALM -> timePasses(move, "");
       case DISTURB ->
           "time passes; " + server + " receives nothing, and its clock runs 5 times as fast";

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The plans of the walks from stage 4 on. The method with the same name describes each. */
+/**
+ * The plans of the walks. The method with the same name describes each. Before stage 4, only {@link
+ * #FIGURE_2} applies.
+ */
 enum Plan {
   FIGURE_2(3, 1, 1),
   STALE_TAIL(1, 1, 0),
@@ -37,6 +40,9 @@ enum Plan {
   }
 
   static Plan of(Goal goal, long seed) {
+    if (!goal.hasChanges()) {
+      return FIGURE_2;
+    }
     List<Plan> plans = new ArrayList<>();
     for (Plan plan : values()) {
       for (int i = plan.weights.get(goal.number() - Goal.MEMBERS.number()); i > 0; i--) {
@@ -46,8 +52,19 @@ enum Plan {
     return plans.get(Math.floorMod(seed, plans.size()));
   }
 
-  void follow(Group group, SplittableRandom random, long seed) {
-    MixedWalk walk = MixedWalk.of(group, random, this == FIGURE_2 || this == STALE_TAIL);
+  /** Returns a plan of a stage, or of any stage before it. */
+  static Plan anyOf(Goal goal, SplittableRandom random) {
+    int stages = Math.max(1, goal.number() - Goal.MEMBERS.number() + 1);
+    Goal stage = Goal.values()[goal.number() - 1 - (random.nextInt(2) * random.nextInt(stages))];
+    return of(stage, random.nextInt(1 << 20));
+  }
+
+  void follow(Group group, SplittableRandom random, long seed, Variation variation) {
+    if (!group.referee.goal.hasChanges()) {
+      new Figure2Plans(new Walk(group, random, group.referee.size(), variation)).follow(seed);
+      return;
+    }
+    MixedWalk walk = MixedWalk.of(group, random, this == FIGURE_2 || this == STALE_TAIL, variation);
     switch (this) {
       case FIGURE_2 -> new Figure2Plans(walk).follow(seed);
       case STALE_TAIL -> new Figure2Plans(walk).staleTail();
@@ -66,7 +83,7 @@ enum Plan {
       case RETRIES -> new StorePlans(walk).retries();
       case DEPOSED_READER -> new StorePlans(walk).deposedReader();
     }
-    if (this != FIGURE_2 && !walk.hasSettled() && seed % CALM_EVERY == 0) {
+    if (this != FIGURE_2 && !variation.isUsed() && !walk.hasSettled() && seed % CALM_EVERY == 0) {
       walk.calm();
     }
   }

@@ -10,17 +10,33 @@ final class RandomWalk {
   private static final int[] SIZES = {3, 3, 3, 3, 4, 5, 5};
   private static final int[] FIRST_VOTERS = {3, 3, 3, 4, 4, 5};
 
+  /** The number of walks with a long log. Each costs as much as dozens of others. */
+  private static final int LONG_LOGS = 15;
+
   private RandomWalk() {}
 
-  static Group play(Implementation implementation, Goal goal, long seed) {
+  /**
+   * Plays the walk of a seed. Of each {@link Goal#walks} seeds, the first ones begin with a new
+   * group, the others with a {@link UsedGroup}, and the last few with a long log.
+   *
+   * @param isStrict whether the {@linkplain Rule#isPrecaution precautions} apply
+   */
+  static Group play(Implementation implementation, Goal goal, long seed, boolean isStrict) {
     SplittableRandom random = new SplittableRandom(seed);
-    if (goal.hasChanges()) {
-      int size = FIRST_VOTERS[random.nextInt(FIRST_VOTERS.length)] + goal.spareServers();
-      return new Group(implementation, goal, size, null)
-          .run(group -> Plan.of(goal, seed).follow(group, random, seed));
-    }
-    int size = SIZES[random.nextInt(SIZES.length)];
-    return new Group(implementation, goal, size, null)
-        .run(group -> new Figure2Plans(new Walk(group, random, size)).follow(seed));
+    int[] sizes = goal.hasChanges() ? FIRST_VOTERS : SIZES;
+    int number = Math.floorMod(seed, goal.walks());
+    int longLog = goal.hasCommands() ? number - (goal.walks() - LONG_LOGS) : -1;
+    int size = sizes[longLog < 0 ? random.nextInt(sizes.length) : 0] + goal.spareServers();
+    return new Group(implementation, goal, size, isStrict, null)
+        .run(
+            group -> {
+              if (number < goal.walksOfNewGroups()) {
+                Plan.of(goal, seed).follow(group, random, seed, Variation.none(group.referee));
+              } else if (longLog < 0) {
+                new UsedGroup(group, random).play();
+              } else {
+                new UsedGroup(group, random).playWithLongLog(longLog);
+              }
+            });
   }
 }

@@ -63,6 +63,11 @@ public final class Referee {
   private final Clients clients = new Clients();
   private final SplittableRandom[] randoms;
 
+  private boolean isStrict;
+
+  /** The precautions of stage 6; null in other stages, and before {@link #applyPrecautions}. */
+  @Nullable AnswerRules answerRules;
+
   /** The result of the last {@link #term} call, which most calls ask for again. */
   private Term recent;
 
@@ -83,7 +88,6 @@ public final class Referee {
     Arrays.fill(disks, new Disk(empty, new Snapshot(0, 0, voters, ""), firstVoters));
     randoms = new SplittableRandom[size];
     for (int server = 0; server < size; server++) {
-
       randoms[server] = new SplittableRandom(server + 1L);
     }
     recent = new Term(0, size, firstVoters);
@@ -101,6 +105,22 @@ public final class Referee {
     if (goal.hasSnapshots()) {
       rules.add(snapshotRules);
     }
+  }
+
+  /** Adds the rules that are {@linkplain Rule#isPrecaution precautions}. */
+  public void applyPrecautions() {
+    isStrict = true;
+    answerRules = goal.hasStore() ? new AnswerRules(this) : null;
+  }
+
+  boolean isStrict() {
+    return isStrict;
+  }
+
+  /** Gives the disk of a server a higher term without a vote. The server must start afterwards. */
+  public void storeTerm(int id, int term) {
+    Disk disk = disks[id];
+    save(id, new Saved(term, RaftServer.NOBODY, disk.afterSnapshot().log()), disk.snapshot());
   }
 
   /** Starts a server from its disk, in place of the one that ran before. */
@@ -167,7 +187,7 @@ public final class Referee {
   }
 
   /** Returns a command that differs from all earlier ones. */
-  String nextCommand() {
+  public String nextCommand() {
     return "x" + (commands + 1);
   }
 

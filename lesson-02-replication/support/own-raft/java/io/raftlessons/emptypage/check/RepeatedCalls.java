@@ -37,7 +37,7 @@ final class RepeatedCalls {
     if (!repeat(atLeader(call), () -> isVoter(member) == add || (!add && isNeeded(member)))) {
       throw Rule.CHANGES_FINISH.broken(
           "After %s ticks, no server has applied a configuration %s %s. %s",
-          Calm.DEADLINE, add ? "with" : "without", Words.server(member), leaderInWords());
+          rounds.deadline, add ? "with" : "without", Words.server(member), leaderInWords());
     }
   }
 
@@ -59,7 +59,7 @@ final class RepeatedCalls {
           () -> referee.disk(server.id).snapshot().index() >= index)) {
         throw Rule.LOG_IS_SHORT.broken(
             "After %s ticks, %s has saved no snapshot that covers index %s.",
-            Calm.DEADLINE, server, index);
+            rounds.deadline, server, index);
       }
     }
   }
@@ -68,18 +68,23 @@ final class RepeatedCalls {
     Clients clients = referee.clients();
     // The clients that already wait come first, because a story tells only the first calls.
     List<Integer> order = new ArrayList<>();
-    for (int client = 0; client < Clients.COUNT; client++) {
+    for (int client : clients.someIds()) {
       order.add(clients.isWaiting(client) ? 0 : order.size(), client);
     }
     for (int client : order) {
-      Request request = clients.next(client, "GET", client % 2 == 0 ? "a" : "b", "");
-      clients.send(request, false);
-      if (!repeat(
-          atLeader(leader -> driver.request(leader.id, request)), () -> !clients.awaits(request))) {
-        throw Rule.REQUESTS_ARE_ANSWERED.broken(
-            "After %s ticks, the request %s has no answer. %s",
-            Calm.DEADLINE, Words.request(request), leaderInWords());
-      }
+      request(clients.next(client, "GET", client % 2 == 0 ? "a" : "b", ""));
+    }
+  }
+
+  /** Sends a request, and repeats it at the leader until it has an answer. */
+  void request(Request request) {
+    Clients clients = referee.clients();
+    clients.send(request, false);
+    if (!repeat(
+        atLeader(leader -> driver.request(leader.id, request)), () -> !clients.awaits(request))) {
+      throw Rule.REQUESTS_ARE_ANSWERED.broken(
+          "After %s ticks, the request %s has no answer. %s",
+          rounds.deadline, Words.request(request), leaderInWords());
     }
   }
 
@@ -108,7 +113,7 @@ final class RepeatedCalls {
   private boolean repeat(Runnable call, BooleanSupplier isDone) {
     int leaders = referee.leaders;
     int nextCall = 0;
-    for (int time = 0; time < Calm.DEADLINE && !isDone.getAsBoolean(); time++) {
+    for (int time = 0; time < rounds.deadline && !isDone.getAsBoolean(); time++) {
       if (time == nextCall || leaders != referee.leaders) {
         nextCall = time + FIRST_PAUSE + time / 4;
         leaders = referee.leaders;

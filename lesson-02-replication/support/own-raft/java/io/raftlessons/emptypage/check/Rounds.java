@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.check;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The clock of a {@link Calm}. It also knows from which servers progress is due. */
@@ -24,6 +25,22 @@ final class Rounds {
   /** Rounds between two searches for a configuration without a majority. */
   private static final int MAJORITY_CHECK_ROUNDS = 8;
 
+  /** Ticks within which a group with short logs must reach each aim. */
+  private static final int DEADLINE = 1_000;
+
+  private static final int SHORT_LOG = 20;
+
+  /**
+   * A slow right design backs up by one entry with each heartbeat, and then sends one with each.
+   */
+  static final int TICKS_PER_ENTRY = 25;
+
+  /** Ticks within which this group must reach each aim. */
+  final int deadline;
+
+  /** The most messages that a server may send in one tick. A long repair can need many. */
+  private final int flood;
+
   /** The servers that neither tick nor receive messages, as bits. */
   final int stopped;
 
@@ -42,10 +59,18 @@ final class Rounds {
     this.referee = referee;
     this.driver = driver;
     this.stopped = stopped;
+    int longest = referee.commands; // a server of stage 2 need not save its log
+    for (int server = 0; server < referee.size(); server++) {
+      longest = Math.max(longest, referee.saved(server).log().size());
+    }
+    int extra = Math.max(0, longest - SHORT_LOG);
+    deadline = DEADLINE + extra * TICKS_PER_ENTRY;
+    flood = 100 + 4 * extra;
     campaignTerms = new int[referee.size()];
     for (int server = 0; server < referee.size(); server++) {
       if (!Group.contains(stopped, server)) {
         campaignTerms[server] = referee.server(server).campaignTerm;
+        referee.server(server).askedForVotes = 0;
         running.add(referee.server(server));
       }
     }
@@ -78,7 +103,27 @@ final class Rounds {
       check.run();
     } catch (NoMajority excuse) {
       driver.dropAll();
+    } catch (BrokenRule broken) {
+      throw broken.rule().demandsProgress() ? unaskedVoter().orElse(broken) : broken;
     }
+  }
+
+  /** Returns the deeper reason for a stall if a candidate keeps leaving out one of its voters. */
+  private Optional<BrokenRule> unaskedVoter() {
+    for (WatchedServer server : running) {
+      int voters = referee.voters(server.id);
+      int unasked = voters & ~server.askedForVotes & ~stopped & ~(1 << server.id);
+      if (referee.goal.hasChanges()
+          && leader() == null
+          && server.campaignTerm > campaignTerms[server.id]
+          && unasked != 0) {
+        return Optional.of(
+            Rule.CANDIDATE_ASKS_ITS_VOTERS.broken(
+                "No server leads. %s campaigns with the voters %s, but never asks %s.",
+                server, Words.servers(voters), Words.servers(unasked)));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Lets 10 ms pass. */
@@ -95,18 +140,19 @@ final class Rounds {
     for (WatchedServer server : running) {
       driver.tick(server.id);
     }
-    if (referee.messages - before > 100 * referee.size()) {
+    if (referee.messages - before > flood * referee.size()) {
       throw Rule.FEW_MESSAGES.broken(
           "The servers send %s messages in one tick.", referee.messages - before);
     }
-    if (changing) {
+    if (referee.goal != Goal.ELECTION) {
       breakTie();
     }
   }
 
   /**
    * Gives each server a turn with a fast clock. Candidates with different voters may never ask each
-   * other, and can then tie for a long time. After the turns, a failure means that none can win.
+   * other, and can then tie for a long time. So can servers whose timeouts are not random, which
+   * only stage 1 judges. After the turns, a failure means that none can win.
    */
   private void breakTie() {
     roundsWithoutLeader = leader() == null ? roundsWithoutLeader + 1 : 0;

@@ -45,11 +45,21 @@ public enum Rule {
   LOG_MATCHING(
       "Two logs with an entry of the same index and term are identical up to that entry (Figure 3)."),
   APPLIED_IS_SAFE("No server that lacks an applied entry can win an election (section 5.4)."),
+  VOTE_IS_KEPT(
+      "A server remembers its vote until its term ends, or it could vote twice (section 5.2)."),
   HAS_INTERFACE("A solution implements the interfaces of its stage."),
   LEADER_HAS_MAJORITY_OF_VOTERS(
       "A leader has the votes of more than half of its voters in its own term (section 5.2, thesis 4.1)."),
   CHANGE_AS_ASKED(
       "A configuration differs from the one before it in at most one server, as addVoter or removeServer has asked (thesis 4.1)."),
+  CHANGE_WAITS(
+      "A leader changes the voters only after it has committed the last change and an entry of its own term, or two majorities could miss each other (thesis 4.1, with the correction of 2015)."),
+  VOTERS_ARE_IN_THE_LOG(
+      "The voters of a server are those of the newest configuration in its log (thesis 4.1)."),
+  CANDIDATE_ASKS_ITS_VOTERS(
+      "A candidate asks all voters of its newest configuration (Figure 2, candidates; thesis 4.1)."),
+  CAMPAIGN_IS_COMPLETE(
+      "A candidate asks the voters of the newest configuration in its log, or it could win without their majority (thesis 4.1)."),
   CHANGES_FINISH("When a majority can communicate, it makes a requested change (thesis 4.1)."),
   REMOVED_LEADER_LEAVES("A leader steps down when its removal is committed (thesis 4.2.2)."),
   EXACT_SNAPSHOT(
@@ -60,6 +70,10 @@ public enum Rule {
   LOG_IS_SHORT("A server replaces entries by a snapshot when compact asks for it (section 7)."),
   LINEARIZABLE(
       "Each request takes effect exactly once, after its client first sends it and before the answer (section 8)."),
+  ANSWER_NEEDS_MAJORITY(
+      "A server answers a request only after a majority has answered messages that were sent after the request began (section 8)."),
+  READ_IS_CURRENT(
+      "A read waits until the server has applied all that was committed when the read began (thesis 6.4)."),
   REQUESTS_ARE_ANSWERED(
       "When a majority can communicate, its leader answers every client (section 8).");
 
@@ -79,6 +93,23 @@ public enum Rule {
         || this == TIMER_RESTARTS
         || this == TIMEOUT_IS_RANDOM
         || this == HEARTBEATS_IN_TIME;
+  }
+
+  /**
+   * Returns whether this rule forbids a step that does harm only in a rare history. Every right
+   * design keeps the rule. The checker tells such a story only if it finds none with the harm.
+   */
+  public boolean isPrecaution() {
+    return this == VOTE_IS_KEPT
+        || this == CHANGE_WAITS
+        || this == CAMPAIGN_IS_COMPLETE
+        || this == ANSWER_NEEDS_MAJORITY
+        || this == READ_IS_CURRENT;
+  }
+
+  /** Returns whether a group breaks this rule if it has no leader for too long. */
+  boolean demandsProgress() {
+    return this == LEADER_IS_ELECTED || this == CHANGES_FINISH || this == REQUESTS_ARE_ANSWERED;
   }
 
   /** Returns the error that reports this rule, with what happened as a format and its values. */

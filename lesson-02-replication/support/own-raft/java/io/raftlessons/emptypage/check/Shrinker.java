@@ -9,12 +9,7 @@ final class Shrinker {
   /** Calls to servers after which a shrinker stops. A count keeps the result repeatable. */
   private static final int MAX_CALLS = 1_500_000;
 
-  private final Implementation implementation;
   private int calls;
-
-  Shrinker(Implementation implementation) {
-    this.implementation = implementation;
-  }
 
   boolean isExhausted() {
     return calls > MAX_CALLS;
@@ -27,7 +22,7 @@ final class Shrinker {
 
   Group shrink(Group failed) {
     if (!failed.endsInLongMove()) {
-      return withFewerMoves(failed);
+      return withSmallClients(withFewerMoves(failed));
     }
     // Each try with a full calm costs as much as hundreds of others, so a short calm stands in.
     Group brief = replay(failed, replacing(failed.moves, Kind.CALM, Kind.SHORT_CALM));
@@ -69,6 +64,18 @@ final class Shrinker {
     return clearer ? tried : best;
   }
 
+  /** Numbers the clients from 0, unless the failure needs their ids. */
+  private Group withSmallClients(Group best) {
+    List<Integer> ids = new ArrayList<>();
+    best.moves.stream().mapToInt(Move::client).filter(id -> id >= 0).distinct().forEach(ids::add);
+    if (ids.stream().allMatch(id -> id < Clients.COUNT)) {
+      return best;
+    }
+    Group tried =
+        replay(best, best.moves.stream().map(move -> move.by(ids.indexOf(move.client()))).toList());
+    return tried.breaks(rule(best)) ? tried : best;
+  }
+
   private static long ticks(Group group) {
     return group.moves.stream().filter(move -> move.kind() == Kind.TICK).count();
   }
@@ -81,11 +88,8 @@ final class Shrinker {
     return failed.broken().orElseThrow().rule();
   }
 
-  /** Plays moves in a new group with the stage and the size of another one. */
   private Group replay(Group like, List<Move> moves) {
-    Group tried =
-        new Group(implementation, like.referee.goal, like.referee.size(), null)
-            .run(group -> moves.forEach(group::play));
+    Group tried = like.replay(moves, null);
     calls += tried.referee.calls;
     return tried;
   }

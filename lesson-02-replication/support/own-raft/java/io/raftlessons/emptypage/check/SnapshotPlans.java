@@ -77,7 +77,7 @@ final class SnapshotPlans {
    * or after it has received a snapshot, while the logs of others consist only of a snapshot.
    */
   void missedChange() {
-    int spare = Integer.bitCount(walk.referee.firstVoters);
+    int spare = walk.firstSpare();
     int slow = walk.oneIn(2) ? spare : 2;
     int others = walk.all() & ~(1 << slow);
     walk.elect(0, walk.all());
@@ -107,8 +107,8 @@ final class SnapshotPlans {
   }
 
   /**
-   * Loses the replies of s1, so that s1 and the leader compact beyond what the leader knows of s1.
-   * The leader then repeats snapshots and entries that s1 already has.
+   * Loses the replies of role 1, so that role 1 and the leader compact beyond what the leader knows
+   * of role 1. The leader then repeats snapshots and entries that role 1 already has.
    */
   void lostReplies() {
     walk.elect(0, walk.all());
@@ -142,7 +142,7 @@ final class SnapshotPlans {
     int first = leaveBehind(slow);
     List<Sent> snapshots = provokeSnapshots(slow);
     for (Sent late : List.copyOf(group.sent.subList(first, group.sent.size()))) {
-      if (late.to() == slow && !(late.message() instanceof InstallSnapshot)) {
+      if (walk.to(late) == slow && !(late.message() instanceof InstallSnapshot)) {
         walk.deliver(late);
       }
     }
@@ -168,7 +168,7 @@ final class SnapshotPlans {
   }
 
   /**
-   * Lets s0 commit and compact entries that a follower does not receive.
+   * Lets role 0 commit and compact entries that a follower does not receive.
    *
    * @return the number of messages that were sent before the follower was cut off
    */
@@ -190,10 +190,10 @@ final class SnapshotPlans {
   }
 
   /**
-   * Lets a follower refuse entries until s0 sends it a snapshot. A leader that advances nextIndex
-   * when it sends needs such a refusal.
+   * Lets a follower refuse entries until role 0 sends it a snapshot. A leader that advances
+   * nextIndex when it sends needs such a refusal.
    *
-   * @return the snapshots that are in flight to the follower; empty if s0 sends none
+   * @return the snapshots that are in flight to the follower; empty if role 0 sends none
    */
   private List<Sent> provokeSnapshots(int slow) {
     walk.heartbeat(0);
@@ -207,7 +207,7 @@ final class SnapshotPlans {
 
   private List<Sent> snapshotsTo(int server) {
     return group.inFlight.stream()
-        .filter(one -> one.to() == server && one.message() instanceof InstallSnapshot)
+        .filter(one -> walk.to(one) == server && one.message() instanceof InstallSnapshot)
         .toList();
   }
 }

@@ -32,7 +32,7 @@ final class StorePlans {
   void retries() {
     int leader = 0;
     walk.elect(0, walk.all());
-    // s1 knows an older request of the client, and gets the newer one in a snapshot.
+    // Role 1 knows an older request of the client, and gets the newer one in a snapshot.
     if (walk.oneIn(3)) {
       walk.request(0, onKey(0, "APPEND"), Move.Choice.CURRENT, false);
       walk.replicate(0, walk.all());
@@ -86,7 +86,7 @@ final class StorePlans {
         if (late.message() instanceof Probe) {
           group.dropAll();
           walk.deliver(late);
-          walk.exchange(late.from(), late.to(), 1);
+          walk.exchange(walk.from(late), walk.to(late), 1);
         }
       }
     }
@@ -112,7 +112,7 @@ final class StorePlans {
     read(walk.oneIn(6) ? walk.anyServer() : 0, walk.all() & ~side);
     if (walk.oneIn(2)) {
       walk.sentTo(0).stream()
-          .filter(late -> late.term() <= group.referee.saved(0).currentTerm())
+          .filter(late -> late.term() <= walk.saved(0).currentTerm())
           .forEach(walk::deliver);
     }
     walk.replicate(1, walk.all());
@@ -141,7 +141,7 @@ final class StorePlans {
       for (int follower = 1; follower < walk.size; follower++) {
         walk.exchange(0, follower, 8);
       }
-      if (group.referee.server(0).lastApplied < group.referee.saved(0).log().size()) {
+      if (walk.server(0).lastApplied < walk.saved(0).log().size()) {
         walk.copy(0, walk.all()); // some leaders send entries only with a heartbeat
       }
     }
@@ -185,7 +185,7 @@ final class StorePlans {
 
   private int idleClient() {
     int client = random.nextInt(Clients.COUNT);
-    for (int i = 0; i < Clients.COUNT && group.referee.clients().isWaiting(client); i++) {
+    for (int i = 0; i < Clients.COUNT && walk.isWaiting(client); i++) {
       client = (client + 1) % Clients.COUNT;
     }
     return client;

@@ -9,6 +9,7 @@ import java.util.Map;
  * A few moves after which a rule is broken.
  *
  * @param seen what happened in the last move
+ * @param cause a sentence that points to an earlier move on which the failure seems to rest, or ""
  * @param voters how many of the servers are voters at the start
  * @param moves the text of each move. A message that no move delivers is lost
  * @param lastMessages the exchange that repeats, or else the last delivered messages, if the last
@@ -18,6 +19,7 @@ import java.util.Map;
 public record Story(
     Rule rule,
     String seen,
+    String cause,
     int servers,
     int voters,
     List<String> moves,
@@ -27,12 +29,10 @@ public record Story(
   public static final int MAX_MOVES = 25;
 
   /** Plays the moves of a failed group again, and describes them. */
-  static Story of(Implementation implementation, Group failed) {
+  static Story of(Group failed) {
     Narrator narrator = new Narrator();
     int size = failed.referee.size();
-    Group group =
-        new Group(implementation, failed.referee.goal, size, narrator)
-            .run(again -> failed.moves.forEach(again::play));
+    Group group = failed.replay(failed.moves, narrator);
     List<String> lastMessages = narrator.ends(group);
     return group
         .broken()
@@ -41,6 +41,7 @@ public record Story(
                 new Story(
                     broken.rule(),
                     String.valueOf(broken.getMessage()),
+                    new Causes(group, numbers(group.moves)).find().orElse(""),
                     size,
                     size - failed.referee.goal.spareServers(),
                     joined(group.moves, withRepetitions(group, narrator.lines)),
@@ -49,15 +50,25 @@ public record Story(
         .orElseGet(Story::notRepeatable);
   }
 
+  /** Returns the number under which the story tells each move. */
+  private static List<Integer> numbers(List<Move> moves) {
+    List<Integer> numbers = new ArrayList<>();
+    int number = 0;
+    for (int i = 0; i < moves.size(); i++) {
+      number += continues(moves, i) ? 0 : 1;
+      numbers.add(number);
+    }
+    return numbers;
+  }
+
   /** Marks each delivery of a message that an earlier move has delivered, from stage 4 on. */
   private static List<String> withRepetitions(Group group, List<String> lines) {
     List<String> marked = new ArrayList<>(lines);
     Map<Sent, Integer> firstMoves = new HashMap<>();
-    int number = 0;
+    List<Integer> numbers = numbers(group.moves);
     for (int i = 0; i < group.moves.size(); i++) {
-      number += continues(group.moves, i) ? 0 : 1;
       if (group.referee.goal.hasChanges() && group.moves.get(i).detail() instanceof Sent message) {
-        Integer first = firstMoves.putIfAbsent(message, number);
+        Integer first = firstMoves.putIfAbsent(message, numbers.get(i));
         if (first != null) {
           String words = message.inWords();
           String effects = lines.get(i).substring(words.length());
@@ -86,16 +97,11 @@ public record Story(
 
   /** Reports static fields that have changed. All servers share them, so no move is to blame. */
   public static Story ofStaticFields(List<String> fields) {
-    return new Story(
+    return withoutMoves(
         Rule.OWN_STATE,
         "These static fields have changed: "
             + String.join(", ", fields)
-            + ". Remove the word static.",
-        0,
-        0,
-        List.of(),
-        List.of(),
-        List.of());
+            + ". Remove the word static.");
   }
 
   /**
@@ -104,35 +110,31 @@ public record Story(
    * @param place the student's lines, as {@link WatchedServer#place} returns them
    */
   public static Story ofBlockedCall(String place) {
-    return new Story(
+    return withoutMoves(
         Rule.CALLS_RETURN,
         "Your code blocks"
             + place
             + ". All servers share one thread, so no time passes and no message arrives until the call returns."
-            + " Do not sleep, wait or read input. To let time pass, count the calls of tick. To wait for an answer, return, and handle the answer in receive.",
-        0,
-        0,
-        List.of(),
-        List.of(),
-        List.of());
+            + " Do not sleep, wait or read input. To let time pass, count the calls of tick. To wait for an answer, return, and handle the answer in receive.");
   }
 
   static Story notRepeatable() {
-    return new Story(
+    return withoutMoves(
         Rule.REPEATABLE,
-        "The same moves had two different results. Take random numbers only from outside.random, count ticks instead of reading a clock, and keep no state in static fields.",
-        0,
-        0,
-        List.of(),
-        List.of(),
-        List.of());
+        "The same moves had two different results. Take random numbers only from outside.random, count ticks instead of reading a clock, and keep no state in static fields.");
+  }
+
+  private static Story withoutMoves(Rule rule, String seen) {
+    return new Story(rule, seen, "", 0, 0, List.of(), List.of(), List.of());
   }
 
   private static List<String> script(Group group, List<String> told) {
     List<String> lines = new ArrayList<>();
     lines.add("cluster " + Words.servers((1 << group.referee.size()) - 1));
+    if (group.isCareless()) {
+      lines.add("strict");
+    }
     List<Sent> inFlight = new ArrayList<>(sentIn(group, -1));
-    int commands = 0;
     int number = 0;
     for (int i = 0; i < group.moves.size(); i++) {
       Move move = group.moves.get(i);
@@ -148,8 +150,20 @@ public record Story(
         case TIMER -> lines.add("timeout " + server);
         case TICK -> lines.add("tick " + server);
         case WAIT -> lines.add("tick " + server + " " + Move.WAIT_TICKS);
-        case PROPOSE -> lines.add("propose " + server + " x" + ++commands);
+        case PROPOSE -> lines.add("propose " + server + " " + move.command());
         case RESTART -> lines.addAll(List.of("crash " + server, "restart " + server));
+        case LARGE_TERM ->
+            lines.addAll(
+                List.of(
+                    "crash " + server, "term " + server + " " + move.count(), "restart " + server));
+        case BUSY -> {
+          String load = " " + Words.client(move.client()) + " " + move.workload().load().word();
+          lines.add(
+              "busy " + move.workload().commands() + (group.referee.goal.hasStore() ? load : ""));
+        }
+        case BURST -> lines.add("burst " + server + " " + move.count());
+        case SEND_SNAPSHOT ->
+            lines.add("send-snapshot " + server + " " + Words.server(move.member()));
         case CALM -> lines.add(("calm " + Words.servers(move.server())).strip());
         case SHORT_CALM -> lines.add(("short-calm " + Words.servers(move.server())).strip());
         case DISTURB -> lines.add("disturb " + server);
@@ -227,6 +241,9 @@ public record Story(
     }
     lastMessages.forEach(message -> lines.add("        " + message));
     lines.add(seen);
+    if (!cause.isEmpty()) {
+      lines.add(cause);
+    }
     return lines;
   }
 }

@@ -1,19 +1,44 @@
 package io.raftlessons.emptypage.check;
 
+import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Move.Kind;
+import io.raftlessons.emptypage.check.Variation.Interference;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
-/** Plays single moves and short sequences, such as an election, with details chosen by chance. */
+/**
+ * Plays single moves and short sequences, such as an election, with details chosen by chance. All
+ * servers in this class and in the plans are {@linkplain Variation roles}.
+ */
 class Walk {
+  /** Ends a plan in the middle, so that the next plan or the audit meets its unfinished state. */
+  static final class PlanEnded extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    PlanEnded() {
+      super(null, null, false, false);
+    }
+  }
+
+  /** One move in this many is followed by each interference of the variation. */
+  private static final int INTERFERE_EVERY = 12;
+
+  /** The same for an interference that disrupts the plan. */
+  private static final int DISRUPT_EVERY = 40;
+
   final Group group;
   final SplittableRandom random;
   final Goal goal;
+  final Variation variation;
 
   /** The number of servers among which this walk chooses. They are the first ones of the group. */
   final int size;
 
-  Walk(Group group, SplittableRandom random, int size) {
+  private boolean isInterfering;
+
+  Walk(Group group, SplittableRandom random, int size, Variation variation) {
+    this.variation = variation;
     this.group = group;
     this.random = random;
     this.size = size;
@@ -26,32 +51,52 @@ class Walk {
         ticks <= WatchedServer.PATIENCE + Move.WAIT_TICKS;
         ticks += Move.WAIT_TICKS) {
       deliver(message);
-      move(Kind.WAIT, message.to());
+      move(Kind.WAIT, to(message));
     }
   }
 
-  /** Ends the walk with a check of progress. */
+  /** Returns whether the walk may end with a check of progress. */
+  boolean mayEnd() {
+    return variation.isLast();
+  }
+
+  /** Ends the walk with a check of progress, if it may end. */
   void calm() {
+    if (!mayEnd()) {
+      return;
+    }
     if (oneIn(2)) {
       for (int server = 0; server < size; server++) {
         restart(server);
       }
     }
     int stopped = oneIn(2) ? 0 : someServers((size - 1) / 2);
-    move(Kind.CALM, stopped);
+    passTime(Kind.CALM, stopped, null);
     // Only one stage disturbs, so that a timer that restarts too often costs its points once.
     if (stopped != 0 && goal == Goal.REPLICATION && oneIn(4)) {
       move(Kind.DISTURB, anyOf(stopped));
     }
   }
 
+  /** Ends the walk with a check of progress in which all servers keep running, if it may end. */
+  void endWith(Kind check, Move.@Nullable Detail detail) {
+    if (mayEnd()) {
+      passTime(check, 0, detail);
+    }
+  }
+
+  /** Returns whether this walk has checked the progress. Only long moves may follow that check. */
+  boolean hasSettled() {
+    return group.endsInLongMove() && !group.moves.get(group.moves.size() - 1).enlarges();
+  }
+
   /** Tries to elect a server in a new term, with the votes of some others. */
   void elect(int candidate, int voters) {
     int first = anyServer();
-    for (int tries = 0; tries < 4 && (tries == 0 || !group.isLeader(candidate)); tries++) {
+    for (int tries = 0; tries < 4 && (tries == 0 || !isLeader(candidate)); tries++) {
       heartbeat(candidate);
-      boolean led = group.isLeader(candidate); // an old leader has to learn the new term first
-      for (int i = 0; i < size && group.isLeader(candidate) == led; i++) {
+      boolean led = isLeader(candidate); // an old leader has to learn the new term first
+      for (int i = 0; i < size && isLeader(candidate) == led; i++) {
         int voter = (first + i) % size;
         if (voter != candidate && Group.contains(voters, voter)) {
           if (tries == 2) {
@@ -67,7 +112,7 @@ class Walk {
 
   /** Lets a leader bring some followers up to date. */
   void replicate(int leader, int followers) {
-    for (int i = 0; i < 2 && group.isLeader(leader); i++) {
+    for (int i = 0; i < 2 && isLeader(leader); i++) {
       heartbeat(leader);
       for (int follower = 0; follower < size; follower++) {
         if (Group.contains(followers, follower)) {
@@ -75,6 +120,27 @@ class Walk {
         }
       }
     }
+  }
+
+  /**
+   * Lets a leader bring all servers up to date. From stage 5 on, those with conflicting entries
+   * often get a snapshot instead of entries.
+   */
+  void repair(int leader) {
+    int conflicting = 0;
+    for (int server = 0; server < size; server++) {
+      conflicting |= disk(leader).hasEntriesOf(disk(server)) ? 0 : 1 << server;
+    }
+    if (conflicting != 0 && goal.hasSnapshots() && !oneIn(4)) {
+      replicate(leader, all() & ~conflicting);
+      compact(leader);
+      for (int server = 0; server < size; server++) {
+        if (Group.contains(conflicting, server)) {
+          sendSnapshot(leader, server);
+        }
+      }
+    }
+    replicate(leader, all());
   }
 
   /** Loses all messages in flight, and lets the server's timer expire. */
@@ -94,10 +160,11 @@ class Walk {
   /** Delivers the oldest message among some servers, or any. Returns false if there is none. */
   boolean deliverWithin(int servers, boolean anyOrder) {
     int count = group.inFlight.size();
+    int among = variation.serversOf(servers);
     int first = anyOrder && count > 0 ? random.nextInt(count) : 0;
     for (int i = 0; i < count; i++) {
       Sent message = group.inFlight.get((first + i) % count);
-      if (Group.contains(servers, message.from()) && Group.contains(servers, message.to())) {
+      if (Group.contains(among, message.from()) && Group.contains(among, message.to())) {
         deliver(group.inFlight.remove((first + i) % count));
         return true;
       }
@@ -106,8 +173,8 @@ class Walk {
   }
 
   void propose(int server, int commands) {
-    for (int i = 0; i < commands && goal.hasCommands() && group.isLeader(server); i++) {
-      playAndTick(new Move(group.moves.size(), Kind.PROPOSE, server, null));
+    for (int i = 0; i < commands && goal.hasCommands() && isLeader(server); i++) {
+      playAndTick(Kind.PROPOSE, server, null);
     }
   }
 
@@ -115,37 +182,182 @@ class Walk {
   void compact(int server) {}
 
   void restart(int server) {
-    if (goal.hasCrashes()) {
+    if (goal.hasCrashes() && !(variation.isUsed() && oneIn(2))) {
       move(Kind.RESTART, server);
     }
   }
 
   void deliver(Sent message) {
-    playAndTick(new Move(group.moves.size(), Kind.DELIVER, message.to(), message));
+    playAndTick(Kind.DELIVER, to(message), message);
   }
 
   /** Adds a tick if the server sends nothing, because some designs act only at the next tick. */
-  void playAndTick(Move move) {
+  void playAndTick(Kind kind, int server, Move.@Nullable Detail detail) {
     int before = group.sent.size();
-    group.play(move);
+    int rareEvents = group.rareEvents;
+    play(kind, server, detail);
     if (group.sent.size() == before) {
-      move(Kind.TICK, move.server());
+      move(Kind.TICK, server);
+    }
+    if (isInterfering || variation.interferences().isEmpty()) {
+      return;
+    }
+    isInterfering = true;
+    followRareEvents(rareEvents, server);
+    for (Interference event : variation.interferences()) {
+      if (oneIn(event.disrupts() ? DISRUPT_EVERY : INTERFERE_EVERY)) {
+        interfere(event, server);
+      }
+    }
+    isInterfering = false;
+  }
+
+  /**
+   * Interferes right after {@linkplain Group#rareEvents rare events}, before the next message can
+   * repair what they have damaged. The more events coincide, the more likely it interferes.
+   */
+  private void followRareEvents(int before, int server) {
+    int events = group.rareEvents - before;
+    if (events > 0 && random.nextInt(4) < events) {
+      Interference likely =
+          isLeader(server)
+              ? Interference.ECHO
+              : events == 1 && oneIn(2) ? Interference.RESTART : Interference.CAMPAIGN;
+      List<Interference> all = List.of(Interference.values());
+      interfere(oneIn(3) ? all.get(random.nextInt(all.size())) : likely, server);
+      if (variation.isLast() && oneIn(3)) {
+        throw new PlanEnded();
+      }
     }
   }
 
+  /** Plays an event that the plan does not expect, if the stage has such events. */
+  void interfere(Interference event, int server) {
+    switch (event) {
+      case COMPACTION -> compact(server);
+      case SNAPSHOT -> {
+        int leader = newestLeader();
+        int receiver = oneIn(2) && server != leader ? server : anyServer();
+        if (goal.hasSnapshots() && receiver != leader) {
+          if (oneIn(2) || disk(leader).snapshot().index() == 0) {
+            compact(leader);
+          }
+          if (oneIn(4)) {
+            move(Kind.RESTART, receiver); // which forgets what is committed
+          }
+          sendSnapshot(leader, receiver);
+        }
+      }
+      case OLD_MESSAGE -> {
+        List<Sent> old = sentTo(server);
+        if (!old.isEmpty()) {
+          int reach = oneIn(2) ? old.size() : Math.min(4, old.size());
+          deliver(old.get(old.size() - 1 - random.nextInt(reach)));
+        }
+      }
+      case ECHO -> {
+        List<Sent> old = sentTo(server);
+        int senders = 0;
+        for (int i = old.size() - 1; i >= 0; i--) {
+          if (!Group.contains(senders, old.get(i).from())) {
+            senders |= 1 << old.get(i).from();
+            deliver(old.get(i));
+          }
+        }
+        group.dropAll();
+      }
+      case STRAY_MESSAGE -> deliverWithin(all(), true);
+      case WORK, READ, RETRY -> propose(leaderOrAny(all()), oneIn(4) ? 4 : 1);
+      case RESTART -> {
+        if (goal.hasCrashes()) {
+          move(Kind.RESTART, server);
+        }
+      }
+      case TIMEOUT -> move(oneIn(2) ? Kind.WAIT : Kind.TIMER, oneIn(2) ? server : anyServer());
+      case CAMPAIGN -> {
+        move(Kind.TIMER, server);
+        elect(server, all());
+      }
+      case END_OF_PLAN -> throw new PlanEnded();
+    }
+  }
+
+  /** Sends the saved snapshot of a leader in its name. The snapshot is late now and then. */
+  void sendSnapshot(int leader, int receiver) {
+    int before = group.sent.size();
+    play(Kind.SEND_SNAPSHOT, leader, new Move.Member(variation.server(receiver)));
+    if (group.sent.size() > before && !oneIn(8)) {
+      int rareEvents = group.rareEvents;
+      deliver(group.inFlight.remove(group.inFlight.size() - 1));
+      if (isInterfering) {
+        followRareEvents(rareEvents, receiver);
+      }
+    }
+  }
+
+  /** Returns the leader of the highest term, or any server if none leads. */
+  int newestLeader() {
+    int newest = leaderOrAny(all());
+    for (int server = 0; server < size; server++) {
+      boolean isNewer = server(server).campaignTerm > server(newest).campaignTerm;
+      newest = isLeader(server) && isNewer ? server : newest;
+    }
+    return newest;
+  }
+
+  /** Lets just enough time pass for a follower to stop ignoring candidates. */
+  void forgetLeaderQuietly(int server) {
+    move(Kind.WAIT, server);
+    move(Kind.TICK, server);
+  }
+
   void move(Kind kind, int server) {
-    group.play(new Move(group.moves.size(), kind, server, null));
+    play(kind, server, null);
+  }
+
+  void play(Kind kind, int server, Move.@Nullable Detail detail) {
+    group.play(new Move(group.moves.size(), kind, variation.server(server), detail));
+  }
+
+  /** Plays a long move in which some servers take no part. */
+  void passTime(Kind kind, int stopped, Move.@Nullable Detail detail) {
+    group.play(new Move(group.moves.size(), kind, variation.serversOf(stopped), detail));
+  }
+
+  WatchedServer server(int server) {
+    return group.referee.server(variation.server(server));
+  }
+
+  boolean isLeader(int server) {
+    return server(server).isLeader();
+  }
+
+  private Disk disk(int server) {
+    return group.referee.disk(variation.server(server));
+  }
+
+  Saved saved(int server) {
+    return disk(server).whole();
+  }
+
+  int from(Sent message) {
+    return variation.role(message.from());
+  }
+
+  int to(Sent message) {
+    return variation.role(message.to());
   }
 
   List<Sent> sentTo(int server) {
-    return group.sent.stream().filter(message -> message.to() == server).toList();
+    int receiver = variation.server(server);
+    return group.sent.stream().filter(message -> message.to() == receiver).toList();
   }
 
   int leaderOrAny(int servers) {
     int first = anyServer();
     for (int i = 0; i < size; i++) {
       int server = (first + i) % size;
-      if (Group.contains(servers, server) && group.isLeader(server)) {
+      if (Group.contains(servers, server) && isLeader(server)) {
         return server;
       }
     }

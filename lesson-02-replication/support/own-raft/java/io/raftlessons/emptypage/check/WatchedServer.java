@@ -53,6 +53,12 @@ public final class WatchedServer {
   /** The servers that this server was asked to remove and not to add again, as bits. */
   int leaving;
 
+  /** The servers that this server has asked for a vote since time began to pass, as bits. */
+  int askedForVotes;
+
+  /** This candidate and the servers that it has asked, as bits; 0 once it has received anything. */
+  private int askedInTerm;
+
   private final Referee referee;
   private final SplittableRandom random;
   private final Referee.Listener listener;
@@ -108,7 +114,7 @@ public final class WatchedServer {
                   () ->
                       Rule.HAS_INTERFACE.broken(
                           "Stage 6 needs a second class, MyStore, that implements Store."));
-      store = new WatchedStore(constructor, this, guard, referee.clients(), listener);
+      store = new WatchedStore(constructor, this, guard, referee, listener);
     }
     Saved saved = Copies.of(referee.disk(id).afterSnapshot());
     Snapshot snapshot = Copies.of(referee.disk(id).snapshot());
@@ -137,6 +143,11 @@ public final class WatchedServer {
     timerRules.ticked();
     int messages = referee.messages;
     call(running()::tick);
+    if (quietTicks > PATIENCE && Group.contains(leaving, id)) {
+      throw Rule.VOTERS_ARE_IN_THE_LOG.broken(
+          "%s has sent no RequestVote for %s ticks, as if it were removed. But its saved log has the voters %s.",
+          this, PATIENCE, Words.servers(referee.voters(id)));
+    }
     if (quietTicks > PATIENCE && quietMessages > 0 && lastReceived != null) {
       throw Rule.ELECTION_TIMEOUT.broken(
           "%s has started no election for %s ticks, in which it has only received messages such as %s. A request that it refuses or a reply must not restart its timer.",
@@ -179,6 +190,7 @@ public final class WatchedServer {
   public void receive(int from, Object received) {
     Message message = Messages.asFigure2(received, referee.committed);
     quietMessages++;
+    askedInTerm = 0;
     lastReceived = received;
     if (message.term() > highestTerm) {
       highestTerm = message.term();
@@ -197,6 +209,9 @@ public final class WatchedServer {
     Term term = referee.term(message.term());
     for (Rules rules : referee.rules) {
       rules.received(this, from, message, term);
+    }
+    if (referee.answerRules != null) {
+      referee.answerRules.received(from, id, received);
     }
     if (received instanceof InstallSnapshot request) {
       timerRules.received(request);
@@ -254,10 +269,32 @@ public final class WatchedServer {
   public void compact(int index) {
     call(
         () -> {
-          String state = store == null ? "state " + index : store.snapshot();
+          String state = store == null ? stateAt(index) : store.snapshot();
           referee.snapshotRules.askedToCompact(index, state);
           asSnapshotServer().compact(index, state);
         });
+  }
+
+  /** Returns the state of a machine without a store. A later no-op leaves that state as it is. */
+  private String stateAt(int index) {
+    int changed = index;
+    while (changed > 1 && "".equals(referee.committed.get(changed - 1).command())) {
+      changed--;
+    }
+    return "state " + changed;
+  }
+
+  /** Returns whether this server leads, has saved a snapshot, and has another as a voter. */
+  public boolean maySendSnapshot(int to) {
+    return leader
+        && to != id
+        && Group.contains(referee.voters(id), to)
+        && referee.disk(id).snapshot().index() > 0;
+  }
+
+  /** Sends the saved snapshot in the name of this server. {@link #maySendSnapshot} must hold. */
+  public void sendSnapshot(int to) {
+    new WatchedOutside().sent(to, new InstallSnapshot(campaignTerm, referee.disk(id).snapshot()));
   }
 
   /**
@@ -268,6 +305,9 @@ public final class WatchedServer {
   public void request(Request request, boolean answerIsLost) {
     WatchedStore receiver = Objects.requireNonNull(store, "only stage 6 has a store");
     referee.clients().send(request, answerIsLost);
+    if (referee.answerRules != null) {
+      referee.answerRules.requested(id, request);
+    }
     call(() -> receiver.request(request));
   }
 
@@ -330,6 +370,22 @@ public final class WatchedServer {
       mayRestartTimer();
       referee.leads(this, referee.term(campaignTerm), null);
     }
+  }
+
+  private void campaigns(int term, int to) {
+    if (term > campaignTerm) {
+      int unasked = referee.voters(id) & ~askedInTerm & ~(1 << id);
+      // A candidate that has heard nothing for a whole timeout has had the time to ask everybody.
+      if (referee.isStrict() && referee.goal.hasChanges() && askedInTerm != 0 && unasked != 0) {
+        throw Rule.CAMPAIGN_IS_COMPLETE.broken(
+            "%s has campaigned for all of term %s, but has not asked %s. Its saved log has the voters %s.",
+            this, campaignTerm, Words.servers(unasked), Words.servers(referee.voters(id)));
+      }
+      askedInTerm = 1 << id;
+    }
+    campaignTerm = term;
+    askedInTerm |= askedInTerm == 0 ? 0 : 1 << to;
+    askedForVotes |= 1 << to;
   }
 
   private void mayRestartTimer() {
@@ -426,10 +482,13 @@ public final class WatchedServer {
       Term term = referee.term(message.term());
       referee.messages++;
       listener.sent(to, sent);
+      if (referee.answerRules != null) {
+        referee.answerRules.sent(id, to, sent);
+      }
       statedTerm = Math.max(statedTerm, message.term());
       highestTerm = Math.max(highestTerm, statedTerm);
       if (message instanceof RequestVote) {
-        campaignTerm = message.term();
+        campaigns(message.term(), to);
         mayRestartTimer();
       } else if (message instanceof RequestVoteReply reply && reply.granted()) {
         mayRestartTimer();

@@ -26,12 +26,16 @@ final class WatchedStore implements StoreOutside {
 
   private final WatchedServer server;
   private final CallGuard guard;
+  private final Referee referee;
   private final Clients clients;
   private final Referee.Listener listener;
   private final Queue<Runnable> queue = new ArrayDeque<>();
 
   /** The last request of each client that has reached this store, not counting late copies. */
   private final Map<Integer, Request> asked = new TreeMap<>();
+
+  /** For each id of a read, the highest index that any server had applied at its first use. */
+  private final Map<Integer, Integer> appliedBeforeRead = new TreeMap<>();
 
   /** The student's object; null until its constructor has returned. */
   private @Nullable Store store;
@@ -40,11 +44,12 @@ final class WatchedStore implements StoreOutside {
       Function<StoreOutside, Store> constructor,
       WatchedServer server,
       CallGuard guard,
-      Clients clients,
+      Referee referee,
       Referee.Listener listener) {
     this.server = server;
     this.guard = guard;
-    this.clients = clients;
+    this.referee = referee;
+    clients = referee.clients();
     this.listener = listener;
     queue.add(() -> store = constructor.apply(this));
   }
@@ -84,6 +89,12 @@ final class WatchedStore implements StoreOutside {
   }
 
   void queueReadable(int id) {
+    Integer due = appliedBeforeRead.get(id);
+    if (referee.isStrict() && due != null && server.lastApplied < due) {
+      throw Rule.READ_IS_CURRENT.broken(
+          "%s calls readable(%s) at index %s, but index %s was applied before that read began.",
+          server, id, server.lastApplied, due);
+    }
     queue.add(() -> running().readable(id));
   }
 
@@ -110,6 +121,7 @@ final class WatchedStore implements StoreOutside {
     guard.effect(
         () -> {
           ReadServer raft = server.asReadServer("Your store calls read");
+          appliedBeforeRead.putIfAbsent(id, referee.committed.size());
           queueForLeader(() -> raft.read(id));
         });
   }
@@ -132,6 +144,9 @@ final class WatchedStore implements StoreOutside {
           if (request != null && request.number() == number && clients.awaits(request)) {
             listener.answered(request, value, clients.losesAnswers(client));
             clients.answered(server, request, value);
+            if (referee.answerRules != null) {
+              referee.answerRules.answered(server, request);
+            }
           }
         });
   }

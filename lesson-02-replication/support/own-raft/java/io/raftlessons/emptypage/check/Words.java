@@ -18,6 +18,9 @@ public final class Words {
   /** Stands for the empty value of a write, in a story and in a script. */
   public static final String EMPTY_VALUE = "\"\"";
 
+  /** The number of entries that are shown of the end of a long log. */
+  private static final int LAST_ENTRIES = 8;
+
   private Words() {}
 
   /** Returns the name of a server. Its digit is the argument {@code me} of the constructor. */
@@ -77,9 +80,24 @@ public final class Words {
         + ("".equals(entry.command()) ? "no-op" : entry.command());
   }
 
-  /** Describes the entries that follow an index. A configuration also shows its voters. */
+  /**
+   * Describes the entries that follow an index. A configuration also shows its voters. Of a long
+   * list, the middle is left out.
+   */
   public static String entries(int prevIndex, List<Entry> entries) {
-    StringJoiner text = new StringJoiner(" ", "[", "]");
+    if (entries.size() <= 3 * LAST_ENTRIES) {
+      return "[" + allEntries(prevIndex, entries) + "]";
+    }
+    int skipped = entries.size() - LAST_ENTRIES;
+    return "["
+        + allEntries(prevIndex, entries.subList(0, 1))
+        + " ... "
+        + allEntries(prevIndex + skipped, entries.subList(skipped, entries.size()))
+        + "]";
+  }
+
+  private static String allEntries(int prevIndex, List<Entry> entries) {
+    StringJoiner text = new StringJoiner(" ");
     for (int i = 0; i < entries.size(); i++) {
       int voters = Configurations.votersIn(entries.get(i));
       text.add(
@@ -89,7 +107,7 @@ public final class Words {
   }
 
   public static String saved(Saved state) {
-    return termAndVote(state) + " log=" + entries(0, state.log());
+    return termAndVote(state) + " log=[" + allEntries(0, state.log()) + "]";
   }
 
   public static String disk(Disk disk) {

@@ -42,6 +42,12 @@ final class CallCommands {
               2,
               CallCommands::compact)
           .add(
+              "send-snapshot LEADER SERVER",
+              "sends the snapshot that a leader has saved, in the name of that leader",
+              2,
+              2,
+              CallCommands::sendSnapshot)
+          .add(
               "await-snapshots [SERVER...]",
               "lets time pass, and calls compact until each server has saved a snapshot. The named servers are unreachable",
               0,
@@ -53,7 +59,7 @@ final class CallCommands {
       commands
           .add(
               "request" + REQUEST,
-              "gives a client's request to the store of a server, as in `request s0 c0 PUT a v1`. The clients are c0 to c3, and \"\" is the empty value. With the number of an earlier request, the client sends that request again",
+              "gives a client's request to the store of a server, as in `request s0 c0 PUT a v1`. Up to four clients may wait, and \"\" is the empty value. With the number of an earlier request, the client sends that request again",
               4,
               6,
               (stage, command) -> request(stage, command, false))
@@ -123,10 +129,24 @@ final class CallCommands {
     server.compact((int) index);
   }
 
+  private static void sendSnapshot(Stage stage, Command command) {
+    PlayedServer.Running leader = StoryPlay.leader(stage, command);
+    int receiver = PlayedServer.of(stage.actor(command, 1)).id;
+    if (!leader.watched().maySendSnapshot(receiver)) {
+      throw command.error(
+          command.arg(0)
+              + " has saved no snapshot, or "
+              + command.arg(1)
+              + " is none of its other voters");
+    }
+    stage.trace().event(command.arg(0) + ": the checker sends its snapshot");
+    leader.sendSnapshot(receiver);
+  }
+
   private static void request(Stage stage, Command command, boolean answerIsLost) {
     PlayedServer.Running server = StoryPlay.running(stage, command);
     Clients clients = server.referee.clients();
-    int client = client(command);
+    int client = client(command, clients);
     List<Request> earlier = clients.requests(client);
     boolean hasNumber = command.arg(2).matches("\\d{1,9}");
     List<String> words = command.args().subList(hasNumber ? 3 : 2, command.args().size());
@@ -157,7 +177,8 @@ final class CallCommands {
 
   private static void retry(Stage stage, Command command) {
     PlayedServer.Running server = StoryPlay.running(stage, command);
-    List<Request> earlier = server.referee.clients().requests(client(command));
+    Clients clients = server.referee.clients();
+    List<Request> earlier = clients.requests(client(command, clients));
     if (earlier.isEmpty()) {
       throw command.error(command.arg(1) + " has sent no request. Send one first");
     }
@@ -170,16 +191,16 @@ final class CallCommands {
     server.request(request, answerIsLost);
   }
 
-  private static int client(Command command) {
-    for (int client = 0; client < Clients.COUNT; client++) {
-      if (command.arg(1).equals(Words.client(client))) {
-        return client;
-      }
+  /** Returns the client in the second argument. */
+  static int client(Command command, Clients clients) {
+    String name = command.arg(1);
+    if (!name.matches("c\\d{1,10}") || Long.parseLong(name.substring(1)) > Integer.MAX_VALUE) {
+      throw command.error("unknown client " + name + "; name a client by its id, as in c0");
     }
-    throw command.error(
-        "unknown client "
-            + command.arg(1)
-            + "; the clients are c0 to "
-            + Words.client(Clients.COUNT - 1));
+    int client = Integer.parseInt(name.substring(1));
+    if (!clients.admits(client)) {
+      throw command.error(Clients.COUNT + " clients already wait. Let one of them get an answer");
+    }
+    return client;
   }
 }

@@ -35,7 +35,7 @@ public final class NextStep {
     return List.of(
         "The broken rule belongs to stage %d. For a hint: ./lab hint raft %d"
             .formatted(ofRule.number(), ofRule.number()),
-        "If stage %d passes, the mistake is in your code for a later stage: ./lab hint raft %d"
+        "If ./lab raft %d passes, the mistake is in your code for a later stage: ./lab hint raft %d"
             .formatted(ofRule.number(), stage.number()));
   }
 
@@ -91,8 +91,15 @@ public final class NextStep {
               LOG_MATCHING,
               APPLIED_IS_SAFE ->
               Goal.REPLICATION;
-          case SAVE_BEFORE_ANSWER -> Goal.CRASHES;
-          case CHANGE_AS_ASKED, CHANGES_FINISH, REMOVED_LEADER_LEAVES -> Goal.MEMBERS;
+          case SAVE_BEFORE_ANSWER, VOTE_IS_KEPT -> Goal.CRASHES;
+          case CHANGE_AS_ASKED,
+              CHANGE_WAITS,
+              VOTERS_ARE_IN_THE_LOG,
+              CANDIDATE_ASKS_ITS_VOTERS,
+              CAMPAIGN_IS_COMPLETE,
+              CHANGES_FINISH,
+              REMOVED_LEADER_LEAVES ->
+              Goal.MEMBERS;
           case EXACT_SNAPSHOT, NO_ROLLBACK, CONFIRMED_STAYS, LOG_IS_SHORT -> Goal.SNAPSHOTS;
           // The code of any stage can throw or loop, and no stage follows that of the store.
           default -> stage;

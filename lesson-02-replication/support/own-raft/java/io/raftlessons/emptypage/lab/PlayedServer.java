@@ -179,6 +179,10 @@ final class PlayedServer implements Server {
       call("is asked to compact up to index " + index, () -> watched().compact(index));
     }
 
+    void sendSnapshot(int to) {
+      call("has its snapshot sent", () -> watched().sendSnapshot(to));
+    }
+
     void request(Request request, boolean answerIsLost) {
       group.sent(id, request);
       call(

@@ -5,8 +5,10 @@ import io.raftlessons.course.play.Request;
 import io.raftlessons.course.play.Scene;
 import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.Calm;
+import io.raftlessons.emptypage.check.Clients;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Load;
 import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.members.MemberServer;
@@ -22,11 +24,14 @@ import io.raftlessons.wire.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The student's own Raft in {@code ./lab play}, with the rules of one stage. */
 public record StoryPlay(Implementation implementation, Goal goal) implements LessonPlay {
   private static final int MAX_SERVERS = 9;
   private static final int MAX_TICKS = 1_000;
+  private static final int MAX_COMMANDS = 300;
+  private static final int MAX_TERM = 1_000_000;
 
   /** Returns the heading of a story of a stage. */
   public static String title(Goal goal) {
@@ -46,6 +51,38 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
   @Override
   public Commands commands() {
     Commands commands = commandsOfStage3();
+    if (goal != Goal.ELECTION) {
+      int arguments = goal.hasStore() ? 3 : 1;
+      commands.add(
+          goal.hasStore() ? "busy N CLIENT writes|reads|crowd" : "busy N",
+          goal.hasStore()
+              ? "lets time pass while a client sends N requests. In a crowd, each write comes from the next client"
+              : "lets time pass until a leader has committed N commands",
+          arguments,
+          arguments,
+          StoryPlay::busy);
+      commands.add(
+          "burst LEADER N",
+          "gives N commands to a leader, and loses its messages",
+          2,
+          2,
+          StoryPlay::burst);
+    }
+    if (goal.compareTo(Goal.CRASHES) >= 0) {
+      commands
+          .add(
+              "term SERVER TERM",
+              "gives the disk of a server that is down a higher term",
+              2,
+              2,
+              StoryPlay::term)
+          .add(
+              "strict",
+              "also stops at a step that does harm only in a rare history. Use it right after cluster",
+              0,
+              0,
+              (stage, command) -> referee(stage, command).applyPrecautions());
+    }
     CallCommands.addTo(commands, goal);
     // A server that hears a leader may ignore candidates from stage 4 on, and no story disturbs it.
     return goal.hasChanges() ? commands.without("disturb") : commands;
@@ -131,6 +168,60 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
     PlayedServer.Running server = leader(stage, command);
     stage.trace().event(command.arg(0) + ": propose " + command.arg(1));
     stage.actor(command, 0).call(command, () -> server.propose(command.arg(1)));
+  }
+
+  private static Referee referee(Stage stage, Command command) {
+    return PlayedServer.of(stage.actor(command, Words.server(0))).referee;
+  }
+
+  private static void term(Stage stage, Command command) {
+    Actor actor = stage.actor(command, 0);
+    PlayedServer.Running server = PlayedServer.of(actor);
+    int saved = server.referee.saved(server.id).currentTerm();
+    long term = command.number(1);
+    if (!actor.isDown()) {
+      throw command.error(actor.id() + " is running. Crash it first");
+    } else if (term <= saved || term > MAX_TERM) {
+      throw command.error("the term must be from " + (saved + 1) + " to " + MAX_TERM);
+    }
+    server.referee.storeTerm(server.id, (int) term);
+  }
+
+  private static int count(Command command, int argument) {
+    long count = command.number(argument);
+    if (count < 1 || count > MAX_COMMANDS) {
+      throw command.error("the number of commands must be from 1 to " + MAX_COMMANDS);
+    }
+    return (int) count;
+  }
+
+  private static void busy(Stage stage, Command command) {
+    int count = count(command, 0);
+    Clients clients = referee(stage, command).clients();
+    boolean hasLoad = command.args().size() > 1;
+    int client = hasLoad ? CallCommands.client(command, clients) : 0;
+    Load load =
+        Stream.of(Load.values())
+            .filter(each -> !hasLoad || each.word().equals(command.arg(2)))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    command.error("expected writes, reads or crowd, but found " + command.arg(2)));
+    if (load == Load.CROWD && (client > Integer.MAX_VALUE - count || !clients.admits(-1))) {
+      throw command.error("there is no room for more clients. Begin a new story with this command");
+    }
+    passTime(stage, command, List.of(), calm -> calm.requireManyCommands(count, load, client));
+  }
+
+  private static void burst(Stage stage, Command command) {
+    PlayedServer.Running leader = leader(stage, command);
+    int count = count(command, 1);
+    stage.trace().event(command.arg(0) + ": gets " + count + " commands");
+    StageDriver driver = new StageDriver(stage, command, true);
+    for (int i = 0; i < count && leader.watched().isLeader(); i++) {
+      driver.propose(leader.id, leader.referee.nextCommand());
+    }
+    driver.end();
   }
 
   private static void calm(Stage stage, Command command) {

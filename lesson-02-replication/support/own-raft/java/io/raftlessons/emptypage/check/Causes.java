@@ -1,0 +1,166 @@
+package io.raftlessons.emptypage.check;
+
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the earlier move on which the failure of a story seems to rest. The story has no needless
+ * moves, so an old message or an ignored call in it is very likely the cause. The sentences state
+ * only what happened, because the checker cannot see the student's fields.
+ */
+final class Causes {
+  private final Group group;
+  private final List<Move> moves;
+
+  /** The number under which the story tells each move. */
+  private final List<Integer> numbers;
+
+  /** The server that acts in the last move; -1 if that move lets time pass for all. */
+  private final int culprit;
+
+  Causes(Group failed, List<Integer> numbers) {
+    this.numbers = numbers;
+    group = failed;
+    moves = failed.moves;
+    culprit = moves.isEmpty() || failed.endsInLongMove() ? -1 : moves.get(last()).server();
+  }
+
+  /** Returns the sentence that points to the cause; empty if no move stands out. */
+  Optional<String> find() {
+    for (int i = last(); i >= 0; i--) {
+      String cause = causeAt(i);
+      if (!cause.isEmpty()) {
+        return Optional.of(cause);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private int last() {
+    return moves.size() - 1;
+  }
+
+  private String causeAt(int i) {
+    Move move = moves.get(i);
+    if (move.kind() == Move.Kind.ADD || move.kind() == Move.Kind.REMOVE) {
+      return ignoredCall(i);
+    }
+    if (!(move.detail() instanceof Sent reply) || (culprit >= 0 && reply.to() != culprit)) {
+      return "";
+    }
+    String old = culprit < 0 ? "" : oldConfirmation(reply, i);
+    return old.isEmpty() ? replyToOldRequest(reply, i) : old;
+  }
+
+  /** Describes a confirmation that is older than the term or the request that it may count for. */
+  private String oldConfirmation(Sent reply, int i) {
+    boolean isOfOldTerm = reply.term() < group.referee.server(culprit).campaignTerm;
+    String what = "";
+    if (reply.message() instanceof AppendEntriesReply appended && appended.success()) {
+      int index = appended.prevLogIndex() + appended.count();
+      boolean counts = index > group.referee.server(culprit).lastApplied || answersWrongly();
+      what = counts && (commitsWrongly() || answersWrongly()) ? "confirmed index " + index : "";
+    } else if (reply.message() instanceof Probe probe && probe.isReply() && answersWrongly()) {
+      what = "confirmed round " + probe.round();
+    } else if (reply.message() instanceof RequestVoteReply vote
+        && vote.granted()
+        && winsWrongly()) {
+      what = "granted its vote";
+    }
+    if (what.isEmpty()) {
+      return "";
+    }
+    String fact = Words.server(reply.from()) + " " + what + " in term " + reply.term();
+    String doubt = "Does " + Words.server(culprit) + " count an old message? " + fact;
+    int request = lastNewRequest();
+    if (answersWrongly() && senderMove(reply) < request) {
+      boolean proves = reply.message() instanceof Probe || i > request;
+      return proves ? doubt + told(i) + ", before the request" + told(request) + "." : "";
+    }
+    return isOfOldTerm && !answersWrongly() ? doubt + told(i) + "." : "";
+  }
+
+  private boolean commitsWrongly() {
+    return group.breaks(Rule.COMMIT_NEEDS_MAJORITY) || group.breaks(Rule.COMMIT_NEEDS_OWN_TERM);
+  }
+
+  private boolean winsWrongly() {
+    return group.breaks(Rule.LEADER_HAS_MAJORITY)
+        || group.breaks(Rule.LEADER_HAS_MAJORITY_OF_VOTERS);
+  }
+
+  private boolean answersWrongly() {
+    Move.Submission last = lastNewRequest() < 0 ? null : moves.get(lastNewRequest()).submission();
+    return group.breaks(Rule.ANSWER_NEEDS_MAJORITY)
+        || (group.breaks(Rule.LINEARIZABLE)
+            && last != null
+            && last.request().method().equals("GET")
+            && group.referee.terms.lastKey() > group.referee.server(culprit).statedTerm);
+  }
+
+  /** Returns the position of the last request at the culprit, or -1. */
+  private int lastNewRequest() {
+    int i = last();
+    while (i >= 0
+        && (moves.get(i).kind() != Move.Kind.REQUEST || moves.get(i).server() != culprit)) {
+      i--;
+    }
+    return i;
+  }
+
+  /** Describes a refusal that has the receiver's term, but answers its request of an older one. */
+  private String replyToOldRequest(Sent reply, int i) {
+    int asked = senderMove(reply);
+    if (reply.message() instanceof AppendEntriesReply appended
+        && !appended.success()
+        && asked >= 0
+        && moves.get(asked).detail() instanceof Sent request
+        && request.carriesLog()
+        && request.term() < reply.term()
+        && group.referee.term(reply.term()).leader == reply.to()) {
+      return String.format(
+          "The refusal of %s%s has the leader's term %s, but it answers an old request of term %s%s.",
+          Words.server(reply.from()), told(i), reply.term(), request.term(), told(asked));
+    }
+    return "";
+  }
+
+  /** Describes a call of addVoter or removeServer that has led to no configuration. */
+  private String ignoredCall(int i) {
+    Move call = moves.get(i);
+    boolean adds = call.kind() == Move.Kind.ADD;
+    for (Term term : group.referee.terms.values()) {
+      int before = group.referee.firstVoters;
+      for (int voters : term.configurations.values()) {
+        if (Group.contains(adds ? voters & ~before : before & ~voters, call.member())) {
+          return "";
+        }
+        before = voters;
+      }
+    }
+    return i == last()
+        ? ""
+        : String.format(
+            "Does a call that %s ignores change its state? %s %s%s has added no configuration to its log.",
+            Words.server(call.server()),
+            adds ? "addVoter" : "removeServer",
+            Words.server(call.member()),
+            told(i));
+  }
+
+  /** Returns the position of the move that has sent a message, or -1. */
+  private int senderMove(Sent message) {
+    int i = last();
+    while (i >= 0 && moves.get(i).id() != message.cause()) {
+      i--;
+    }
+    return i;
+  }
+
+  private String told(int position) {
+    return " (move " + numbers.get(position) + ")";
+  }
+}
