@@ -150,10 +150,9 @@ class LaterVariantsTest {
     "4, installClearsVote, VOTE_IS_KEPT",
     "5, readsBeforeNoop, READ_IS_CURRENT"
   })
-  void precautionStopsAStoryBeforeItsHarm(int lesson, String name, Rule precaution) {
+  void strictPlayOfAStoryStopsAtThePrecaution(int lesson, String name, Rule precaution) {
     Goal goal = RaftLesson.numbered(lesson).goals().get(0);
     Story story = Checker.check(load(lesson, name), goal).story().orElseThrow();
-    assertThat(story.rule().isPrecaution()).isFalse();
 
     assertThat(playStrictly(load(lesson, name), goal, story.script()))
         .contains(precaution.sentence());

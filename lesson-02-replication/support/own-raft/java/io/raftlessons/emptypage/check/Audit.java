@@ -34,6 +34,11 @@ final class Audit {
       walk.repair(leader);
       if (leavesFollowerBehind(leader)) {
         walk.endWith(Kind.CALM, null);
+      } else if (walk instanceof MixedWalk mixed
+          && walk.goal.hasStore()
+          && walk.isLeader(leader)
+          && !walk.oneIn(4)) {
+        askForRead(mixed, leader);
       } else if (walk instanceof MixedWalk mixed && mixed.changesVoters && walk.isLeader(leader)) {
         askForChange(mixed, leader);
       }
@@ -46,6 +51,17 @@ final class Audit {
     }
     if (!walk.hasSettled() && walk.oneIn(CALM_EVERY)) {
       walk.calm();
+    }
+  }
+
+  private void askForRead(MixedWalk mixed, int leader) {
+    int client = random.nextInt(Clients.COUNT);
+    mixed.request(leader, new Request(client, 0, "GET", "a", ""), Move.Choice.CURRENT, false);
+    for (int follower = 0; follower < walk.size; follower++) {
+      walk.exchange(leader, follower, 4);
+    }
+    if (mixed.isWaiting(client)) {
+      walk.endWith(Kind.AWAIT_ANSWERS, null);
     }
   }
 

@@ -6,6 +6,7 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -20,6 +21,9 @@ final class CrashRules implements Rules {
 
   /** Every entry that was ever saved, by its {@link Term#rank}. */
   private final Map<Long, Content> contents = new TreeMap<>();
+
+  /** The index of each saved entry with a command of the checker. Those commands all differ. */
+  private final Map<Entry, Integer> indexes = new HashMap<>();
 
   CrashRules(Referee referee) {
     this.referee = referee;
@@ -113,9 +117,20 @@ final class CrashRules implements Rules {
             "%s saves %s, but another log with this entry differs up to it. %s",
             server, Words.entry(index, log.get(index - 1)), logs());
       }
+      requireOneIndex(server, index, log.get(index - 1));
     }
     if (same < Math.max(log.size(), before.log().size())) {
       requireAppliedIsSafe();
+    }
+  }
+
+  private void requireOneIndex(WatchedServer server, int index, Entry entry) {
+    Integer first =
+        Referee.isOwnCommand(entry.command()) ? indexes.putIfAbsent(entry, index) : null;
+    if (first != null && first != index) {
+      throw Rule.APPENDED_ONCE.broken(
+          "%s saves %s, but this entry has the index %s.",
+          server, Words.entry(index, entry), first);
     }
   }
 

@@ -10,7 +10,7 @@ public enum Goal {
   CRASHES("crashes lose nothing", 30, 1_200, 600),
   MEMBERS("the voters change", 70, 1_000, 1_000),
   SNAPSHOTS("the log stays short", 60, 1_000, 1_100),
-  STORE("clients see one store", 50, 800, 700);
+  STORE("clients see one store", 50, 800, 600);
 
   private final String title;
   private final int points;

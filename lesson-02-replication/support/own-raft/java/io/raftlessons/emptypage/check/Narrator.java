@@ -14,6 +14,7 @@ final class Narrator {
   private static final int LAST_MESSAGES = 6;
   private static final int MAX_MILESTONES = 4;
   private static final int MAX_SENT = 3;
+  private static final int MAX_EFFECTS = 12;
   private static final String HEARTBEAT = ": heartbeat";
   private static final String ELECTION_TIMEOUT = ": election timeout";
 
@@ -33,7 +34,11 @@ final class Narrator {
 
   private boolean inLongMove;
 
+  /** The number of effects that the current move has had. */
+  private int effects;
+
   void begins(Move move, Referee referee) {
+    effects = 0;
     delivered.clear();
     sent.clear();
     milestones.clear();
@@ -99,7 +104,11 @@ final class Narrator {
 
   /** Adds what the server of the current move does. A constructor runs before the first move. */
   void add(String effect) {
-    append("; " + effect);
+    if (++effects <= MAX_EFFECTS) {
+      append("; " + effect);
+    } else if (effects == MAX_EFFECTS + 1) {
+      append("; and so on");
+    }
   }
 
   private void append(String text) {

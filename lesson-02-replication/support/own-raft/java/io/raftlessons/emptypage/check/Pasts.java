@@ -7,6 +7,9 @@ import java.util.SplittableRandom;
 
 /** The openings that turn a new group into a {@link UsedGroup}. All stages use them. */
 final class Pasts {
+  /** Each calm takes about 140 ticks, so a follower misses more than 100 usual heartbeats. */
+  private static final int CALMS_OF_AN_OUTAGE = 4;
+
   private final Walk walk;
   private final Group group;
   private final SplittableRandom random;
@@ -89,6 +92,34 @@ final class Pasts {
     }
     walk.compact(0);
     walk.play(Kind.BURST, 0, new Move.Count(burst));
+  }
+
+  /** Lets a leader add both spare servers, and remove up to two of the first voters. */
+  void replaceVoters() {
+    walk.elect(0, walk.all());
+    walk.replicate(0, walk.all());
+    int changes = 2 + random.nextInt(3);
+    for (int i = 0; i < changes && walk instanceof MixedWalk mixed; i++) {
+      if (i < 2) {
+        mixed.add(0, Math.min(voters + i, walk.size - 1));
+      } else if (mixed.mayRemove(0, i - 1)) {
+        mixed.remove(0, i - 1);
+      }
+      mixed.copy(0, walk.all());
+    }
+  }
+
+  /**
+   * Lets a follower miss a pile of commands, their compaction, and many heartbeats. Ends a walk.
+   */
+  void stayAway(int burst) {
+    pileUp(burst);
+    walk.replicate(0, walk.all() & ~0b10);
+    walk.compact(0);
+    for (int i = 0; i < CALMS_OF_AN_OUTAGE; i++) {
+      walk.passTime(Kind.CALM, 0b10, null);
+    }
+    walk.passTime(Kind.CALM, 0, null);
   }
 
   /**

@@ -191,6 +191,11 @@ public final class Referee {
     return "x" + (commands + 1);
   }
 
+  /** Returns whether a command comes from {@link #nextCommand}. */
+  static boolean isOwnCommand(@Nullable String command) {
+    return command != null && command.startsWith("x");
+  }
+
   Term term(int number) {
     if (recent.number != number) {
       recent = terms.computeIfAbsent(number, absent -> new Term(number, size(), firstVoters));

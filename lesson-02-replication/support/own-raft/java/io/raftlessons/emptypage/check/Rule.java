@@ -44,6 +44,8 @@ public enum Rule {
       "A server votes only for a candidate whose log is at least as up-to-date as its own (section 5.4.1)."),
   LOG_MATCHING(
       "Two logs with an entry of the same index and term are identical up to that entry (Figure 3)."),
+  APPENDED_ONCE(
+      "A leader appends a command once, so it has only one index in a term (section 5.3)."),
   APPLIED_IS_SAFE("No server that lacks an applied entry can win an election (section 5.4)."),
   VOTE_IS_KEPT(
       "A server remembers its vote until its term ends, or it could vote twice (section 5.2)."),

@@ -49,10 +49,11 @@ final class UsedGroup {
     if (goal.hasCrashes() && random.nextInt(3) == 0) {
       group.play(new Move(0, Kind.LARGE_TERM, 0, new Move.Count(anyOf(LARGE_TERMS))));
     }
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(9)) {
       case 0, 1 -> follow(false, variation -> new Pasts(walk(variation)).takeTurns());
       case 2, 3 -> follow(false, variation -> new Pasts(walk(variation)).loseTail(0));
       case 4 -> follow(false, variation -> new Pasts(walk(variation)).splitElection());
+      case 5 -> follow(false, variation -> new Pasts(walk(variation)).replaceVoters());
       default -> followPlan(false);
     }
     if (random.nextInt(5) > 0) {
@@ -75,6 +76,9 @@ final class UsedGroup {
       audit(false);
     } else if (number % 3 == 1) {
       new Pasts(walk(false)).loseTail(MANY_COMMANDS);
+    } else if (round == 0 && goal.hasSnapshots()) {
+      new Pasts(walk(true)).stayAway(VERY_MANY_COMMANDS);
+      return;
     } else if (round % 2 == 0) {
       Walk walk = walk(true);
       new Pasts(walk).pileUp(MANY_COMMANDS);
