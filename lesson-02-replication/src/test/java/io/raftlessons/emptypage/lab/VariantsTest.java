@@ -91,6 +91,7 @@ class VariantsTest {
   @Test
   void stage1NeedsNeitherLogNorSave() {
     assertPasses(Implementation.of(ElectionOnlyRaft::new), Goal.ELECTION);
+    assertPasses(Implementation.of(io.raftlessons.emptypage.lesson1.PlainRaft::new), Goal.ELECTION);
   }
 
   @ParameterizedTest

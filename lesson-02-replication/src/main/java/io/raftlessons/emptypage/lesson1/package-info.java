@@ -1,0 +1,8 @@
+/**
+ * Our solution of the first step on the empty page, chapter 1.9. It belongs to the module of lesson
+ * 2 because {@link io.raftlessons.emptypage.RaftServer} does.
+ */
+@NullMarked
+package io.raftlessons.emptypage.lesson1;
+
+import org.jspecify.annotations.NullMarked;
