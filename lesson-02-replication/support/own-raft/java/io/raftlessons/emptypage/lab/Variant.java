@@ -1,11 +1,12 @@
 package io.raftlessons.emptypage.lab;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.emptypage.check.Implementation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,19 +25,51 @@ import java.util.stream.Stream;
  *
  * @param failedStage the stage that this variant must fail or lose points in; 0 for a right design
  * @param onlyCostsTime whether the variant passes that stage, and loses a few points
+ * @param comment the comment lines of the variant's block, joined by spaces; "" without any
  */
 public record Variant(
-    RaftLesson lesson, String name, int failedStage, boolean onlyCostsTime, List<Edit> edits) {
+    RaftLesson lesson,
+    String name,
+    int failedStage,
+    boolean onlyCostsTime,
+    List<Edit> edits,
+    String comment) {
   public record Edit(String find, String replace) {}
 
-  /** The directory of lesson 2, as the tests of any lesson reach it. */
-  private static final Path LESSON = Path.of("../lesson-02-replication");
+  /** The root of the repository: the nearest directory with the Maven wrapper. */
+  private static final Path ROOT =
+      Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+          .filter(directory -> Files.exists(directory.resolve("mvnw")))
+          .findFirst()
+          .orElse(Path.of(".."));
+
+  private static final Path LESSON = ROOT.resolve("lesson-02-replication");
+
+  /** The directory of the files that describe the variants. */
+  public static final Path DIRECTORY = LESSON.resolve("src/test/resources/emptypage");
 
   static final Path PLAIN_RAFT =
       LESSON.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
 
   private static final Pattern EDIT = Pattern.compile("(?m)((?:^-.*\n)+)((?:^\\+.*\n)+)");
   private static final Pattern STAGE = Pattern.compile("(?m)^(fails|costs time in) stage (\\d)$");
+
+  public Variant(
+      RaftLesson lesson, String name, int failedStage, boolean onlyCostsTime, List<Edit> edits) {
+    this(lesson, name, failedStage, onlyCostsTime, edits, "");
+  }
+
+  /** Returns the source files of our solution: the server, and in lesson 5 also the store. */
+  public static List<Path> solutionFiles(RaftLesson lesson) {
+    Path directory = ROOT.resolve(lesson.directory() + "/src/main/java/" + lesson.packagePath());
+    Path raft = directory.resolve("PlainRaft.java");
+    return lesson.hasStore() ? List.of(raft, directory.resolve("PlainStore.java")) : List.of(raft);
+  }
+
+  /** Returns a path from the root of the repository, with slashes. */
+  public static String fromRoot(Path file) {
+    return ROOT.relativize(file).toString().replace('\\', '/');
+  }
 
   /** Returns the right and the harmless variants of lesson 2, and then the wrong ones. */
   public static List<Variant> all() throws IOException {
@@ -58,7 +91,7 @@ public record Variant(
     others.forEach(other -> known.put(other.name(), other));
     List<Variant> variants = new ArrayList<>();
     for (String file : files) {
-      String text = TextFile.readString(LESSON.resolve("src/test/resources/emptypage/" + file));
+      String text = TextFile.readString(DIRECTORY.resolve(file));
       for (String block : Stream.of(text.split("(?m)^== ", -1)).skip(1).toList()) {
         Variant variant = parse(lesson, block, known);
         known.put(variant.name(), variant);
@@ -68,7 +101,8 @@ public record Variant(
     return List.copyOf(variants);
   }
 
-  private static Variant parse(RaftLesson lesson, String block, Map<String, Variant> earlier) {
+  /** Parses the text after a "== ". The block may include the earlier variants by name. */
+  public static Variant parse(RaftLesson lesson, String block, Map<String, Variant> earlier) {
     List<String> names = List.of(block.substring(0, block.indexOf('\n')).split(":? "));
     List<Edit> edits = new ArrayList<>();
     names.stream()
@@ -80,12 +114,19 @@ public record Variant(
               oneLine(edit.group(1).replaceAll("(?m)^-", "")),
               oneLine(edit.group(2).replaceAll("(?m)^\\+", ""))));
     }
+    String comment =
+        block
+            .lines()
+            .filter(line -> line.startsWith("# "))
+            .map(line -> line.substring(2))
+            .collect(joining(" "));
     Matcher stage = STAGE.matcher(block);
     if (!stage.find()) {
-      return new Variant(lesson, names.get(0), 0, false, edits);
+      return new Variant(lesson, names.get(0), 0, false, edits, comment);
     }
     int failedStage = Integer.parseInt(stage.group(2));
-    return new Variant(lesson, names.get(0), failedStage, !stage.group(1).equals("fails"), edits);
+    return new Variant(
+        lesson, names.get(0), failedStage, !stage.group(1).equals("fails"), edits, comment);
   }
 
   /** Returns the expected verdict in the words of {@code figure2.txt}. */
@@ -122,20 +163,25 @@ public record Variant(
 
   /** Returns the edited server, and in lesson 5 also the edited store, each as one line. */
   private List<String> editedLines() throws IOException {
-    Path directory = Path.of("..", lesson.directory(), "src/main/java", lesson.packagePath());
-    String source = oneLine(TextFile.readString(directory.resolve("PlainRaft.java")));
-    if (lesson.hasStore()) {
-      source += "\n" + oneLine(TextFile.readString(directory.resolve("PlainStore.java")));
+    List<String> files = new ArrayList<>();
+    for (Path file : solutionFiles(lesson)) {
+      files.add(oneLine(TextFile.readString(file)));
     }
+    String source = String.join("\n", files);
     for (Edit edit : edits) {
-      assertThat(source).as("the source of " + name).containsOnlyOnce(edit.find());
+      int first = source.indexOf(edit.find());
+      if (first < 0 || first != source.lastIndexOf(edit.find())) {
+        throw new IllegalStateException(
+            "the variant %s needs a solution that contains '%s' exactly once"
+                .formatted(this, edit.find()));
+      }
       source = source.replace(edit.find(), edit.replace());
     }
     return source.lines().toList();
   }
 
   /** Compiles variants in one run of the compiler, and returns the class files by name. */
-  static Map<String, byte[]> compile(List<Variant> variants) throws IOException {
+  public static Map<String, byte[]> compile(List<Variant> variants) throws IOException {
     Map<String, String> sources = new TreeMap<>();
     for (Variant variant : variants) {
       String path = variant.lesson.packagePath() + "/" + variant.name;
@@ -151,7 +197,7 @@ public record Variant(
   }
 
   /** Loads this variant from the result of {@link #compile}. */
-  Implementation load(Map<String, byte[]> classes) {
+  public Implementation load(Map<String, byte[]> classes) {
     String raft = lesson.packageName() + "." + name;
     return new RaftClass(lesson, raft, raft + "Store", classes).implementation();
   }

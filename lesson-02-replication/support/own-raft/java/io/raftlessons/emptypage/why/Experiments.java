@@ -1,0 +1,64 @@
+package io.raftlessons.emptypage.why;
+
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.cost.Cost;
+import io.raftlessons.emptypage.cost.CostTable;
+import io.raftlessons.emptypage.cost.Costs;
+import io.raftlessons.emptypage.lab.Variant;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs the variants of marks. Each call loads its own classes, so threads may share an instance.
+ */
+public final class Experiments {
+  /** The figures of a row of the table of costs, with the marked line and without it. */
+  public record Figures(Cost cost, String with, String without) {}
+
+  private final Map<String, byte[]> classes;
+
+  private Experiments(Map<String, byte[]> classes) {
+    this.classes = classes;
+  }
+
+  /** Compiles the variants of some marks in one run of the compiler. */
+  public static Experiments compile(Collection<Mark> marks) throws IOException {
+    List<Variant> variants =
+        marks.stream().flatMap(mark -> mark.variant().stream()).distinct().toList();
+    return new Experiments(variants.isEmpty() ? Map.of() : Variant.compile(variants));
+  }
+
+  /** Returns the changed solution of a mark that has a variant. */
+  public Implementation implementation(Mark mark) {
+    return mark.variant().orElseThrow().load(classes);
+  }
+
+  /** Returns the stage that tells the story of a rule. */
+  public Goal goal(Mark rule) {
+    return Goal.values()[rule.variant().orElseThrow().failedStage() - 1];
+  }
+
+  /** Searches for the story of a rule. The seeds are fixed, so each call finds the same story. */
+  public Story story(Mark rule) {
+    return Checker.check(implementation(rule), goal(rule))
+        .story()
+        .orElseThrow(() -> new IllegalStateException("the variant " + rule.id() + " has no story"));
+  }
+
+  /** Measures the row of a line that saves time. */
+  public Figures figures(Mark speed) {
+    Goal last = Collections.max(speed.variant().orElseThrow().lesson().goals());
+    return new CostTable(Costs.measure(implementation(speed), last))
+        .rows().stream()
+            .filter(row -> row.cost() == speed.cost().orElseThrow())
+            .map(row -> new Figures(row.cost(), row.plain(), row.yours()))
+            .findAny()
+            .orElseThrow();
+  }
+}

@@ -1,0 +1,178 @@
+package io.raftlessons.emptypage.why;
+
+import static java.util.stream.Collectors.joining;
+
+import io.raftlessons.course.TextFile;
+import io.raftlessons.emptypage.cost.Cost;
+import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.Variant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads the marks of one step, and adds those that its lines inherit from the step before. */
+final class StepReader {
+  private record Place(SolutionFile file, int line) {}
+
+  private static final Pattern AT = Pattern.compile("(?m)^at (\\w+): (.*)$");
+  private static final Pattern COST = Pattern.compile("(?m)^cost: (\\w+)$");
+
+  private final RaftLesson lesson;
+  private final List<Step> earlier;
+  private final List<SolutionFile> files = new ArrayList<>();
+  private final Map<String, Variant> variants = new HashMap<>();
+  private final Map<String, Mark> marks = new LinkedHashMap<>();
+
+  StepReader(RaftLesson lesson, List<Step> earlier) {
+    this.lesson = lesson;
+    this.earlier = earlier;
+  }
+
+  Step read() throws IOException {
+    for (Path file : Variant.solutionFiles(lesson)) {
+      files.add(new SolutionFile(Variant.fromRoot(file), TextFile.readLines(file)));
+    }
+    for (Variant variant : lesson.number() <= 2 ? Variant.all() : Variant.of(lesson)) {
+      variants.put(variant.name(), variant);
+    }
+    if (!earlier.isEmpty()) {
+      inherit(earlier.get(earlier.size() - 1));
+    }
+    String text =
+        TextFile.readString(Variant.DIRECTORY.resolve("why/step" + lesson.number() + ".txt"));
+    Stream.of(text.split("(?m)^== ", -1)).skip(1).forEach(this::add);
+    Comparator<Mark> order = Comparator.comparing(Mark::file).thenComparingInt(Mark::line);
+    return new Step(
+        lesson.number(), List.copyOf(files), marks.values().stream().sorted(order).toList());
+  }
+
+  /** Copies each mark whose line this step keeps in a method of the same name. */
+  private void inherit(Step previous) {
+    for (Mark mark : previous.marks()) {
+      SolutionFile old = previous.fileOf(mark);
+      String code = withoutOffset(old.code(mark.line()));
+      List<Place> kept =
+          linesOf(old.method(mark.line()))
+              .filter(place -> withoutOffset(place.file().code(place.line())).equals(code))
+              .toList();
+      if (kept.size() == 1) {
+        put(mark, mark.id(), kept.get(0));
+      }
+    }
+  }
+
+  /** Ignores that the index of the last entry has another name from step 4 on. */
+  private static String withoutOffset(String code) {
+    return code.replace("lastIndex()", "log.size()");
+  }
+
+  private void add(String block) {
+    String id = block.lines().findFirst().orElseThrow();
+    String sentence =
+        block
+            .lines()
+            .filter(line -> line.startsWith("> "))
+            .map(line -> line.substring(2))
+            .collect(joining(" "));
+    List<Place> places =
+        AT.matcher(block).results().map(at -> find(id, at.group(1), at.group(2))).toList();
+    Mark mark = sentence.isEmpty() ? earlierMark(id) : newMark(id, sentence, block);
+    if (places.isEmpty() && mark.line() > 0 && mark.step() == lesson.number()) {
+      marks.put(id, mark);
+    } else if (places.isEmpty()) {
+      throw broken(id, "needs a line 'at METHOD: CODE'");
+    }
+    for (int i = 0; i < places.size(); i++) {
+      put(mark, i == 0 ? id : id + "-" + (i + 1), places.get(i));
+    }
+  }
+
+  private Mark earlierMark(String id) {
+    return earlier.stream()
+        .flatMap(step -> step.marks().stream())
+        .filter(mark -> mark.id().equals(id))
+        .reduce((first, later) -> later)
+        .orElseThrow(() -> broken(id, "needs a sentence, because no earlier step has this mark"));
+  }
+
+  /** Returns a mark on the first line that its variant changes, or on line 0 without a variant. */
+  private Mark newMark(String id, String sentence, String block) {
+    Variant own = Variant.parse(lesson, block, Map.of());
+    Optional<Variant> variant =
+        own.edits().isEmpty()
+            ? Optional.ofNullable(variants.get(id)).map(this::forThisStep)
+            : Optional.of(own);
+    Optional<Cost> cost =
+        COST.matcher(block)
+            .results()
+            .findAny()
+            .map(row -> Cost.valueOf(row.group(1).toUpperCase(Locale.ROOT)));
+    List<String> diff = new ArrayList<>();
+    Place place = new Place(files.get(0), 0);
+    for (SolutionFile file : files) {
+      EditedFile edited = new EditedFile(file, variant.map(Variant::edits).orElse(List.of()));
+      if (edited.changedLine() > 0) {
+        diff.addAll(edited.diff());
+        place = new Place(file, edited.changedLine());
+      }
+    }
+    List<RealBug> bugs = RealBug.namedIn(variant.map(Variant::comment).orElse(""));
+    return new Mark(
+        id,
+        lesson.number(),
+        place.file().path(),
+        place.line(),
+        sentence,
+        List.copyOf(diff),
+        bugs,
+        variant,
+        cost);
+  }
+
+  /** Returns the same edits for this step's solution. Step 1 shares the variants of step 2. */
+  private Variant forThisStep(Variant variant) {
+    return new Variant(
+        lesson,
+        variant.name(),
+        variant.failedStage(),
+        variant.onlyCostsTime(),
+        variant.edits(),
+        variant.comment());
+  }
+
+  private Place find(String id, String method, String code) {
+    List<Place> found =
+        linesOf(method).filter(place -> place.file().code(place.line()).startsWith(code)).toList();
+    if (found.size() != 1) {
+      throw broken(
+          id,
+          "needs one line in %s that begins with '%s', but finds %d"
+              .formatted(method, code, found.size()));
+    }
+    return found.get(0);
+  }
+
+  private Stream<Place> linesOf(String method) {
+    return files.stream()
+        .flatMap(file -> file.numbers().mapToObj(line -> new Place(file, line)))
+        .filter(place -> place.file().method(place.line()).equals(method));
+  }
+
+  private void put(Mark mark, String id, Place place) {
+    marks.put(id, mark.movedTo(id, place.file().path(), place.line()));
+  }
+
+  private IllegalStateException broken(String id, String problem) {
+    return new IllegalStateException(
+        "the mark %s in why/step%d.txt %s".formatted(id, lesson.number(), problem));
+  }
+}

@@ -1,0 +1,40 @@
+package io.raftlessons.emptypage.why;
+
+import io.raftlessons.emptypage.lab.RaftLesson;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Our solutions with a mark on each line that needs an explanation. The file {@code
+ * emptypage/why/step2.txt} among the test resources of lesson 2 describes the format of the marks.
+ *
+ * @param steps the steps in the order of the lessons
+ */
+public record Walkthrough(List<Step> steps) {
+  /**
+   * Reads the solutions, the variants and the marks from the repository that contains the working
+   * directory.
+   *
+   * @throws IllegalStateException if a mark names code that its solution does not have
+   */
+  public static Walkthrough read() throws IOException {
+    List<Step> steps = new ArrayList<>();
+    for (RaftLesson lesson : RaftLesson.values()) {
+      steps.add(new StepReader(lesson, List.copyOf(steps)).read());
+    }
+    return new Walkthrough(List.copyOf(steps));
+  }
+
+  /** Returns the step of the lesson with a number. */
+  public Step step(int number) {
+    return steps.stream().filter(step -> step.number() == number).findAny().orElseThrow();
+  }
+
+  /** Returns the marks of all steps without the inherited ones. */
+  public List<Mark> ownMarks() {
+    return steps.stream()
+        .flatMap(step -> step.marks().stream().filter(mark -> mark.step() == step.number()))
+        .toList();
+  }
+}
