@@ -4,6 +4,7 @@ import io.raftlessons.course.submissions.Grader;
 import io.raftlessons.course.submissions.GradescopeRun;
 import io.raftlessons.course.submissions.Sandbox;
 import io.raftlessons.course.submissions.TimeBudget;
+import io.raftlessons.course.submissions.Track;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,9 @@ public final class GradeSubmission {
   public static void main(String[] args) throws IOException, InterruptedException {
     TimeBudget budget = TimeBudget.usual();
     Sandbox sandbox = Sandbox.best();
-    Grader grader = new Grader(Lesson.current(), sandbox, Grader.Limits.usual());
-    new GradescopeRun(grader, budget, sandbox.inWords(), Path.of(args[1]))
+    Lesson lesson = Lesson.current();
+    Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
+    new GradescopeRun(grader, Track.chosen(lesson), budget, sandbox.inWords(), Path.of(args[1]))
         .grade(Path.of(args[0]), Files.createTempDirectory("submission"));
   }
 }

@@ -19,6 +19,7 @@ public final class ScoreFiles {
   private ScoreFiles() {}
 
   static final String TEXT = "score.txt";
+  private static final String RESULTS = "results.json";
 
   /**
    * Writes all files.
@@ -35,13 +36,18 @@ public final class ScoreFiles {
     Files.createDirectories(directory);
     writeText(directory, text);
     writeJson(directory.resolve("score.json"), internal(score), more);
-    writeJson(directory.resolve("results.json"), gradescope(score, text), more);
+    writeJson(directory.resolve(RESULTS), gradescope(score, text), more);
     Files.writeString(directory.resolve("score.html"), new ScorePage(score).html());
   }
 
   /** Replaces the page of the tests by a page with a text, whose first line is the heading. */
   public static void writePage(Path directory, List<String> text) throws IOException {
     Files.writeString(directory.resolve("score.html"), ScorePage.ofText(text));
+  }
+
+  /** Replaces the results for Gradescope. */
+  public static void writeResults(Path directory, Map<String, Object> json) throws IOException {
+    writeJson(directory.resolve(RESULTS), json, Map.of());
   }
 
   private static void writeJson(Path file, Map<String, Object> json, Map<String, Object> more)

@@ -82,8 +82,7 @@ public record SeparateScore(
   /** Returns the score that {@link #gradeHere} has sent, or 0 points with the reason. */
   public static SeparateScore of(SeparateExercise exercise, Outcome outcome) {
     if (outcome.colour() != Colour.GREEN) {
-      String line = exercise.title() + ": 0 points, not graded: " + outcome.why();
-      return new SeparateScore(exercise.key(), 0, List.of(line), outcome.why());
+      return notGraded(exercise, outcome.why());
     }
     Grade grade = outcome.grade();
     List<String> lines = grade.why().lines().toList();
@@ -93,6 +92,12 @@ public record SeparateScore(
     }
     List<String> report = lines.subList(1, lines.size());
     return new SeparateScore(exercise.key(), grade.clean(), report, "", figures);
+  }
+
+  /** Returns 0 points, with the reason as the report and as the note. */
+  public static SeparateScore notGraded(SeparateExercise exercise, String why) {
+    String line = exercise.title() + ": 0 points, not graded: " + why;
+    return new SeparateScore(exercise.key(), 0, List.of(line), why);
   }
 
   /** Returns the lines that follow the report of the lesson. */

@@ -36,6 +36,7 @@ public final class GradeFolder {
    *
    * @param cells the cells before the one that names equal submissions, which may change with every
    *     further submission
+   * @param points the grade for Moodle and Canvas
    * @param separate the score of the lesson's separate exercise, if the student has handed it in
    */
   private record Row(
@@ -45,6 +46,7 @@ public final class GradeFolder {
       Optional<SeparateScore> separate) {}
 
   private final Lesson lesson;
+  private final Track track;
   private final Path grades;
   private final PrintStream out;
   private final Roster roster;
@@ -65,6 +67,7 @@ public final class GradeFolder {
     this.roster = roster;
     this.out = out;
     this.equalCode = equalCode;
+    track = Track.chosen(lesson);
     sandbox = Sandbox.best();
   }
 
@@ -99,16 +102,19 @@ public final class GradeFolder {
       Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
       Score score = grader.grade(name, submission.files(), work);
       Optional<Hunt.Result> hunt = grader.hunt(work);
-      Optional<SeparateScore> separate = grader.gradeSeparately(work);
+      Optional<SeparateScore> separate = grader.gradeSeparately(work).or(track::scoreOfMissingFile);
       equalCode.add(name, keepFiles(work, Files.createDirectories(grades.resolve(name))));
-      SubmissionReport parts = new SubmissionReport(Optional.of(score), hunt, separate);
+      SubmissionReport parts = new SubmissionReport(track, Optional.of(score), hunt, separate);
       List<String> text = parts.lines();
       ScoreFiles.write(
           grades.resolve(name), score, text, separate.map(SeparateScore::json).orElse(Map.of()));
+      if (track.isSeparate()) {
+        ScoreFiles.writeResults(grades.resolve(name), parts.gradescope(text));
+      }
       List<String> report = new ArrayList<>(List.of(sandbox.inWords()));
       report.addAll(text);
       Files.write(grades.resolve(name).resolve("report.txt"), report);
-      if (parts.hasOnlySeparateExercise()) {
+      if (parts.showsOnlySeparateExercise()) {
         ScoreFiles.writePage(grades.resolve(name), text);
         out.println(name + ": " + text.get(0));
       } else {
@@ -117,7 +123,7 @@ public final class GradeFolder {
             .map(SeparateScore::report)
             .ifPresent(lines -> out.println("  " + lines.get(lines.size() - 1)));
       }
-      return row(submission, score, hunt.map(Hunt.Result::points).orElse(0), separate);
+      return row(submission, score, parts);
     } catch (IOException | RuntimeException e) {
       // A problem with one submission must not prevent the grading of the others.
       out.println(name + ": " + e.getMessage());
@@ -129,15 +135,14 @@ public final class GradeFolder {
     }
   }
 
-  private static Row row(
-      SubmissionFolder.Entry submission, Score score, int bonus, Optional<SeparateScore> separate) {
+  private static Row row(SubmissionFolder.Entry submission, Score score, SubmissionReport parts) {
     List<Object> cells = new ArrayList<>(List.of(submission.name(), score.points()));
     for (Section section : Section.values()) {
       cells.add(score.points(section));
     }
-    cells.add(bonus);
+    cells.add(parts.hunt().map(Hunt.Result::points).orElse(0));
     cells.add(note(score));
-    return new Row(submission, cells, score.points() + bonus, separate);
+    return new Row(submission, cells, parts.grade(), parts.separate());
   }
 
   /** Returns why the score is limited, why tests were not run, and what is wrong with the files. */

@@ -35,12 +35,14 @@ public final class Gradescope {
       # The time for a whole submission. Keep it a minute below the autograder's timeout, which is
       # 10 minutes by default. Gradescope gives no points after that timeout.
       seconds=${GRADE_TOTAL_SECONDS:-%d}
+      # The score that is the grade: exercises, or own_raft for the student's own Raft.
+      track=%s
       base=${AUTOGRADER:-/autograder}
       course=$base/source/course
       cd "$course/%s"
       path=$(sed "s|^|$course/|" "$course/class-path" | paste -sd:)
       mkdir -p "$base/results"
-      exec java -Xmx512m -Dgrade.total.seconds="$seconds" -cp "$path" \\
+      exec java -Xmx512m -Dgrade.total.seconds="$seconds" -Dgrade.track="$track" -cp "$path" \\
         io.raftlessons.course.GradeSubmission "$base/submission" "$base/results/results.json"
       """;
 
@@ -59,10 +61,12 @@ public final class Gradescope {
           "target/test-classes");
 
   private final Lesson lesson;
+  private final Track track;
   private final Path root;
 
   public Gradescope(Lesson lesson) {
     this.lesson = lesson;
+    track = Track.chosen(lesson);
     root = lesson.directory().resolveSibling("").toAbsolutePath();
   }
 
@@ -73,7 +77,7 @@ public final class Gradescope {
       put(
           out,
           "run_autograder",
-          String.format(Locale.ROOT, RUN, TimeBudget.DEFAULT_SECONDS, lesson.name())
+          String.format(Locale.ROOT, RUN, TimeBudget.DEFAULT_SECONDS, track.name(), lesson.name())
               .getBytes(StandardCharsets.UTF_8));
       put(out, "course/mvnw", new byte[0]); // marks the directory that contains the lessons
       for (Lesson each : Lesson.in(root)) {

@@ -2,7 +2,6 @@ package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.Json;
 import io.raftlessons.course.grading.Score;
-import io.raftlessons.course.grading.ScoreFiles;
 import io.raftlessons.course.grading.SeparateExercise;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
@@ -42,6 +41,7 @@ public final class GradescopeRun {
   }
 
   private final Grader grader;
+  private final Track track;
   private final TimeBudget budget;
   private final String heading;
   private final Path results;
@@ -59,8 +59,10 @@ public final class GradescopeRun {
    * @param heading the line above the scores in the report
    * @param results the file that Gradescope reads
    */
-  public GradescopeRun(Grader grader, TimeBudget budget, String heading, Path results) {
+  public GradescopeRun(
+      Grader grader, Track track, TimeBudget budget, String heading, Path results) {
     this.grader = grader;
+    this.track = track;
     this.budget = budget;
     this.heading = heading;
     this.results = results;
@@ -87,6 +89,8 @@ public final class GradescopeRun {
     }
     if (separateFile.isPresent()) {
       separate = run(separateFile.get(), 0, limited -> limited.gradeSeparately(work));
+    } else {
+      separate = track.scoreOfMissingFile();
     }
     write();
   }
@@ -125,16 +129,11 @@ public final class GradescopeRun {
     List<String> text = new ArrayList<>();
     notGraded.forEach((part, why) -> text.add("Not graded: " + part + ", because " + why + "."));
     text.add(heading);
-    text.addAll(new SubmissionReport(score, hunt, separate).lines());
-
-    Map<String, Object> json = new LinkedHashMap<>();
-    score.ifPresent(result -> json.putAll(ScoreFiles.gradescope(result, text)));
-    json.put("score", score.map(Score::points).orElse(0) + hunt.map(Hunt.Result::points).orElse(0));
-    json.put("output", String.join("\n", text));
-    separate.ifPresent(result -> json.putAll(result.json()));
+    SubmissionReport report = new SubmissionReport(track, score, hunt, separate);
+    text.addAll(report.lines());
 
     Path unfinished = results.resolveSibling(results.getFileName() + ".tmp");
-    Files.writeString(unfinished, Json.readable(json) + "\n");
+    Files.writeString(unfinished, Json.readable(report.gradescope(text)) + "\n");
     Files.move(unfinished, results, StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.GradeSubmission;
 import io.raftlessons.course.Lesson;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the instructor's grader on submissions that contain only MyRaft. */
 class SubmittedRaftTest {
   private static final String CLEAR = "votes.clear();";
+  private static final String TRACK = "grade.track";
 
   private final Path root;
 
@@ -39,6 +42,18 @@ class SubmittedRaftTest {
     Path directory = Files.createDirectories(root.resolve("in").resolve(student));
     Files.writeString(directory.resolve("MyRaft.java"), source.replace(text, replacement));
     return directory;
+  }
+
+  private void gradeFolder() throws IOException, InterruptedException {
+    Lesson lesson = Lesson.current();
+    PrintStream out = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
+    new GradeFolder(lesson, root.resolve("out"), Roster.none(), new EqualCode(lesson), out)
+        .grade(root.resolve("in"));
+  }
+
+  @AfterEach
+  void restoreDefaultTrack() {
+    System.clearProperty(TRACK);
   }
 
   @Test
@@ -61,10 +76,7 @@ class SubmittedRaftTest {
     submit("e-broken", CLEAR, "undefined++;");
     submit("f-package", "package io.raftlessons.emptypage;", "");
     Files.createDirectories(root.resolve("in/g-nothing"));
-    Lesson lesson = Lesson.current();
-    PrintStream out = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
-    new GradeFolder(lesson, root.resolve("out"), Roster.none(), new EqualCode(lesson), out)
-        .grade(root.resolve("in"));
+    gradeFolder();
 
     List<String> rows = Files.readAllLines(root.resolve("out/grades.csv"));
     assertThat(rows.get(0)).endsWith(",note,equal_code,own_raft,own_raft_note");
@@ -100,6 +112,35 @@ class SubmittedRaftTest {
         .startsWith("{\"score\":0,")
         .contains("YourownRaft:100of100points", "\"extra_data\":{\"own_raft\":100}")
         .contains("\"leaderboard\":[{\"name\":\"idle_messages\",\"order\":\"asc\",\"value\":80},");
+  }
+
+  @Test
+  @Tag("slow")
+  void chosenTrackMakesThePointsOfMyRaftTheGrade() throws Exception {
+    System.setProperty(TRACK, "own_raft");
+    Path jane = submit("Jane Doe_1_assignsubmission_file", "&& termAt(index) == currentTerm", "");
+    Path tom = Files.createDirectory(jane.resolveSibling("Tom Roe_2_assignsubmission_file"));
+    Files.writeString(tom.resolve("notes.txt"), "");
+    gradeFolder();
+
+    assertThat(root.resolve("out/moodle.csv"))
+        .content()
+        .containsPattern("Jane Doe.*,30,")
+        .containsPattern("Tom Roe.*,0,");
+    assertThat(root.resolve("out/grades.csv")).content().contains("has no MyRaft.java");
+
+    Path results = root.resolve("results.json");
+    GradeSubmission.main(new String[] {jane.toString(), results.toString()});
+    assertThat(Files.readString(results).replaceAll("\\s", ""))
+        .startsWith("{\"score\":30,")
+        .contains("YourownRaft:30of100points")
+        .doesNotContain("max_score");
+  }
+
+  @Test
+  void unknownTrackIsRefusedWithTheKnownOnes() {
+    System.setProperty(TRACK, "raft");
+    assertThatThrownBy(this::gradeFolder).hasMessageContaining("Choose exercises or own_raft");
   }
 
   @Test

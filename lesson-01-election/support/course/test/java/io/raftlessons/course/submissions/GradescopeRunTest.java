@@ -95,7 +95,8 @@ class GradescopeRunTest {
     List<GradedTest> tests =
         GradedTests.of(lesson).stream().filter(test -> test.id().equals(TEST)).toList();
     Grader grader = new Grader(lesson, sandbox, new Grader.Limits(LONG, LONG, "256m"), tests, true);
-    new GradescopeRun(grader, new TimeBudget(budget, System::nanoTime), "", results)
+    new GradescopeRun(
+            grader, Track.EXERCISES, new TimeBudget(budget, System::nanoTime), "", results)
         .grade(submission, work);
     return Files.readString(results);
   }
