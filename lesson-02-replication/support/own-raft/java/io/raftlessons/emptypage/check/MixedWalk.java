@@ -250,6 +250,11 @@ final class MixedWalk extends Walk {
   void request(int server, Request like, Move.Choice choice, boolean answerIsLost) {
     int client = variation.clients().get(like.client());
     Request request = new Request(client, 0, like.method(), like.key(), like.value());
+    List<String> values = variation.values();
+    if (!values.isEmpty() && !like.method().equals("GET") && oneIn(2)) {
+      request =
+          new Request(client, 0, "PUT", like.key(), values.get(random.nextInt(values.size())));
+    }
     playAndTick(Kind.REQUEST, server, new Move.Submission(request, choice, answerIsLost));
   }
 

@@ -20,6 +20,9 @@ final class UsedGroup {
   private static final List<List<Integer>> LARGE_CLIENTS =
       List.of(List.of(1, 11, 111, 1_111), List.of(200, 8_192_200, 16_384_200, 2_048_000_200));
 
+  /** Values with which a write can change nothing, or leave a key that looks new. */
+  private static final List<List<String>> REPEATED_VALUES = List.of(List.of(""), List.of("", "1"));
+
   /** Enough commands for indexes, request numbers and counts of clients above 127. */
   private static final int MANY_COMMANDS = 130;
 
@@ -31,6 +34,7 @@ final class UsedGroup {
   private final Goal goal;
   private final SplittableRandom random;
   private final List<Integer> clients;
+  private final List<String> values;
 
   /** The servers in the order of their roles in the last plan. */
   private final List<Integer> servers;
@@ -42,6 +46,7 @@ final class UsedGroup {
     goal = referee.goal;
     servers = new ArrayList<>(Variation.none(referee).servers());
     clients = random.nextInt(2) == 0 ? Variation.SMALL_CLIENTS : anyOf(LARGE_CLIENTS);
+    values = goal.hasStore() && random.nextInt(5) < 2 ? anyOf(REPEATED_VALUES) : List.of();
   }
 
   /** Plays an opening or a plan, mostly another plan, and an audit. */
@@ -171,7 +176,7 @@ final class UsedGroup {
     for (int server : servers) {
       ordered.add(Group.contains(voters, server) ? count++ : ordered.size(), server);
     }
-    return new Variation(ordered, count, clients, interferences, true, isLast);
+    return new Variation(ordered, count, clients, values, interferences, true, isLast);
   }
 
   private <T> T anyOf(List<T> choices) {

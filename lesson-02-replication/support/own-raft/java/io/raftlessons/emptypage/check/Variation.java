@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
  * @param servers the server that plays each role. The voters come first
  * @param voters how many roles are voters at the start of the plan
  * @param clients the id of each of the plan's clients
+ * @param values the few values that half of the writes put; empty if all values are new
  * @param interferences the events that happen now and then between the moves of the plan
  * @param isUsed whether the servers have a past. They then keep running wherever the plan allows
  *     it, because a restart would clear their fields
@@ -19,6 +20,7 @@ record Variation(
     List<Integer> servers,
     int voters,
     List<Integer> clients,
+    List<String> values,
     List<Interference> interferences,
     boolean isUsed,
     boolean isLast) {
@@ -51,7 +53,7 @@ record Variation(
   static Variation none(Referee referee) {
     List<Integer> servers = IntStream.range(0, referee.size()).boxed().toList();
     int voters = Integer.bitCount(referee.firstVoters);
-    return new Variation(servers, voters, SMALL_CLIENTS, List.of(), false, true);
+    return new Variation(servers, voters, SMALL_CLIENTS, List.of(), List.of(), false, true);
   }
 
   int server(int role) {
