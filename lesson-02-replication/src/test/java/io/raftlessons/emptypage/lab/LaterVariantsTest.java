@@ -90,6 +90,57 @@ class LaterVariantsTest {
     lesson.goals().stream().skip(1).forEach(earlier -> assertPasses(ours, earlier, 1));
   }
 
+  /**
+   * In this script s3 adds s1 again, and the next leader sends s1 an entry although s1 is none of
+   * its voters. s3 then needs the vote of s1, which has the newer log and may not campaign.
+   */
+  @Test
+  void noLeaderIsDueWhileARemovedServerWithANewerLogRefusesItsVote() {
+    String script =
+        """
+        cluster s0 s1 s2 s3 s4 s5
+        timeout s3
+        deliver s3 > s1 1
+        deliver s1 > s3 1
+        deliver s3 > s2 1
+        deliver s2 > s3 1
+        deliver s3 > s2 1
+        deliver s2 > s3 1
+        deliver s3 > s1 1
+        deliver s1 > s3 1
+        deliver s3 > s0 2
+        remove s3 s1
+        deliver s3 > s1 1
+        timeout s0
+        deliver s0 > s3 2
+        timeout s3
+        deliver s3 > s2 2
+        deliver s2 > s3 1
+        deliver s3 > s0 5
+        deliver s0 > s3 2
+        deliver s3 > s0 5
+        deliver s0 > s3 2
+        deliver s3 > s2 2
+        deliver s2 > s3 1
+        deliver s3 > s2 2
+        deliver s3 > s1 1
+        add s3 s1
+        timeout s2
+        deliver s2 > s0 1
+        deliver s0 > s2 2
+        deliver s2 > s1 1
+        calm s2""";
+    StoryPlay play = new StoryPlay(load(3, "tellsEveryServer"), Goal.MEMBERS);
+
+    String answer =
+        new PlayAnswers((lesson, bug) -> Optional.of(play))
+            .answer(play.lesson() + " free\n" + script);
+
+    assertThat(answer)
+        .doesNotContain(Rule.LEADER_IS_ELECTED.sentence())
+        .contains("RequestVote t20");
+  }
+
   @ParameterizedTest
   @MethodSource("wrong")
   void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {

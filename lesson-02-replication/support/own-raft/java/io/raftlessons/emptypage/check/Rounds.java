@@ -97,15 +97,40 @@ final class Rounds {
     return Configurations.isMajority(~stopped, referee.appliedVoters());
   }
 
-  /** Runs a check, and ends it without a verdict once a change has cost the group its majority. */
+  /**
+   * Runs a check. Ends it without a verdict once a change has cost the group its majority, or if a
+   * removed server keeps the others from electing a leader.
+   */
   void whileProgressIsDue(Runnable check) {
     try {
       check.run();
     } catch (NoMajority excuse) {
       driver.dropAll();
     } catch (BrokenRule broken) {
+      if (broken.rule() == Rule.LEADER_IS_ELECTED
+          && leader() == null
+          && running.stream().anyMatch(this::blocksElections)) {
+        driver.dropAll();
+        return;
+      }
       throw broken.rule().demandsProgress() ? unaskedVoter().orElse(broken) : broken;
     }
+  }
+
+  /**
+   * Returns whether a server has applied its own removal, so that it need not campaign, and must
+   * refuse its vote to a server that counts it as a voter. A right design gets there if it sends
+   * entries to servers that are not voters, or sends a new voter only a part of the log.
+   */
+  private boolean blocksElections(WatchedServer server) {
+    int voters = referee.voters(server.id);
+    return !Group.contains(voters, server.id)
+        && voters == referee.votersAt(referee.committed, server.lastApplied)
+        && running.stream()
+            .anyMatch(
+                other ->
+                    Group.contains(referee.voters(other.id), server.id)
+                        && referee.rank(other.id) < referee.rank(server.id));
   }
 
   /** Returns the deeper reason for a stall if a candidate keeps leaving out one of its voters. */
