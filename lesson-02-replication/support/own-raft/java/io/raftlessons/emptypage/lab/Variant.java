@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param failedStage the stage that this variant must fail or lose points in; 0 for a right design
  * @param onlyCostsTime whether the variant passes that stage, and loses a few points
  * @param comment the comment lines of the variant's block, joined by spaces; "" without any
+ * @param step the lesson whose solution changes. Lesson 1 is loaded and checked like lesson 2
  */
 public record Variant(
     RaftLesson lesson,
@@ -33,7 +34,8 @@ public record Variant(
     int failedStage,
     boolean onlyCostsTime,
     List<Edit> edits,
-    String comment) {
+    String comment,
+    int step) {
   public record Edit(String find, String replace) {}
 
   /** The root of the repository: the nearest directory with the Maven wrapper. */
@@ -56,12 +58,27 @@ public record Variant(
 
   public Variant(
       RaftLesson lesson, String name, int failedStage, boolean onlyCostsTime, List<Edit> edits) {
-    this(lesson, name, failedStage, onlyCostsTime, edits, "");
+    this(lesson, name, failedStage, onlyCostsTime, edits, "", lesson.number());
+  }
+
+  /** Returns the same edits as a variant of another lesson's solution. */
+  public Variant inStep(int other) {
+    return new Variant(lessonOf(other), name, failedStage, onlyCostsTime, edits, comment, other);
+  }
+
+  /** Returns the lesson that loads and checks the solution of a step from 1 to 5. */
+  public static RaftLesson lessonOf(int step) {
+    return RaftLesson.numbered(Math.max(step, RaftLesson.FIGURE_2.number()));
+  }
+
+  private static String packagePath(int step) {
+    return lessonOf(step).packagePath() + (step == 1 ? "/lesson1" : "");
   }
 
   /** Returns the source files of our solution: the server, and in lesson 5 also the store. */
-  public static List<Path> solutionFiles(RaftLesson lesson) {
-    Path directory = ROOT.resolve(lesson.directory() + "/src/main/java/" + lesson.packagePath());
+  public static List<Path> solutionFiles(int step) {
+    RaftLesson lesson = lessonOf(step);
+    Path directory = ROOT.resolve(lesson.directory() + "/src/main/java/" + packagePath(step));
     Path raft = directory.resolve("PlainRaft.java");
     return lesson.hasStore() ? List.of(raft, directory.resolve("PlainStore.java")) : List.of(raft);
   }
@@ -122,11 +139,17 @@ public record Variant(
             .collect(joining(" "));
     Matcher stage = STAGE.matcher(block);
     if (!stage.find()) {
-      return new Variant(lesson, names.get(0), 0, false, edits, comment);
+      return new Variant(lesson, names.get(0), 0, false, edits, comment, lesson.number());
     }
     int failedStage = Integer.parseInt(stage.group(2));
     return new Variant(
-        lesson, names.get(0), failedStage, !stage.group(1).equals("fails"), edits, comment);
+        lesson,
+        names.get(0),
+        failedStage,
+        !stage.group(1).equals("fails"),
+        edits,
+        comment,
+        lesson.number());
   }
 
   /** Returns the expected verdict in the words of {@code figure2.txt}. */
@@ -164,7 +187,7 @@ public record Variant(
   /** Returns the edited server, and in lesson 5 also the edited store, each as one line. */
   private List<String> editedLines() throws IOException {
     List<String> files = new ArrayList<>();
-    for (Path file : solutionFiles(lesson)) {
+    for (Path file : solutionFiles(step)) {
       files.add(oneLine(TextFile.readString(file)));
     }
     String source = String.join("\n", files);
@@ -184,7 +207,7 @@ public record Variant(
   public static Map<String, byte[]> compile(List<Variant> variants) throws IOException {
     Map<String, String> sources = new TreeMap<>();
     for (Variant variant : variants) {
-      String path = variant.lesson.packagePath() + "/" + variant.name;
+      String path = packagePath(variant.step) + "/" + variant.name;
       sources.put(path + ".java", variant.source());
       if (variant.lesson.hasStore()) {
         String store = variant.editedLines().get(1);
@@ -198,12 +221,12 @@ public record Variant(
 
   /** Loads this variant from the result of {@link #compile}. */
   public Implementation load(Map<String, byte[]> classes) {
-    String raft = lesson.packageName() + "." + name;
+    String raft = packagePath(step).replace('/', '.') + "." + name;
     return new RaftClass(lesson, raft, raft + "Store", classes).implementation();
   }
 
   @Override
   public String toString() {
-    return lesson == RaftLesson.FIGURE_2 ? name : name + " in lesson " + lesson.number();
+    return step == 2 ? name : name + " in lesson " + step;
   }
 }

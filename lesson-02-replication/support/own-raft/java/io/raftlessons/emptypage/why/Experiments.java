@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs the variants of marks. Each call loads its own classes, so threads may share an instance.
@@ -22,6 +23,9 @@ public final class Experiments {
   public record Figures(Cost cost, String with, String without) {}
 
   private final Map<String, byte[]> classes;
+
+  /** The stories found so far. Several marks can share a variant. */
+  private final Map<Variant, Story> stories = new ConcurrentHashMap<>();
 
   private Experiments(Map<String, byte[]> classes) {
     this.classes = classes;
@@ -46,6 +50,17 @@ public final class Experiments {
 
   /** Searches for the story of a rule. The seeds are fixed, so each call finds the same story. */
   public Story story(Mark rule) {
+    Variant variant = rule.variant().orElseThrow();
+    // The search runs outside the map, so that it blocks no other thread.
+    Story story = stories.get(variant);
+    if (story == null) {
+      story = search(rule);
+      stories.put(variant, story);
+    }
+    return story;
+  }
+
+  private Story search(Mark rule) {
     return Checker.check(implementation(rule), goal(rule))
         .story()
         .orElseThrow(() -> new IllegalStateException("the variant " + rule.id() + " has no story"));

@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
 public record RealBug(String project, int issue, boolean onlySimilar) {
   private static final Pattern NAMED = Pattern.compile("([\\w-]+/[\\w-]+) (\\d+)( is similar)?");
 
-  /** Returns the bugs that a variant's comment names, as in "etcd-io/etcd 1763". */
+  /** Returns the bugs that a comment names, as in "etcd-io/etcd 1763". */
   static List<RealBug> namedIn(String comment) {
     return NAMED
         .matcher(comment)
         .results()
         .map(bug -> new RealBug(bug.group(1), Integer.parseInt(bug.group(2)), bug.group(3) != null))
+        .distinct()
         .toList();
   }
 

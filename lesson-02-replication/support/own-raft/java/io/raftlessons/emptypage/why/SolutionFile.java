@@ -1,8 +1,7 @@
 package io.raftlessons.emptypage.why;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -11,8 +10,6 @@ import java.util.stream.IntStream;
  * @param path the path from the root of the repository, with slashes
  */
 public record SolutionFile(String path, List<String> lines) {
-  private static final Pattern METHOD = Pattern.compile("  (?:public|private) [^=(]*?(\\w+)\\(.*");
-
   /** Returns the name without the directories, such as {@code PlainRaft.java}. */
   public String name() {
     return path.substring(path.lastIndexOf('/') + 1);
@@ -25,16 +22,26 @@ public record SolutionFile(String path, List<String> lines) {
 
   /** Returns the name of the method or constructor that contains a line, or else "fields". */
   String method(int line) {
-    for (int above = line; above > 0; above--) {
-      Matcher method = METHOD.matcher(lines.get(above - 1));
-      if (method.matches() && !lines.get(above - 1).contains(" record ")) {
-        return method.group(1);
-      }
-    }
-    return "fields";
+    return methods().get(line - 1);
   }
 
-  IntStream numbers() {
-    return IntStream.rangeClosed(1, lines.size());
+  /** Returns the numbers of the lines of all methods with a name. */
+  IntStream linesOf(String method) {
+    List<String> methods = methods();
+    return IntStream.rangeClosed(1, lines.size())
+        .filter(line -> methods.get(line - 1).equals(method));
+  }
+
+  private List<String> methods() {
+    List<String> methods = new ArrayList<>();
+    String current = "fields";
+    for (String line : lines) {
+      if (line.startsWith("  p") && line.endsWith(") {")) {
+        String head = line.substring(0, line.indexOf('('));
+        current = head.substring(head.lastIndexOf(' ') + 1);
+      }
+      methods.add(current);
+    }
+    return methods;
   }
 }

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.TextFile;
 import io.raftlessons.emptypage.cost.Cost;
-import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,58 +20,62 @@ import java.util.stream.Stream;
 
 /** Reads the marks of one step, and adds those that its lines inherit from the step before. */
 final class StepReader {
-  private record Place(SolutionFile file, int line) {}
+  private record Place(SolutionFile file, int line) {
+    /** Compares the code some lines below two places. */
+    boolean hasCodeOf(Place other, int below) {
+      return code(below).equals(other.code(below));
+    }
+
+    /** Ignores that the index of the last entry has another name from step 4 on. */
+    private String code(int below) {
+      return file.code(line + below).replace("lastIndex()", "log.size()");
+    }
+  }
 
   private static final Pattern AT = Pattern.compile("(?m)^at (\\w+): (.*)$");
   private static final Pattern COST = Pattern.compile("(?m)^cost: (\\w+)$");
 
-  private final RaftLesson lesson;
+  private final int number;
   private final List<Step> earlier;
   private final List<SolutionFile> files = new ArrayList<>();
   private final Map<String, Variant> variants = new HashMap<>();
   private final Map<String, Mark> marks = new LinkedHashMap<>();
 
-  StepReader(RaftLesson lesson, List<Step> earlier) {
-    this.lesson = lesson;
+  StepReader(int number, List<Step> earlier) {
+    this.number = number;
     this.earlier = earlier;
   }
 
   Step read() throws IOException {
-    for (Path file : Variant.solutionFiles(lesson)) {
+    for (Path file : Variant.solutionFiles(number)) {
       files.add(new SolutionFile(Variant.fromRoot(file), TextFile.readLines(file)));
     }
-    for (Variant variant : lesson.number() <= 2 ? Variant.all() : Variant.of(lesson)) {
+    for (Variant variant : number <= 2 ? Variant.all() : Variant.of(Variant.lessonOf(number))) {
       variants.put(variant.name(), variant);
     }
     if (!earlier.isEmpty()) {
       inherit(earlier.get(earlier.size() - 1));
     }
-    String text =
-        TextFile.readString(Variant.DIRECTORY.resolve("why/step" + lesson.number() + ".txt"));
+    String text = TextFile.readString(Variant.DIRECTORY.resolve("why/step" + number + ".txt"));
     Stream.of(text.split("(?m)^== ", -1)).skip(1).forEach(this::add);
     Comparator<Mark> order = Comparator.comparing(Mark::file).thenComparingInt(Mark::line);
-    return new Step(
-        lesson.number(), List.copyOf(files), marks.values().stream().sorted(order).toList());
+    return new Step(number, List.copyOf(files), marks.values().stream().sorted(order).toList());
   }
 
   /** Copies each mark whose line this step keeps in a method of the same name. */
   private void inherit(Step previous) {
     for (Mark mark : previous.marks()) {
       SolutionFile old = previous.fileOf(mark);
-      String code = withoutOffset(old.code(mark.line()));
+      Place was = new Place(old, mark.line());
       List<Place> kept =
-          linesOf(old.method(mark.line()))
-              .filter(place -> withoutOffset(place.file().code(place.line())).equals(code))
-              .toList();
+          linesOf(old.method(mark.line())).filter(place -> place.hasCodeOf(was, 0)).toList();
+      if (kept.size() > 1) {
+        kept = kept.stream().filter(place -> place.hasCodeOf(was, 1)).toList();
+      }
       if (kept.size() == 1) {
         put(mark, mark.id(), kept.get(0));
       }
     }
-  }
-
-  /** Ignores that the index of the last entry has another name from step 4 on. */
-  private static String withoutOffset(String code) {
-    return code.replace("lastIndex()", "log.size()");
   }
 
   private void add(String block) {
@@ -86,7 +89,7 @@ final class StepReader {
     List<Place> places =
         AT.matcher(block).results().map(at -> find(id, at.group(1), at.group(2))).toList();
     Mark mark = sentence.isEmpty() ? earlierMark(id) : newMark(id, sentence, block);
-    if (places.isEmpty() && mark.line() > 0 && mark.step() == lesson.number()) {
+    if (places.isEmpty() && mark.line() > 0 && mark.step() == number) {
       marks.put(id, mark);
     } else if (places.isEmpty()) {
       throw broken(id, "needs a line 'at METHOD: CODE'");
@@ -106,11 +109,10 @@ final class StepReader {
 
   /** Returns a mark on the first line that its variant changes, or on line 0 without a variant. */
   private Mark newMark(String id, String sentence, String block) {
-    Variant own = Variant.parse(lesson, block, Map.of());
+    Variant own = Variant.parse(Variant.lessonOf(number), block, Map.of());
     Optional<Variant> variant =
-        own.edits().isEmpty()
-            ? Optional.ofNullable(variants.get(id)).map(this::forThisStep)
-            : Optional.of(own);
+        Optional.ofNullable(own.edits().isEmpty() ? variants.get(id) : own)
+            .map(found -> found.inStep(number));
     Optional<Cost> cost =
         COST.matcher(block)
             .results()
@@ -125,10 +127,11 @@ final class StepReader {
         place = new Place(file, edited.changedLine());
       }
     }
-    List<RealBug> bugs = RealBug.namedIn(variant.map(Variant::comment).orElse(""));
+    List<RealBug> bugs =
+        RealBug.namedIn(own.comment() + " " + variant.map(Variant::comment).orElse(""));
     return new Mark(
         id,
-        lesson.number(),
+        number,
         place.file().path(),
         place.line(),
         sentence,
@@ -136,17 +139,6 @@ final class StepReader {
         bugs,
         variant,
         cost);
-  }
-
-  /** Returns the same edits for this step's solution. Step 1 shares the variants of step 2. */
-  private Variant forThisStep(Variant variant) {
-    return new Variant(
-        lesson,
-        variant.name(),
-        variant.failedStage(),
-        variant.onlyCostsTime(),
-        variant.edits(),
-        variant.comment());
   }
 
   private Place find(String id, String method, String code) {
@@ -163,8 +155,7 @@ final class StepReader {
 
   private Stream<Place> linesOf(String method) {
     return files.stream()
-        .flatMap(file -> file.numbers().mapToObj(line -> new Place(file, line)))
-        .filter(place -> place.file().method(place.line()).equals(method));
+        .flatMap(file -> file.linesOf(method).mapToObj(line -> new Place(file, line)));
   }
 
   private void put(Mark mark, String id, Place place) {
@@ -173,6 +164,6 @@ final class StepReader {
 
   private IllegalStateException broken(String id, String problem) {
     return new IllegalStateException(
-        "the mark %s in why/step%d.txt %s".formatted(id, lesson.number(), problem));
+        "the mark %s in why/step%d.txt %s".formatted(id, number, problem));
   }
 }

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.why;
 
-import io.raftlessons.emptypage.lab.RaftLesson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,8 @@ import java.util.List;
  * @param steps the steps in the order of the lessons
  */
 public record Walkthrough(List<Step> steps) {
+  private static final int LESSONS = 5;
+
   /**
    * Reads the solutions, the variants and the marks from the repository that contains the working
    * directory.
@@ -20,8 +21,8 @@ public record Walkthrough(List<Step> steps) {
    */
   public static Walkthrough read() throws IOException {
     List<Step> steps = new ArrayList<>();
-    for (RaftLesson lesson : RaftLesson.values()) {
-      steps.add(new StepReader(lesson, List.copyOf(steps)).read());
+    for (int number = 1; number <= LESSONS; number++) {
+      steps.add(new StepReader(number, List.copyOf(steps)).read());
     }
     return new Walkthrough(List.copyOf(steps));
   }
