@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 /** Checks the sections of a page of a lesson. */
 final class Chapter {
   enum Kind {
-    /** The only page of lesson 1. */
+    /** The README of lesson 1, which has all of its exercises. */
     LESSON_1,
-    /** A chapter of lessons 2 to 5: one question, and usually one exercise. */
+    /** A chapter: one question, and usually one exercise. */
     CHAPTER,
     /** The README of lessons 2 to 5, which lists the chapters. */
     OVERVIEW

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Story;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +31,8 @@ class ExperimentsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "lesson-01-election/chapters/1.9, FIGURE_2",
+    "lesson-02-replication/chapters/2.9, FIGURE_2",
     "lesson-03-membership/chapters/3.9, MEMBERS",
     "lesson-04-snapshots/chapters/4.9, SNAPSHOTS",
     "lesson-05-cluster/chapters/5.9, STORE"
@@ -48,7 +52,8 @@ class ExperimentsTest {
             .stream().filter(variant -> answers.containsKey(variant.name())).toList();
     assertThat(variants).as("the variants of %s", answers.keySet()).hasSize(3);
 
-    Map<String, byte[]> classes = Variant.compile(variants);
+    Map<String, byte[]> classes =
+        chapter.endsWith("1.9") ? compileElections(variants) : Variant.compile(variants);
     for (Variant variant : variants) {
       Goal goal = lesson.goals("" + variant.failedStage()).get(0);
       Story story = Checker.check(variant.load(classes), goal).story().orElseThrow();
@@ -60,6 +65,24 @@ class ExperimentsTest {
       assertThat(String.join("\n", story.lines()))
           .as("the story of %s", variant)
           .contains(found(QUOTE, answer));
+    }
+  }
+
+  /** Makes the changes of the variants in our solution of chapter 1.9, which has no log. */
+  private static Map<String, byte[]> compileElections(List<Variant> variants) throws IOException {
+    Map<String, String> sources = new TreeMap<>();
+    for (Variant variant : variants) {
+      String source = ElectionStep.oursAsMyRaft().replace("java.util.List;", "java.util.*;");
+      for (Variant.Edit edit : variant.edits()) {
+        assertThat(source).containsOnlyOnce(edit.find());
+        source = source.replace(edit.find(), edit.replace());
+      }
+      sources.put(
+          variant.lesson().packagePath() + "/" + variant.name() + ".java",
+          source.replace("MyRaft", variant.name()));
+    }
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      return compiler.compile(sources, IllegalStateException::new);
     }
   }
 

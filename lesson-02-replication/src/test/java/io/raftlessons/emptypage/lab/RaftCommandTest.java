@@ -74,6 +74,22 @@ class RaftCommandTest {
   }
 
   @Test
+  void startFromOurElectionKeepsTheUnwrittenFileAndRefusesToReplaceAWrittenOne()
+      throws IOException {
+    Path directory = Files.createDirectories(root.resolve("io/raftlessons/emptypage"));
+    String unwritten = "class MyRaft { int votes; " + LessonStep.EMPTY_TICK + " }";
+    Path mine = Files.writeString(directory.resolve("MyRaft.java"), unwritten);
+    lab("start", "--reference");
+    assertThat(directory.resolve("MyRaft.old")).hasContent(unwritten);
+    assertThat(lab("1")).contains("30 of 30 points", "chapter 2.9", "./lab raft run");
+
+    String written = Files.readString(mine) + "// my work";
+    Files.writeString(mine, written);
+    assertThatThrownBy(() -> lab("start", "--reference")).hasMessageContaining("stays as it is");
+    assertThat(mine).hasContent(written);
+  }
+
+  @Test
   void labFindsTheCommand() {
     assertThat(LessonCommand.named("raft")).containsInstanceOf(RaftCommand.class);
   }

@@ -33,7 +33,9 @@ public final class RaftCommand implements LessonCommand {
       Usage: ./lab raft [1|2|3|replay|run|costs|tuned] [--deep [SECONDS]]
 
         ./lab raft         grades MyRaft in three stages, up to the first one that fails
-        ./lab raft 1       grades one stage: 1 elections, 2 replication, 3 crashes
+        ./lab raft 1       grades one stage: 1 elections (chapter 1.9), 2 replication, 3 crashes
+        ./lab raft start --reference
+                           replaces a MyRaft that you have not written by our solution of stage 1
         ./lab hint raft 1  prints the next of three hints for a stage
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
@@ -150,8 +152,11 @@ public final class RaftCommand implements LessonCommand {
 
   private List<String> startOrCompare(List<String> args) throws IOException {
     if (lesson == RaftLesson.FIGURE_2) {
+      if (args.equals(List.of("start", "--reference"))) {
+        return ElectionStep.startFromOurs();
+      }
       throw new UsageException(
-          "./lab raft %s works in lessons 3 to 5. In this lesson, write your Raft in %s"
+          "./lab raft %s works in lessons 3 to 5. In chapters 1.9 and 2.9, write your Raft in %s"
               .formatted(args.get(0), RaftFiles.shown(RaftFiles.myRaft(lesson))));
     }
     LessonStep step = new LessonStep(lesson);

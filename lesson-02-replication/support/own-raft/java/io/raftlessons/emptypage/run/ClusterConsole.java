@@ -33,6 +33,9 @@ final class ClusterConsole {
   private static final String QUIT =
       "  quit             stops all servers, like Ctrl-C. The data stays\n";
 
+  private static final String NEEDS_THE_LOG =
+      "put and get need the log of chapter 2.9. They work when ./lab raft 2 passes.";
+
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
   /** With check-quorum, leaders step down until the new processes answer quickly. */
@@ -91,7 +94,12 @@ final class ClusterConsole {
           case 4 -> "kill, fill 500, start and status";
           default -> "put, chaos, wipe and get";
         };
-    out.print("\nType these commands here. Try " + tour + ", in this order:\n");
+    if (program.mayOnlyElect()) {
+      out.println("\nType these commands here. Try kill, status and start, in this order.");
+      out.println(NEEDS_THE_LOG);
+    } else {
+      out.print("\nType these commands here. Try " + tour + ", in this order:\n");
+    }
     out.print(commands(program));
     anyServer().flatMap(cluster::url).ifPresent(this::printCurlCommands);
   }
@@ -255,5 +263,8 @@ final class ClusterConsole {
         answer.status() == HttpCalls.NO_ANSWER
             ? name + " did not answer: " + answer.text() + ". Type status."
             : name + " answers: " + answer.text());
+    if (answer.status() == 503 && program.mayOnlyElect() && cluster.hasMajority()) {
+      out.println(NEEDS_THE_LOG);
+    }
   }
 }

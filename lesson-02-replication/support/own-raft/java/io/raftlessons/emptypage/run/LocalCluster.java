@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 
 /** Starts and kills the {@link ServerProcess}es, and prints their reports. Thread-safe. */
 final class LocalCluster implements AutoCloseable {
-  static final String NO_MAJORITY = "No majority runs, so no command can be committed. Type start.";
+  static final String NO_MAJORITY =
+      "No majority runs, so no leader can be elected and no command can be committed. Type start.";
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final int MAX_PORT = 65_535;

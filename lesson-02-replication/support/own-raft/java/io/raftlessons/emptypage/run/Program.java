@@ -23,6 +23,11 @@ import java.util.stream.IntStream;
  * @param reference true for our solution, false for the student's
  */
 record Program(int lesson, boolean reference) {
+  /** Returns whether the class may be that of chapter 1.9, which has no log. */
+  boolean mayOnlyElect() {
+    return lesson == 2 && !reference;
+  }
+
   boolean hasMembers() {
     return lesson >= 3;
   }

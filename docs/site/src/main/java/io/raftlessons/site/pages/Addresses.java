@@ -25,6 +25,9 @@ final class Addresses {
    */
   private static final String EMPTY_PAGE = ".9-your-own-raft.md";
 
+  /** The path of the first chapter "Your own Raft", which describes stage 1. */
+  static final String ELECTION_CHAPTER = "lesson-01-election/chapters/1" + EMPTY_PAGE;
+
   private static final Pattern LESSON_TEXT =
       Pattern.compile("(lesson-[^/]+)/(?:README|chapters/([^/]+))\\.md");
 

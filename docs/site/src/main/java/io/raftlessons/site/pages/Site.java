@@ -57,7 +57,9 @@ public final class Site {
     }
     for (Workbench workbench : running) {
       programs.add(workbench);
-      diagrams.addPlay(workbench);
+      if (!workbench.isElection()) { // chapter 1.9 uses the play of chapter 2.9
+        diagrams.addPlay(workbench);
+      }
     }
 
     folder.add(FRONT_PAGE, frontPage(layout, workbenches));
@@ -84,14 +86,15 @@ public final class Site {
   }
 
   /**
-   * Returns the workbenches of lessons 1 to 4, and of the empty page in lessons 2 to 5. The
-   * exercises of lesson 5 have none, because they start processes.
+   * Returns the workbenches of lessons 1 to 4, and of the empty page in all lessons. The exercises
+   * of lesson 5 have none, because they start processes.
    */
   static List<Workbench> workbenches(List<Lesson> lessons) throws IOException {
     List<Workbench> workbenches = new ArrayList<>();
     for (Lesson lesson : lessons.subList(0, 4)) {
       workbenches.add(Workbench.of(lesson));
     }
+    workbenches.add(Workbench.ofElection(lessons.get(1)));
     for (Lesson lesson : lessons.subList(1, 5)) {
       workbenches.add(Workbench.ofEmptyPage(lesson));
     }
@@ -101,7 +104,8 @@ public final class Site {
   private static String frontPage(Layout layout, List<Workbench> workbenches) {
     Map<String, String> tasks = new TreeMap<>();
     for (Workbench workbench : workbenches) {
-      String placeholder = workbench.name().toUpperCase(Locale.ROOT).replace('-', '_');
+      String name = workbench.name() + (workbench.isElection() ? "-lesson-1" : "");
+      String placeholder = name.toUpperCase(Locale.ROOT).replace('-', '_');
       tasks.put(placeholder, workbench.taskLinks(FRONT_PAGE));
     }
     return layout.page(

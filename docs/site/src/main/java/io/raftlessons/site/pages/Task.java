@@ -106,7 +106,7 @@ record Task(
         String.valueOf(goal.number()),
         name,
         goal.title().substring(0, 1).toUpperCase(Locale.ROOT) + goal.title().substring(1),
-        Addresses.emptyPage(home),
+        goal == Goal.ELECTION ? Addresses.ELECTION_CHAPTER : Addresses.emptyPage(home),
         name + ":",
         interfaces(home).stream().map(type -> INTERFACES + type + ".java").toList(),
         details);

@@ -11,6 +11,7 @@ import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.ElectionStep;
 import io.raftlessons.emptypage.lab.LessonStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StoryPlay;
@@ -32,14 +33,17 @@ import org.commonmark.node.Heading;
  * The editor beside a text, with the files and the tasks of one program.
  *
  * @param name the name under which the browser stores the verdicts
+ * @param address the address of the page that contains this workbench
  * @param program the program that grades the files, such as {@code lesson-1} or {@code raft}
+ * @param lesson the lesson whose directory has the files in a clone
  * @param starters the text with which each file begins, by its path below the source root
- * @param origin the lesson before, from which empty starters are filled, as {@code start-bar.js}
- *     describes it; empty if the starters have a text
+ * @param origin the lesson before, from which the files start, as {@code start-bar.js} describes
+ *     it; empty if the files start from their starters alone
  * @param play the servers that the student can steer by hand
  */
 record Workbench(
     String name,
+    String address,
     String program,
     Lesson lesson,
     Map<String, String> starters,
@@ -88,8 +92,9 @@ record Workbench(
       tasks.add(Task.of(lesson, exercise));
     }
     String name = "lesson-" + lesson.number();
+    String address = Addresses.of(tasks.get(0).text());
     return new Workbench(
-        name, name, lesson, starters, Map.of(), tasks, PlayCommand.lesson(lesson.name()));
+        name, address, name, lesson, starters, Map.of(), tasks, PlayCommand.lesson(lesson.name()));
   }
 
   /** Returns the workbench of the empty page in a lesson from 2 to 5. */
@@ -102,9 +107,11 @@ record Workbench(
     }
     Goal played = StagePlays.freeStage(raft);
     LessonPlay play = new StoryPlay(OurSolutions.of(played), played);
+    String address = Addresses.of(Addresses.emptyPage(raft));
     if (raft == RaftLesson.FIGURE_2) {
       Map<String, String> starters = Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt"));
-      return new Workbench(EMPTY_PAGE, EMPTY_PAGE, lesson, starters, Map.of(), stages, play);
+      Map<String, Object> origin = origin(1, MY_RAFT, ElectionStep.oursAsMyRaft());
+      return new Workbench(EMPTY_PAGE, address, EMPTY_PAGE, lesson, starters, origin, stages, play);
     }
     Map<String, String> starters = new TreeMap<>(Map.of(raft.packagePath() + "/MyRaft.java", ""));
     if (raft.hasStore()) {
@@ -112,17 +119,38 @@ record Workbench(
     }
     RaftLesson before = raft.previous();
     Map<String, Object> origin =
-        Map.of(
-            "lesson",
+        origin(
             before.number(),
-            "file",
             before.packagePath() + "/MyRaft.java",
-            "ours",
-            TextFile.readString(LessonStep.ours(before, "PlainRaft.java")),
-            "unwritten",
-            LessonStep.EMPTY_TICK);
+            TextFile.readString(LessonStep.ours(before, "PlainRaft.java")));
     String name = EMPTY_PAGE + "-lesson-" + raft.number();
-    return new Workbench(name, EMPTY_PAGE, lesson, starters, origin, stages, play);
+    return new Workbench(name, address, EMPTY_PAGE, lesson, starters, origin, stages, play);
+  }
+
+  private static Map<String, Object> origin(int lesson, String file, String ours) {
+    return Map.of("lesson", lesson, "file", file, "ours", ours, "unwritten", LessonStep.EMPTY_TICK);
+  }
+
+  /**
+   * Returns the workbench of chapter 1.9. It has only stage 1, and shares its file and its verdicts
+   * with the workbench of chapter 2.9.
+   */
+  static Workbench ofElection(Lesson lesson2) throws IOException {
+    Workbench whole = ofEmptyPage(lesson2);
+    return new Workbench(
+        whole.name,
+        Addresses.of(Addresses.ELECTION_CHAPTER),
+        whole.program,
+        lesson2,
+        whole.starters,
+        Map.of(),
+        whole.tasks.subList(0, 1),
+        whole.play);
+  }
+
+  /** Returns whether this is the workbench of chapter 1.9. */
+  boolean isElection() {
+    return address.equals(Addresses.of(Addresses.ELECTION_CHAPTER));
   }
 
   /** Returns the starting text of a student's file, if this workbench has a file with this path. */
@@ -136,11 +164,6 @@ record Workbench(
   /** Returns the classes that the student's code may use. */
   StudentApi api() {
     return program.equals(EMPTY_PAGE) ? StudentApi.ofEmptyPage() : StudentApi.ofLesson(lesson);
-  }
-
-  /** Returns the address of the page that contains this workbench. */
-  String address() {
-    return Addresses.of(tasks.get(0).text());
   }
 
   /** Gives each task that a text describes an anchor, and a button that leads to the editor. */
@@ -222,13 +245,17 @@ record Workbench(
                 "files",
                 files,
                 "courseFiles",
-                course.stream().flatMap(Workbench::fileLocations).toList(),
+                course.stream().flatMap(Workbench::fileLocations).distinct().toList(),
                 "tasks",
                 tasks.stream().map(task -> task.data(addresses, address())).toList(),
                 "scenarios",
                 scenarios));
     if (!origin.isEmpty()) {
       data.put("origin", new TreeMap<>(origin));
+    }
+    if (isElection()) {
+      data.put(
+          "nextChapter", addresses.href(address, Addresses.emptyPage(RaftLesson.FIGURE_2), ""));
     }
     return Html.filled(
         "workbench.html",

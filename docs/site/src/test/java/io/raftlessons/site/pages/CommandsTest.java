@@ -21,8 +21,12 @@ class CommandsTest {
     Path root = Lesson.all().get(0).directory().resolveSibling("");
     List<String> left = new ArrayList<>();
     int buttons = 0;
+    List<Markdown> texts = new ArrayList<>();
+    for (Lesson lesson : Lesson.all()) {
+      texts.addAll(LessonPages.texts(root, lesson));
+    }
     for (Workbench workbench : Site.workbenches(Lesson.all())) {
-      for (Markdown text : LessonPages.texts(root, workbench.lesson())) {
+      for (Markdown text : texts) {
         if (!Addresses.of(text.path()).equals(workbench.address())) {
           continue;
         }

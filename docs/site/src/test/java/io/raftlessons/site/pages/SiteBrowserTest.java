@@ -21,6 +21,7 @@ import io.raftlessons.browser.Controls;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.emptypage.lab.ElectionStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.site.SiteFiles;
@@ -216,6 +217,39 @@ class SiteBrowserTest {
   }
 
   @Test
+  void electionOfChapter1ContinuesInChapter2WithItsVerdict() throws IOException {
+    open(page, Addresses.of(Addresses.ELECTION_CHAPTER));
+    write(ElectionStep.oursAsMyRaft() + "// my work");
+    page.keyboard().press("Control+Shift+Enter");
+    assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
+    click("Next: chapter 2.9");
+    assertThat(page.locator("#run")).hasText("Run Stage 2");
+    assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasText("Stage 1");
+    assertThat(page.locator("#start")).isHidden();
+    click("Start from our solution");
+    assertThat(editorText()).endsWith("// my work");
+  }
+
+  @Test
+  void chapterWithoutTheEarlierFileOffersTheUploadAndThenOurSolution() throws IOException {
+    open(page, EMPTY_PAGE);
+    assertThat(page.locator("#start button:visible"))
+        .hasText(new String[] {"Upload your file…", "Start from our lesson 1"});
+    click("Start from our lesson 1");
+    assertThat(editorText()).isEqualTo(ElectionStep.oursAsMyRaft());
+    page.click("#open-files");
+    click("Reset");
+
+    open(page, emptyPage(RaftLesson.MEMBERS));
+    page.waitForFileChooser(() -> click("Upload your file…"))
+        .setFiles(new FilePayload("MyRaft.java", "text/plain", plainRaft().getBytes(UTF_8)));
+    assertThat(page.locator("#files-message")).containsText("your file of that lesson");
+    page.click("#close-files");
+    assertThat(page.locator("#start button:visible"))
+        .hasText(new String[] {"Start from your lesson 2", "Start from our lesson 2"});
+  }
+
+  @Test
   void workOfLesson2StartsLesson3AndGetsAVerdictThere() throws IOException {
     open(page, EMPTY_PAGE);
     write(plainRaft() + "// my work");
@@ -287,7 +321,7 @@ class SiteBrowserTest {
   @Test
   void paneGrowsWithAStoryAndBackClosesItsDiagram() throws IOException {
     open(page, "index.html");
-    click("2.9 Your own Raft");
+    click("Start your own Raft");
     double height = page.locator("#panel").boundingBox().height;
     write(replaced(plainRaft(), "votedFor == NOBODY || votedFor == from", "true"));
     click("Run stage 1");
@@ -343,7 +377,8 @@ class SiteBrowserTest {
 
   @Test
   void everyButtonOfATextHasAnActionAndPlayReplacesTheRunOfAClone() {
-    for (String address : List.of(LESSON, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
+    String election = Addresses.of(Addresses.ELECTION_CHAPTER);
+    for (String address : List.of(LESSON, election, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
       open(page, address);
       Object withoutAction =
           page.evaluate(

@@ -43,7 +43,7 @@ public final class Launcher {
         ./lab play figure8     plays a scenario, and you continue it. A number plays random steps
         ./lab play my.script   plays a script file. A relative path starts at the lesson's directory
         ./lab play --mine      plays with your servers, and --bug E10 with servers that have this bug
-        ./lab raft             grades your own Raft in lessons 2 to 5. ./lab raft --help says more
+        ./lab raft             grades your own Raft (chapters 1.9 to 5.9). ./lab raft --help says more
         ./lab reference VotingTest
                                runs a test on the reference
         ./lab help             prints this text

@@ -38,7 +38,7 @@ function offerFor(command, bench) {
   if (bench.program === 'raft') {
     if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
     if (first !== 'raft' || second === 'run') return undefined;
-    if (second === 'diff') return bench.startBar && {label: 'Show the difference', action: () => bench.solution(bench.tasks[0].id)};
+    if (second === 'diff') return bench.tasks[0].difference && {label: 'Show the difference', action: () => bench.solution(bench.tasks[0].id)};
     if (second === 'start') {
       const mine = words[2] !== '--reference';
       return bench.startBar && {label: `Start from ${mine ? 'your file' : 'our solution'}`, action: () => bench.startBar.start(mine)};

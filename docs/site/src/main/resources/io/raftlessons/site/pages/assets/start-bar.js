@@ -1,20 +1,26 @@
-// Does what ./lab raft start does: fills the empty files of "Your own Raft" from the lesson before.
+// Does what ./lab raft start does: fills the files of "Your own Raft" from the lesson before.
 'use strict';
 
 /**
  * @typedef {object} Origin the lesson before, from which the files of this lesson start
  * @property {number} lesson its number
- * @property {string} file the name of the student's file in that lesson
+ * @property {string} file the name of the student's file in that lesson. Chapter 2.9 continues in this same file.
  * @property {string} ours our solution of that lesson
  * @property {string} unwritten a line that a file contains until the student has begun to write a Raft
  */
 
 class StartBar {
+  static STARTED = 'You have started this lesson already, so your code is unchanged. To start again, use Reset under "Files".';
+
   /** @param {Workbench} bench @param {Origin} origin */
   constructor(bench, origin) {
     Object.assign(this, {bench, origin});
     $('start-mine').textContent = `Start from your lesson ${origin.lesson}`;
     $('start-mine').onclick = () => this.start(true);
+    $('start-upload').onclick = () => {
+      $('open-files').click();
+      $('upload').click();
+    };
     $('start-ours').textContent = `Start from our lesson ${origin.lesson}`;
     $('start-ours').onclick = () => this.start(false);
     for (const file of bench.files) file.doc.on('change', () => this.#show());
@@ -32,8 +38,9 @@ class StartBar {
   /** Fills the empty files, and leaves all others as they are. @param {boolean} mine whether to copy the student's file */
   async start(mine) {
     const {bench, origin} = this;
+    if (this.#continuesFile) return this.#replaceUnwritten();
     const source = mine ? this.#mine() : origin.ours;
-    if (!this.emptyFiles.length) return bench.notify('You have started this lesson already, so your code is unchanged. To start again, use Reset under "Files".');
+    if (!this.emptyFiles.length) return bench.notify(StartBar.STARTED);
     if (!source) return bench.notify(this.#advice());
     bench.runner.stop();
     try {
@@ -49,6 +56,20 @@ class StartBar {
     }
   }
 
+  /** Whether the editor has the file of the lesson before, so that no copy is needed. */
+  get #continuesFile() {
+    return this.bench.files[0].name === this.origin.file;
+  }
+
+  /** Puts our solution into the file of the lesson before, unless the student has written a Raft there. */
+  #replaceUnwritten() {
+    if (this.#mine()) return this.bench.notify(StartBar.STARTED);
+    const [file] = this.bench.files;
+    file.replace(this.origin.ours, 'you started from our solution');
+    this.bench.edit(file);
+    file.doc.setCursor(0, 0);
+  }
+
   /** Returns the student's text of the lesson before, or '' if this browser has no Raft of that lesson. */
   #mine() {
     const text = store.get(`file:${this.origin.file}`, '');
@@ -58,14 +79,14 @@ class StartBar {
   #advice() {
     return this.#mine()
       ? `Each lesson has its own copy of your Raft. Your file of lesson ${this.origin.lesson} stays as it is.`
-      : `This browser has no Raft that you wrote in lesson ${this.origin.lesson}. Start from our solution, or upload your file under "Files".`;
+      : `This browser has no Raft that you wrote in lesson ${this.origin.lesson}. Upload your file, or else start from our solution.`;
   }
 
-  /** Shows the bar while a file is empty. */
+  /** Shows the bar until the lesson is started. */
   #show() {
-    $('start').hidden = !this.emptyFiles.length;
+    $('start').hidden = this.#continuesFile ? this.#mine() !== '' : !this.emptyFiles.length;
     $('start-advice').textContent = this.#advice();
     $('start-mine').hidden = !this.#mine();
-    $('start-ours').classList.toggle('primary', !this.#mine());
+    $('start-upload').hidden = this.#mine() !== '';
   }
 }

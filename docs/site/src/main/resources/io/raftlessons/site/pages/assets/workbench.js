@@ -21,10 +21,11 @@ class Workbench {
 
   /**
    * @param {{name: string, program: string, lesson: number, sources: string, files: object[], courseFiles: CourseFile[], tasks: Task[],
-   *     scenarios: object, origin?: Origin}} data The verdicts are stored under the name. Several workbenches can share a program.
+   *     scenarios: object, origin?: Origin, nextChapter?: string}} data The verdicts are stored under the name. Several workbenches can
+   *     share a program. Only chapter 1.9 has `nextChapter`, the address of the page with the other stages of its file.
    */
-  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, origin}) {
-    Object.assign(this, {name, program, tasks, scenarios});
+  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, origin, nextChapter}) {
+    Object.assign(this, {name, program, tasks, scenarios, nextChapter});
     this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
     this.compiler = new Compiler(program);
     this.completion = new Completion(program);
@@ -60,6 +61,8 @@ class Workbench {
 
   /** Does what `./lab ARGS` does. @param {string} args */
   run(args) {
+    // The grader's "all stages" would include those of the next chapter.
+    if (this.nextChapter) args = this.selected.id;
     const task = this.task(args.split(' ')[0]);
     if (task) this.#select(task);
     this.#showView('code');
@@ -167,8 +170,14 @@ class Workbench {
   /** Returns the controls with which the student goes on after a run has passed. @param {Task} [task] undefined if all tasks ran */
   #nextSteps(task) {
     const next = task && this.tasks[this.tasks.indexOf(task) + 1];
-    if (this.startBar) {
-      const [own] = this.tasks;
+    const [own] = this.tasks;
+    if (this.nextChapter) {
+      return [
+        button('Play your servers', () => this.play(undefined, true), 'primary'),
+        el('a', {className: 'button', href: this.nextChapter}, 'Next: chapter 2.9'),
+      ];
+    }
+    if (own.difference) {
       return [
         task === own && button('Next: run all stages', () => this.run(''), 'primary'),
         (task ?? own) === own && button('Compare with our solution', () => this.solution(own.id)),
@@ -268,7 +277,7 @@ class Workbench {
     // After a reload, the address may name a task that the student has left by a button.
     const named = this.selected || cameByLink() ? this.tasks.find(task => `#${task.anchor}` === location.hash) : undefined;
     const article = $(location.hash.slice(1))?.closest('article') ?? shownArticle();
-    const ofChapter = this.tasks.filter(task => task.article === article.id);
+    const ofChapter = this.tasks.filter(task => task.article === article.id && task.place.startsWith('#'));
     const candidates = ofChapter.length ? ofChapter : this.tasks;
     const last = store.get('last-task');
     const resumed = this.selected ?? (last?.program === this.name ? this.task(last.id) : undefined);
@@ -308,6 +317,7 @@ class Workbench {
     }
     $('run').onclick = () => this.run(this.selected.id);
     $('run-all').onclick = () => this.run('');
+    $('run-all').hidden = this.nextChapter !== undefined;
     $('play').onclick = () => this.play(undefined, true);
     $('view-text').onclick = () => this.#showView('text');
     $('view-code').onclick = () => this.#showView('code');
