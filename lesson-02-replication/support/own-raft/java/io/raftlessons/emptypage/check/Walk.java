@@ -191,25 +191,29 @@ class Walk {
     playAndTick(Kind.DELIVER, to(message), message);
   }
 
-  /** Adds a tick if the server sends nothing, because some designs act only at the next tick. */
+  /**
+   * Adds a tick if the server sends nothing, because some designs act only at the next tick. The
+   * interferences come before that tick, so that a server also gets several calls between two
+   * ticks.
+   */
   void playAndTick(Kind kind, int server, Move.@Nullable Detail detail) {
     int before = group.sent.size();
     int rareEvents = group.rareEvents;
     play(kind, server, detail);
-    if (group.sent.size() == before) {
+    boolean isSilent = group.sent.size() == before;
+    if (!isInterfering && !variation.interferences().isEmpty()) {
+      isInterfering = true;
+      followRareEvents(rareEvents, server);
+      for (Interference event : variation.interferences()) {
+        if (oneIn(event.disrupts() ? DISRUPT_EVERY : INTERFERE_EVERY)) {
+          interfere(event, server);
+        }
+      }
+      isInterfering = false;
+    }
+    if (isSilent) {
       move(Kind.TICK, server);
     }
-    if (isInterfering || variation.interferences().isEmpty()) {
-      return;
-    }
-    isInterfering = true;
-    followRareEvents(rareEvents, server);
-    for (Interference event : variation.interferences()) {
-      if (oneIn(event.disrupts() ? DISRUPT_EVERY : INTERFERE_EVERY)) {
-        interfere(event, server);
-      }
-    }
-    isInterfering = false;
   }
 
   /**
