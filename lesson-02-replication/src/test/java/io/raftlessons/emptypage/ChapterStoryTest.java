@@ -16,7 +16,8 @@ class ChapterStoryTest {
   @Test
   void candidateThatCountsAVoteOfAnEarlierTermLeadsWithoutAMajority() {
     Story story = Checker.check(CountsOldVotes::new, Goal.ELECTION).story().orElseThrow();
-    story.lines().forEach(System.out::println);
+    // The chapter would cut the long line off.
+    story.lines().forEach(line -> System.out.println(line.replace(". Of ", ".\nOf ")));
     assertThat(story.rule()).isEqualTo(Rule.LEADER_HAS_MAJORITY);
     assertThat(story.moves()).hasSize(4).last().asString().contains("RequestVoteReply term=1");
   }

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
  */
 class SiteBrowserTest {
   private static final String LESSON = "lesson-01-election/index.html";
+  private static final String ELECTION = Addresses.of(Addresses.ELECTION_CHAPTER);
   private static final String EMPTY_PAGE = emptyPage(RaftLesson.FIGURE_2);
   private static final double TIMEOUT_MILLIS = 90_000;
 
@@ -182,7 +183,7 @@ class SiteBrowserTest {
   @Test
   void emptyPageHasHintsAndSaysWhatToWriteForPatternsAndRandomNumbers() {
     String starter = Html.resource("starters/MyRaft.txt");
-    open(page, EMPTY_PAGE);
+    open(page, ELECTION);
     click("MyRaft");
     click("Hints");
     click("Show the first hint");
@@ -218,7 +219,7 @@ class SiteBrowserTest {
 
   @Test
   void electionOfChapter1ContinuesInChapter2WithItsVerdict() throws IOException {
-    open(page, Addresses.of(Addresses.ELECTION_CHAPTER));
+    open(page, ELECTION);
     write(ElectionStep.oursAsMyRaft() + "// my work");
     page.keyboard().press("Control+Shift+Enter");
     assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
@@ -377,8 +378,7 @@ class SiteBrowserTest {
 
   @Test
   void everyButtonOfATextHasAnActionAndPlayReplacesTheRunOfAClone() {
-    String election = Addresses.of(Addresses.ELECTION_CHAPTER);
-    for (String address : List.of(LESSON, election, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
+    for (String address : List.of(LESSON, ELECTION, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
       open(page, address);
       Object withoutAction =
           page.evaluate(
