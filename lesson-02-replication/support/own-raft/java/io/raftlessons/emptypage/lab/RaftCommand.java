@@ -30,7 +30,7 @@ public final class RaftCommand implements LessonCommand {
       Pattern.compile("io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
-      Usage: ./lab raft [1|2|3|replay|run|costs|tuned] [--deep [SECONDS]]
+      Usage: ./lab raft [1|2|3|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft         grades MyRaft in three stages, up to the first one that fails
         ./lab raft 1       grades one stage: 1 elections (chapter 1.9), 2 replication, 3 crashes
@@ -47,10 +47,11 @@ public final class RaftCommand implements LessonCommand {
         ./lab watch raft   grades again whenever you save a file
         ./lab raft costs   prints a hint for each row of the table of costs
         ./lab raft tuned   prints our tuned solution as its difference from PlainRaft
+        ./lab raft why     shows what goes wrong without each line of our solution. --help says more
       """;
   private static final String USAGE =
       """
-      Usage: ./lab raft [STAGE|start|diff|replay|run|costs|tuned] [--deep [SECONDS]]
+      Usage: ./lab raft [STAGE|start|diff|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft start   copies your Raft from lesson %2$d. It never overwrites a file
         ./lab raft start --reference
@@ -70,6 +71,7 @@ public final class RaftCommand implements LessonCommand {
         ./lab raft diff    prints our solution as its difference from that of lesson %2$d
         ./lab raft costs   prints a hint for each row of the table of costs
         ./lab raft tuned   prints our tuned solution as its difference from PlainRaft
+        ./lab raft why     shows what goes wrong without each line of our solution. --help says more
       """;
 
   private final RaftLesson lesson;
@@ -107,6 +109,11 @@ public final class RaftCommand implements LessonCommand {
     }
     if (first.equals("start") || first.equals("diff")) {
       startOrCompare(args).forEach(out::println);
+      return true;
+    }
+    Optional<RaftSubcommand> subcommand = RaftSubcommand.named(first);
+    if (subcommand.isPresent()) {
+      subcommand.get().run(lesson, args.subList(1, args.size()), out);
       return true;
     }
     if (first.equals("replay") && args.size() <= 2) {

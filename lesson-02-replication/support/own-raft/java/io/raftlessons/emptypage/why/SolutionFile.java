@@ -32,6 +32,17 @@ public record SolutionFile(String path, List<String> lines) {
         .filter(line -> methods.get(line - 1).equals(method));
   }
 
+  /** Returns the numbers of the lines with code in the bodies of methods and constructors. */
+  List<Integer> linesInMethods() {
+    List<String> methods = methods();
+    return IntStream.rangeClosed(1, lines.size())
+        .filter(line -> lines.get(line - 1).startsWith("    "))
+        .filter(line -> !methods.get(line - 1).equals("fields"))
+        .filter(line -> !code(line).matches("\\W*(else \\{)?"))
+        .boxed()
+        .toList();
+  }
+
   private List<String> methods() {
     List<String> methods = new ArrayList<>();
     String current = "fields";

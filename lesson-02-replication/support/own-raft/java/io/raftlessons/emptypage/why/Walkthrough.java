@@ -20,8 +20,13 @@ public record Walkthrough(List<Step> steps) {
    * @throws IllegalStateException if a mark names code that its solution does not have
    */
   public static Walkthrough read() throws IOException {
+    return readUpTo(LESSONS);
+  }
+
+  /** Reads only a step and the steps before it, whose marks it inherits. */
+  static Walkthrough readUpTo(int last) throws IOException {
     List<Step> steps = new ArrayList<>();
-    for (int number = 1; number <= LESSONS; number++) {
+    for (int number = 1; number <= last; number++) {
       steps.add(new StepReader(number, List.copyOf(steps)).read());
     }
     return new Walkthrough(List.copyOf(steps));
