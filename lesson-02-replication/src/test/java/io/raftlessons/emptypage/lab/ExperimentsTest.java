@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.TextFile;
-import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Story;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,17 +28,12 @@ class ExperimentsTest {
   private static final Pattern QUOTE = Pattern.compile("\"([^\"]+)\"");
 
   @ParameterizedTest
-  @CsvSource({
-    "lesson-01-election/chapters/1.9, FIGURE_2",
-    "lesson-02-replication/chapters/2.9, FIGURE_2",
-    "lesson-03-membership/chapters/3.9, MEMBERS",
-    "lesson-04-snapshots/chapters/4.9, SNAPSHOTS",
-    "lesson-05-cluster/chapters/5.9, STORE"
-  })
-  void eachExperimentGivesTheStoryThatItsAnswerQuotes(String chapter, RaftLesson lesson)
-      throws IOException {
-    String page =
-        TextFile.readString(Path.of("..", chapter + "-your-own-raft.md")).replaceAll("\\s+", " ");
+  @CsvSource({"1, election", "2, replication", "3, membership", "4, snapshots", "5, cluster"})
+  void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject) throws IOException {
+    RaftLesson lesson = Variant.lessonOf(step);
+    String chapter =
+        "../lesson-0%1$d-%2$s/chapters/%1$d.9-your-own-raft.md".formatted(step, subject);
+    String page = TextFile.readString(Path.of(chapter)).replaceAll("\\s+", " ");
     String section = page.substring(page.indexOf("## Break it"));
     Map<String, String> answers =
         ANSWER
@@ -49,11 +42,13 @@ class ExperimentsTest {
             .collect(toMap(answer -> answer.group(1), answer -> answer.group(2)));
     List<Variant> variants =
         (lesson == RaftLesson.FIGURE_2 ? Variant.all() : Variant.of(lesson))
-            .stream().filter(variant -> answers.containsKey(variant.name())).toList();
+            .stream()
+                .filter(variant -> answers.containsKey(variant.name()))
+                .map(variant -> variant.inStep(step))
+                .toList();
     assertThat(variants).as("the variants of %s", answers.keySet()).hasSize(3);
 
-    Map<String, byte[]> classes =
-        chapter.endsWith("1.9") ? compileElections(variants) : Variant.compile(variants);
+    Map<String, byte[]> classes = Variant.compile(variants);
     for (Variant variant : variants) {
       Goal goal = lesson.goals("" + variant.failedStage()).get(0);
       Story story = Checker.check(variant.load(classes), goal).story().orElseThrow();
@@ -65,24 +60,6 @@ class ExperimentsTest {
       assertThat(String.join("\n", story.lines()))
           .as("the story of %s", variant)
           .contains(found(QUOTE, answer));
-    }
-  }
-
-  /** Makes the changes of the variants in our solution of chapter 1.9, which has no log. */
-  private static Map<String, byte[]> compileElections(List<Variant> variants) throws IOException {
-    Map<String, String> sources = new TreeMap<>();
-    for (Variant variant : variants) {
-      String source = ElectionStep.oursAsMyRaft().replace("java.util.List;", "java.util.*;");
-      for (Variant.Edit edit : variant.edits()) {
-        assertThat(source).containsOnlyOnce(edit.find());
-        source = source.replace(edit.find(), edit.replace());
-      }
-      sources.put(
-          variant.lesson().packagePath() + "/" + variant.name() + ".java",
-          source.replace("MyRaft", variant.name()));
-    }
-    try (MutantCompiler compiler = new MutantCompiler()) {
-      return compiler.compile(sources, IllegalStateException::new);
     }
   }
 
