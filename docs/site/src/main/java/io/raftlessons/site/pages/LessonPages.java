@@ -78,7 +78,7 @@ final class LessonPages {
         workbench.ifPresent(found -> new Commands(found).rewrite(text));
         planned.ifPresent(found -> found.markTasksIn(text));
         diagrams.addTracesNamedIn(text);
-        String end = neighbours(address, course, course.indexOf(text)) + "</article>";
+        String end = neighbours(address, course, text) + "</article>";
         boolean needsNote = workbench.isEmpty() || text.equals(shown.get(0));
         main.append(text.article(addresses, needsNote ? note : "").replace("</article>", end));
       }
@@ -111,13 +111,18 @@ final class LessonPages {
     return links + "</nav>\n";
   }
 
-  private String neighbours(String address, List<Markdown> course, int index) {
+  /** Returns the links to the previous and the next text of the same track. */
+  private String neighbours(String address, List<Markdown> course, Markdown text) {
+    boolean exercises = Addresses.isInLessonPage(text.path());
+    List<Markdown> track =
+        course.stream().filter(each -> Addresses.isInLessonPage(each.path()) == exercises).toList();
+    int index = track.indexOf(text);
     return "<nav class=\"neighbours\" aria-label=\"Previous and next\">%s%s</nav>\n"
         .formatted(
-            index == 0 ? "" : neighbour(address, course.get(index - 1), "prev", "Previous"),
-            index == course.size() - 1
+            index == 0 ? "" : neighbour(address, track.get(index - 1), "prev", "Previous"),
+            index == track.size() - 1
                 ? ""
-                : neighbour(address, course.get(index + 1), "next", "Next"));
+                : neighbour(address, track.get(index + 1), "next", "Next"));
   }
 
   private String neighbour(String address, Markdown text, String relation, String label) {

@@ -220,6 +220,7 @@ class SiteBrowserTest {
   @Test
   void electionOfChapter1ContinuesInChapter2WithItsVerdict() throws IOException {
     open(page, ELECTION);
+    assertThat(page.locator(".neighbours a")).containsText("2.9 Your own Raft");
     write(ElectionStep.oursAsMyRaft() + "// my work");
     page.keyboard().press("Control+Shift+Enter");
     assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
