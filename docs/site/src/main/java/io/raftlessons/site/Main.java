@@ -16,7 +16,8 @@ public final class Main {
         help  Shows this help.
       Options:
         -Dsite.programs=A,B  Compiles only these programs to JavaScript, and takes the others from
-                             earlier builds. An empty list compiles none.
+                             earlier builds. An empty list compiles none. The name "stories"
+                             stands for the stories of the page "Why is this line here?".
         -Djs.readable=true   Keeps the names of the Java code in the scripts.
       """;
 

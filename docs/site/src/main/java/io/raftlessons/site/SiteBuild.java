@@ -5,20 +5,25 @@ import io.raftlessons.site.compiler.CompilerBuild;
 import io.raftlessons.site.lesson.build.LessonProgram;
 import io.raftlessons.site.pages.Site;
 import io.raftlessons.site.raft.RaftProgram;
+import io.raftlessons.site.stories.StoryFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Compiles the programs of the site to JavaScript, and writes its pages. */
+/** Compiles the programs of the site to JavaScript, finds its stories, and writes its pages. */
 final class SiteBuild {
   /** The choice that means every program. */
   static final String ALL = "all";
+
+  private static final String STORIES = StoryFiles.NAME;
 
   /** Writes the files of a program into {@link SiteFiles#PROGRAMS}. */
   private interface ProgramBuild {
@@ -44,19 +49,37 @@ final class SiteBuild {
    */
   static void write(String chosen) throws IOException {
     Map<String, ProgramBuild> programs = programs();
+    List<String> known = Stream.concat(programs.keySet().stream(), Stream.of(STORIES)).toList();
     List<String> names =
         chosen.equals(ALL)
-            ? List.copyOf(programs.keySet())
+            ? known
             : Stream.of(chosen.split(","))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();
     for (String name : names) {
-      if (!programs.containsKey(name)) {
-        throw UsageException.unknown("program", name, programs.keySet());
+      if (!known.contains(name)) {
+        throw UsageException.unknown("program", name, known);
       }
     }
     Files.createDirectories(SiteFiles.PROGRAMS);
+    // TeaVM uses one processor, so the search for the stories runs beside it.
+    CompletableFuture<Void> stories =
+        names.contains(STORIES)
+            ? CompletableFuture.runAsync(SiteBuild::writeStories)
+            : CompletableFuture.completedFuture(null);
+    compile(programs, names.stream().filter(programs::containsKey).toList());
+    stories.join();
+    Path zip = Site.write(SiteFiles.PROGRAMS, SiteFiles.SITE);
+    System.out.printf(
+        "The site: %s%nAs one file: %s (%d KiB)%n",
+        SiteFiles.SITE.resolve("index.html").toAbsolutePath().toUri(),
+        zip.toAbsolutePath(),
+        Files.size(zip) / 1024);
+  }
+
+  private static void compile(Map<String, ProgramBuild> programs, List<String> names)
+      throws IOException {
     for (String name : names) {
       System.out.printf(
           "Compiling %s to JavaScript (%d of %d) ...%n",
@@ -68,11 +91,17 @@ final class SiteBuild {
           "  %d KiB in %d s%n",
           Files.size(script) / 1024, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
     }
-    Path zip = Site.write(SiteFiles.PROGRAMS, SiteFiles.SITE);
+  }
+
+  private static void writeStories() {
+    System.out.println("Finding the stories of \"Why is this line here?\" ...");
+    long began = System.nanoTime();
+    try {
+      new StoryFiles(SiteFiles.PROGRAMS).write();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     System.out.printf(
-        "The site: %s%nAs one file: %s (%d KiB)%n",
-        SiteFiles.SITE.resolve("index.html").toAbsolutePath().toUri(),
-        zip.toAbsolutePath(),
-        Files.size(zip) / 1024);
+        "  the stories in %d s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
   }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * style as the diagram on a trace page, but contains no script. The same run always yields the same
  * text.
  */
-final class Figure {
+public final class Figure {
   private static final int HEAD = 30;
   private static final int MAX_LANE_WIDTH = 90;
 
@@ -68,6 +68,16 @@ final class Figure {
         height += Geometry.ROW + (label(event).size() - 1) * Geometry.LINE;
       }
     }
+  }
+
+  /**
+   * Returns the figure of a run from one of its events to its end.
+   *
+   * @param alt describes what happens, for readers who cannot see the figure
+   */
+  public static String svg(Recording run, int from, String title, String alt) {
+    return svg(
+        run, new FigureSpec(title, null, null, from, run.size() - 1, List.of(), false, title, alt));
   }
 
   /** Returns the figure as SVG text. */

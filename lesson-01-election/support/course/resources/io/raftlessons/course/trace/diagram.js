@@ -1,5 +1,6 @@
 /* ---- the diagram ---- */
-const view = {cursor: 0, fold: true, past: -1, filter: '', hidden: new Set(), predict: false, theme: '', bare: false};
+/* In a story, `view.moves` holds the first event of each move, and the rows show the number of their move. */
+const view = {moves: undefined, cursor: 0, fold: true, past: -1, filter: '', hidden: new Set(), predict: false, theme: '', bare: false};
 let rows = [], yOf = [], height = 0, laneX = {}, laneW = 100, width = 600, shown = [];
 /* The left edges of the columns with texts, in pixels. All arrows are left of these columns, so no arrow crosses a text. */
 let columns = {names: 0, labels: 0, clients: 0};
@@ -112,7 +113,7 @@ let rowOf = new Map();
 function heads() {
   rowOf = new Map(rows.filter(r => !r.pill && !r.predict).map(r => [r.p, r]));
   let out = `<svg class="diagram" width="${width}" height="28">`;
-  out += '<text class="dim" x="6" y="18">step</text>';
+  out += `<text class="dim" x="6" y="18">${view.moves ? 'move' : 'step'}</text>`;
   if (width >= NARROW) out += `<text class="dim" x="${GUTTER - 8}" y="18" text-anchor="end">ms</text>`;
   shown.forEach(n => out += `<text class="head headbtn" data-n="${esc(n)}" x="${laneX[n]}" y="18" text-anchor="middle">${esc(n)}<title>hide ${esc(n)}</title></text>`);
   if (columns.clients < width) out += `<text class="head" x="${columns.clients + 6}" y="18">clients</text>`;
@@ -152,7 +153,7 @@ function svgOf(y0, y1, live) {
 }
 
 function lane(out, n, y0, y1, inWin) {
-  const x = laneX[n], ls = life[n], stop = view.predict ? yOf[view.cursor] + ROW : height;
+  const x = laneX[n], ls = life[n].filter(l => !view.predict || l[0] <= view.cursor), stop = view.predict ? yOf[view.cursor] + ROW : height;
   ls.forEach((l, k) => {
     const a = l[0] === 0 && k === 0 ? 0 : yOf[l[0]], b = k + 1 < ls.length ? yOf[ls[k + 1][0]] : stop;
     if (b <= a || !inWin(a, b)) return;
@@ -226,7 +227,7 @@ function rowText(out, r) {
     return;
   }
   const prev = EV[r.p - 1], ms = (e.t).toFixed(D.decimals);
-  out.push(`<text class="dim" x="6" y="${y}" pointer-events="none">${e.i}</text>`);
+  out.push(`<text class="dim" x="6" y="${y}" pointer-events="none">${view.moves ? view.moves.findLastIndex(first => first <= e.i) + 1 : e.i}</text>`);
   if (width >= NARROW && (!prev || prev.t !== e.t)) out.push(`<text class="dim" x="${GUTTER - 8}" y="${y}" text-anchor="end" pointer-events="none">${ms}</text>`);
   if (!e.n) { out.push(`<text class="fault" x="${names}" y="${y}" pointer-events="none">⚡ ${textLines(r.lines, labels, '', 0)}</text>`); return; }
   const x = laneX[e.n];

@@ -34,7 +34,7 @@ function load(data) {
     }
     if (e.m !== undefined && MSG[e.m].s >= 0) past[p].push(MSG[e.m].s);
     const key = D.key.find(k => k.step === e.i);
-    if (key) for (const n of NODES) note(n, p, key.state[n] || {});
+    if (key) for (const n of NODES) note(n, p, {...key.state[n]});
     if (e.n && life[e.n]) {
       const s = down(e) ? {} : now[e.n];
       if (e.d) for (const f of ['role', 'currentTerm']) if (f in e.d) s[f] = e.d[f];

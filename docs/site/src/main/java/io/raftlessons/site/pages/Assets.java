@@ -30,7 +30,7 @@ final class Assets {
 
   static void addTo(SiteFolder folder) throws IOException {
     List<String> names =
-        Stream.of(List.of("site.css", "icon.svg"), Layout.SCRIPTS, Workbench.ASSETS)
+        Stream.of(List.of("site.css", "icon.svg"), Layout.SCRIPTS, Workbench.ASSETS, WhyPage.ASSETS)
             .flatMap(List::stream)
             .toList();
     for (String name : names) {

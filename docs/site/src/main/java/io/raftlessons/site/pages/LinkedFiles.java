@@ -43,9 +43,9 @@ final class LinkedFiles {
     this.folder = folder;
   }
 
-  /** Adds a file, unless it is the text of a lesson. */
+  /** Adds a file, unless it is the text of a lesson or of {@link WhyPage}. */
   void add(String path) throws IOException {
-    if (Addresses.isLessonText(path)) {
+    if (Addresses.isLessonText(path) || path.equals(WhyPage.PATH)) {
       return;
     }
     Path file = root.resolve(path);

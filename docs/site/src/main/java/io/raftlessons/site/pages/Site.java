@@ -1,6 +1,7 @@
 package io.raftlessons.site.pages;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.site.stories.StoryFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +68,8 @@ public final class Site {
     for (List<Markdown> lesson : texts) {
       pages.add(lesson, texts.stream().flatMap(List::stream).toList(), workbenches);
     }
+    new WhyPage(addresses, new StoryFiles(built), folder)
+        .add(new Markdown(root, WhyPage.PATH), layout);
     ALWAYS_LINKED.forEach(path -> addresses.href(FRONT_PAGE, path, ""));
     Redirects.addTo(folder, addresses);
     LinkedFiles files = new LinkedFiles(root, workbenches, addresses, layout, diagrams, folder);

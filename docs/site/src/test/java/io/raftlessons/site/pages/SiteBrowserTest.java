@@ -21,6 +21,7 @@ import io.raftlessons.browser.Controls;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.lab.ElectionStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Uses the built site from disk, as a student does. The site must contain the programs {@code
- * compiler}, {@code lesson-1} and {@code raft}.
+ * compiler}, {@code lesson-1}, {@code raft} and {@code stories}.
  */
 class SiteBrowserTest {
   private static final String LESSON = "lesson-01-election/index.html";
@@ -93,6 +94,52 @@ class SiteBrowserTest {
   void closeWindowAndAssertNoProblems() {
     context.close();
     assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void readerOfALineGuessesFollowsItsStoryByKeyboardAndSharesItWithAPhone() {
+    open(page, "docs/why.html#step-2");
+    Locator mark = page.locator("[id='2-commitByCounting']");
+    page.locator("details:has(> [id='2-commitByCounting']) > summary").press("Enter");
+    assertThat(mark.locator(".removed")).containsText("termAt(index) == currentTerm");
+    mark.locator(".guess summary").press("Enter");
+    assertThat(mark.locator(".reason")).isHidden();
+    mark.locator(".choices").getByText(Rule.COMMIT_NEEDS_OWN_TERM.sentence()).press("Enter");
+    assertThat(mark.locator(".answer")).containsText("Yes.");
+    assertThat(mark.locator(".reason")).isVisible();
+
+    mark.locator(".tell").press("Enter");
+    FrameLocator diagram = page.frameLocator("#story iframe");
+    // After the first timeout, neither the table nor a lane shows the terms of later moves.
+    assertThat(diagram.locator(".roles td:text-is('0')")).hasCount(2);
+    assertThat(diagram.locator("#win .lane")).hasCount(4);
+    assertThat(page.locator("#story-ending")).isHidden();
+    page.keyboard().press("ArrowRight");
+    assertThat(page.locator("#moves li:visible")).hasCount(2);
+    diagram.locator("#scroll").press("End");
+    assertThat(page.locator("#story-ending")).containsText(Rule.COMMIT_NEEDS_OWN_TERM.sentence());
+    String shared = (String) page.evaluate("location.href");
+    page.keyboard().press("Escape");
+    assertThat(page).hasURL(Pattern.compile("#2-commitByCounting$"));
+    assertThat(mark.locator(".tell")).isFocused();
+
+    Page phone = context.newPage();
+    phone.setViewportSize(375, 667);
+    phone.navigate(shared);
+    assertThat(phone.locator("#story-ending")).isInViewport();
+    assertThat(phone.frameLocator("#story iframe").locator(".badrow")).isInViewport();
+    phone.click("#close-story");
+    assertThat(phone.locator("[id='2-commitByCounting']")).isInViewport();
+    assertThat(phone.evaluate("document.documentElement.scrollWidth")).isEqualTo(375);
+  }
+
+  @Test
+  void readerOfAStoryGoesOnToALineWithAnotherStory() {
+    open(page, "docs/why.html#1-oldVoteReply/99");
+    click("Go to the next line with a story");
+    assertThat(page.locator("#story")).isHidden();
+    assertThat(page.locator(".mark:target .tell")).isVisible();
+    assertThat(page.locator(".mark:target")).not().hasId("1-oldVoteReply");
   }
 
   @Test

@@ -1,0 +1,128 @@
+package io.raftlessons.site.stories;
+
+import io.raftlessons.course.trace.Excerpt;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lab.StoryPlay;
+import io.raftlessons.script.CommandRun;
+import io.raftlessons.sim.Violation;
+import io.raftlessons.wire.Envelope;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Plays a story, and records the diagram after each move for {@code story-player.js}. */
+final class RecordedStory {
+  /** Maximum number of events in a diagram. A move that lets time pass can have thousands. */
+  private static final int MAX_EVENTS = 120;
+
+  /** The numbers of the first and the last event of a move, and the diagram after that move. */
+  private record Move(int first, int last, Map<String, Object> diagram) {}
+
+  private final StoryPlay play;
+  private final Story story;
+  private final CommandRun run;
+  private final Excerpt excerpt;
+  private final List<Move> moves = new ArrayList<>();
+
+  private RecordedStory(StoryPlay play, Story story) {
+    this.play = play;
+    this.story = story;
+    run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());
+    excerpt = run.excerpt();
+  }
+
+  /**
+   * Returns the texts, the moves and the diagrams of a story.
+   *
+   * @throws IllegalStateException unless exactly the last move of the play breaks a rule
+   */
+  static Map<String, Object> data(StoryPlay play, Story story) {
+    RecordedStory recorded = new RecordedStory(play, story);
+    recorded.playMoves();
+    return recorded.data();
+  }
+
+  private void playMoves() {
+    String[] parts = String.join("\n", story.script()).split("\n# Move \\d+\n", -1);
+    boolean ok = play(parts[0]);
+    for (int i = 1; i < parts.length && ok; i++) {
+      int first = run.events();
+      ok = play(parts[i]);
+      excerpt.update(true);
+      moves.add(
+          new Move(
+              first, run.events() - 1, excerpt.data(MAX_EVENTS, ok, play::words, this::label)));
+    }
+    if (ok || moves.size() != story.moves().size()) {
+      throw new IllegalStateException(
+          "the play does not break a rule in the last move of this story:\n"
+              + String.join("\n", story.lines()));
+    }
+  }
+
+  /** Runs some lines of the script, and returns whether all rules have held. */
+  private boolean play(String lines) {
+    try {
+      lines.lines().filter(line -> !line.startsWith("#")).forEach(run::run);
+      return true;
+    } catch (Violation expectedAtTheEnd) {
+      return false;
+    }
+  }
+
+  /** Returns the meaning of a message. The text of the move beside it has all fields. */
+  private String label(Envelope message) {
+    // The words for a refusal blame the log, but its cause can also be the term.
+    boolean refuses =
+        message.hasAppendEntriesReply() && !message.getAppendEntriesReply().getSuccess();
+    return "\"%s\" t%s".formatted(refuses ? "Refused" : play.words(message), message.getTerm());
+  }
+
+  private Map<String, Object> data() {
+    List<Object> told = new ArrayList<>();
+    List<Object> diagrams = new ArrayList<>();
+    int firstOfDiagram = 0;
+    for (int i = 0; i < moves.size(); i++) {
+      Move move = moves.get(i);
+      Map<String, Object> data = new LinkedHashMap<>();
+      data.put("text", text(i));
+      data.put("run", diagrams.size());
+      data.put("first", move.first());
+      data.put("last", move.last());
+      told.add(data);
+      // The page hides later events, so moves share a diagram for as long as their events fit in.
+      if (i + 1 == moves.size() || moves.get(i + 1).last() - firstOfDiagram >= MAX_EVENTS) {
+        diagrams.add(move.diagram());
+        firstOfDiagram = move.last() + 1;
+      }
+    }
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("rule", story.rule().sentence());
+    data.put("voters", story.voters());
+    data.put("opening", opening());
+    data.put("moves", told);
+    data.put("ending", ending());
+    data.put("runs", diagrams);
+    return data;
+  }
+
+  /** Returns the lines that a verdict prints between the broken rule and the first move. */
+  private List<String> opening() {
+    return story.lines().stream().skip(1).takeWhile(line -> !line.startsWith("   1. ")).toList();
+  }
+
+  /** Returns the text of a move. The last move also lists the messages with which it ends. */
+  private String text(int index) {
+    List<String> lines = new ArrayList<>(List.of(story.moves().get(index)));
+    if (index == moves.size() - 1) {
+      lines.addAll(story.lastMessages());
+    }
+    return String.join("\n", lines);
+  }
+
+  private List<String> ending() {
+    return Stream.of(story.seen(), story.cause()).filter(line -> !line.isEmpty()).toList();
+  }
+}

@@ -1,0 +1,99 @@
+package io.raftlessons.docs;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.trace.Figure;
+import io.raftlessons.course.trace.TracePage;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lab.StoryPlay;
+import io.raftlessons.emptypage.why.Experiments;
+import io.raftlessons.emptypage.why.Mark;
+import io.raftlessons.script.CommandRun;
+import io.raftlessons.sim.Violation;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Draws a mark of "Why is this line here?" as SVG: its sentence, its change and its story. */
+final class WhyPicture {
+  private static final String TITLE = "Why is this line here?";
+  private static final int LINE_HEIGHT = 19;
+
+  /** Matches as many words as fit in one line of the picture. */
+  private static final Pattern LINE = Pattern.compile("\\S.{0,87}(?=\\s|$)");
+
+  private static final Pattern HEIGHT = Pattern.compile(" height=\"(\\d+)\"");
+
+  /** The colours are those of the figure's style sheet, which also applies to the outer picture. */
+  private static final String FRAME =
+      """
+      <svg xmlns="http://www.w3.org/2000/svg" class="diagram" role="img" aria-label="%s" width="700" height="%s" viewBox="0 0 700 %2$s">
+      <style>
+      svg.diagram text.plain { stroke: none; white-space: pre; }
+      .removed { fill: var(--bad); opacity: .14; } .added { fill: var(--good); opacity: .14; }
+      </style>
+      <rect class="paper" x=".5" y=".5" width="699" height="%s" rx="8" style="stroke: var(--line)"/>
+      %s</svg>
+      """;
+
+  private final StringBuilder parts = new StringBuilder();
+
+  /** The top of the next part, in pixels. */
+  private int top = 10;
+
+  private WhyPicture() {}
+
+  /** Finds the story of a rule, and returns its picture. */
+  static String svg(Mark rule) throws IOException {
+    Experiments experiments = Experiments.compile(List.of(rule));
+    Story story = experiments.story(rule);
+    WhyPicture picture = new WhyPicture();
+    picture.paragraph("head", TITLE);
+    picture.paragraph("dim", rule.sentence());
+    rule.before().forEach(code -> picture.change("removed", "- " + code.strip()));
+    rule.after().forEach(code -> picture.change("added", "+ " + code.strip()));
+    picture.figure(
+        play(new StoryPlay(experiments.implementation(rule), experiments.goal(rule)), story));
+    picture.paragraph("fault", "Broken rule: " + story.rule().sentence());
+    picture.paragraph("", story.seen());
+    int height = picture.top + 6;
+    return FRAME.formatted(TITLE, height, height - 1, picture.parts);
+  }
+
+  /** Plays a story, and returns the figure of its moves. */
+  private static String play(StoryPlay play, Story story) {
+    CommandRun run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());
+    List<String> commands = story.script().stream().filter(line -> !line.startsWith("#")).toList();
+    run.run(commands.get(0));
+    int afterStart = run.events();
+    assertThatThrownBy(() -> commands.stream().skip(1).forEach(run::run))
+        .isInstanceOf(Violation.class);
+    return Figure.svg(run.recording(), afterStart, TITLE, story.seen());
+  }
+
+  private void paragraph(String style, String text) {
+    LINE.matcher(text).results().map(MatchResult::group).forEach(line -> line(style, line));
+    top += 6;
+  }
+
+  private void change(String style, String code) {
+    parts.append(
+        "<rect class=\"%s\" x=\"10\" y=\"%s\" width=\"680\" height=\"%s\"/>\n"
+            .formatted(style, top, LINE_HEIGHT));
+    line("", code);
+  }
+
+  private void line(String style, String text) {
+    top += LINE_HEIGHT;
+    parts.append(
+        "<text class=\"plain %s\" x=\"16\" y=\"%s\">%s</text>\n"
+            .formatted(style, top - 5, TracePage.escape(text)));
+  }
+
+  private void figure(String svg) {
+    top += 6;
+    parts.append("<g transform=\"translate(10 %s)\">\n%s</g>\n".formatted(top, svg));
+    top += Integer.parseInt(HEIGHT.matcher(svg).results().findFirst().orElseThrow().group(1));
+  }
+}
