@@ -1,11 +1,9 @@
 package io.raftlessons.site.pages;
 
-import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.trace.TracePage;
 import io.raftlessons.emptypage.cost.Cost;
 import io.raftlessons.emptypage.why.Mark;
-import io.raftlessons.emptypage.why.RealBug;
 import io.raftlessons.emptypage.why.SolutionFile;
 import io.raftlessons.emptypage.why.Step;
 import io.raftlessons.emptypage.why.Walkthrough;
@@ -172,9 +170,7 @@ final class WhyPage {
     }
     String reason =
         "<div class=\"reason\"><p>%s</p>\n%s</div>\n"
-            .formatted(
-                Html.escape(mark.sentence()),
-                mark.realBugs().stream().map(WhyPage::realBug).collect(joining()));
+            .formatted(Html.escape(mark.sentence()), realBugs(mark, false) + realBugs(mark, true));
     return html
         + switch (mark.kind()) {
           case RULE -> story(mark, reason);
@@ -183,9 +179,23 @@ final class WhyPage {
         };
   }
 
-  private static String realBug(RealBug bug) {
-    return "<p>A real project had %s bug: <a href=\"%s\">%s #%d</a>.</p>\n"
-        .formatted(bug.onlySimilar() ? "a similar" : "this", bug.url(), bug.project(), bug.issue());
+  /**
+   * Returns a paragraph on the projects that had a mark's bug, or a similar one; "" if none had.
+   */
+  private static String realBugs(Mark mark, boolean onlySimilar) {
+    List<String> links =
+        mark.realBugs().stream()
+            .filter(bug -> bug.onlySimilar() == onlySimilar)
+            .map(
+                bug -> "<a href=\"%s\">%s #%d</a>".formatted(bug.url(), bug.project(), bug.issue()))
+            .toList();
+    return links.isEmpty()
+        ? ""
+        : "<p>%s had %s bug: %s.</p>\n"
+            .formatted(
+                links.size() == 1 ? "A real project" : "Real projects",
+                onlySimilar ? "a similar" : "this",
+                String.join(", ", links));
   }
 
   private String story(Mark rule, String reason) throws IOException {
