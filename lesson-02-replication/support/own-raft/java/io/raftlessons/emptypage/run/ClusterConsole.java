@@ -34,7 +34,7 @@ final class ClusterConsole {
       "  quit             stops all servers, like Ctrl-C. The data stays\n";
 
   private static final String NEEDS_THE_LOG =
-      "put and get need the log of chapter 2.9. They work when ./lab raft 2 passes.";
+      "If ./lab raft 2 does not pass yet, put and get lack the log of chapter 2.9.";
 
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
@@ -89,17 +89,12 @@ final class ClusterConsole {
   void welcome() {
     String tour =
         switch (program.lesson()) {
-          case 2 -> "put, kill, get and start";
+          case 2 -> program.mayOnlyElect() ? "kill, status and start" : "put, kill, get and start";
           case 3 -> "put, add, remove, get and status";
           case 4 -> "kill, fill 500, start and status";
           default -> "put, chaos, wipe and get";
         };
-    if (program.mayOnlyElect()) {
-      out.println("\nType these commands here. Try kill, status and start, in this order.");
-      out.println(NEEDS_THE_LOG);
-    } else {
-      out.print("\nType these commands here. Try " + tour + ", in this order:\n");
-    }
+    out.print("\nType these commands here. Try " + tour + ", in this order:\n");
     out.print(commands(program));
     anyServer().flatMap(cluster::url).ifPresent(this::printCurlCommands);
   }

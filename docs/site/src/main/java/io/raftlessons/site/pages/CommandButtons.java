@@ -21,7 +21,9 @@ final class CommandButtons {
     labels.put("./lab play --mine", "Play your servers");
     if (workbench.program().equals(Workbench.EMPTY_PAGE)) {
       labels.put("./lab raft", "Run all stages");
-      labels.put("./lab play raft", "Play the last story");
+      // Chapter 1.9 also uses this command without a story, and the play then has new servers.
+      labels.put(
+          "./lab play raft", workbench.isElection() ? "Play your servers" : "Play the last story");
       if (!workbench.origin().isEmpty()) {
         labels.put("./lab raft start", "Start from your file");
         labels.put("./lab raft start --reference", "Start from our solution");
