@@ -138,6 +138,19 @@ class SubmittedRaftTest {
   }
 
   @Test
+  @Tag("slow")
+  void studentsWhoStartFromOurElectionAreNotSuspectedOfCopying() throws Exception {
+    for (String student : List.of("ann", "bob")) {
+      Path directory = Files.createDirectories(root.resolve("in").resolve(student));
+      Files.writeString(directory.resolve("MyRaft.java"), ElectionStep.oursAsMyRaft());
+    }
+    gradeFolder();
+
+    List<String> rows = Files.readAllLines(root.resolve("out/grades.csv"));
+    assertThat(rows.get(1)).startsWith("\"ann\"").doesNotContain("bob");
+  }
+
+  @Test
   void unknownTrackIsRefusedWithTheKnownOnes() {
     System.setProperty(TRACK, "raft");
     assertThatThrownBy(this::gradeFolder).hasMessageContaining("Choose exercises or own_raft");

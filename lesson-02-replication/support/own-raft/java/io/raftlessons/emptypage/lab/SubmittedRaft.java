@@ -38,7 +38,7 @@ public final class SubmittedRaft implements SeparateExercise {
   /** Returns our solutions of the earlier lessons, which {@code ./lab raft start} hands out. */
   @Override
   public List<String> givenCode(Lesson lesson) throws IOException {
-    List<String> texts = new ArrayList<>();
+    List<String> texts = new ArrayList<>(List.of(ElectionStep.oursAsMyRaft()));
     for (RaftLesson earlier : RaftLesson.values()) {
       if (earlier.directory().compareTo(lesson.name()) < 0) {
         texts.add(TextFile.readString(LessonStep.ours(earlier, LessonStep.PLAIN_RAFT)));
