@@ -42,7 +42,19 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
       (arg.startsWith("-D") && !arg.equals("-D") && !arg.startsWith("-D=") ? options : words)
           .add(arg);
     }
-    return new LabCommand(new LabCommand(here, options, words).owner(), options, words);
+    LabCommand typed = new LabCommand(here, options, List.copyOf(words));
+    if (typed.asksWhyOfLesson1()) {
+      // The command runs in lesson 2, and would give away the solution of that lesson.
+      words.addAll(List.of("--step", "1"));
+    }
+    return new LabCommand(typed.owner(), options, words);
+  }
+
+  private boolean asksWhyOfLesson1() {
+    return name().equals(RAFT)
+        && word(1).equals("why")
+        && !words.contains("--step")
+        && number(lesson).equals("1");
   }
 
   /** Returns the first word, or "" if there is none. */

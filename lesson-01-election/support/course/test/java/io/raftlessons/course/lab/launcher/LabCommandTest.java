@@ -68,6 +68,21 @@ class LabCommandTest {
         .hasMessageStartingWith(message);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lesson-01-election, raft why, raft why --step 1",
+    "lesson-01-election, raft why 48, raft why 48 --step 1",
+    "lesson-01-election, raft why --step 3, raft why --step 3",
+    "lesson-01-election, raft 1, raft 1",
+    "lesson-02-replication, raft why, raft why",
+  })
+  void whyExplainsTheSolutionOfTheLessonInWhichItIsTyped(String lesson, String typed, String run)
+      throws IOException {
+    Path here = Path.of("").toAbsolutePath().resolveSibling(lesson);
+    assertThat(LabCommand.parse(here, List.of(typed.split(" "))).words())
+        .containsExactly(run.split(" "));
+  }
+
   @Test
   void systemPropertiesMayStandAnywhere() throws IOException {
     LabCommand command = parse("-Da=1 hint -Db 1.3");
