@@ -54,6 +54,9 @@ public record Track(Optional<SeparateExercise> separate) {
    */
   Optional<SeparateScore> scoreOfMissingFile() {
     return separate.map(
-        exercise -> SeparateScore.notGraded(exercise, "the submission has no " + exercise.file()));
+        exercise ->
+            SeparateScore.notGraded(
+                exercise,
+                "the submission has no " + exercise.file() + " with the package of this lesson"));
   }
 }

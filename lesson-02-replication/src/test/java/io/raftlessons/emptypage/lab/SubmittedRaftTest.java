@@ -119,15 +119,16 @@ class SubmittedRaftTest {
   void chosenTrackMakesThePointsOfMyRaftTheGrade() throws Exception {
     System.setProperty(TRACK, "own_raft");
     Path jane = submit("Jane Doe_1_assignsubmission_file", "&& termAt(index) == currentTerm", "");
-    Path tom = Files.createDirectory(jane.resolveSibling("Tom Roe_2_assignsubmission_file"));
-    Files.writeString(tom.resolve("notes.txt"), "");
+    submit("Tom Roe_2_assignsubmission_file", "emptypage;", "emptypage.lesson3;");
     gradeFolder();
 
     assertThat(root.resolve("out/moodle.csv"))
         .content()
         .containsPattern("Jane Doe.*,30,")
         .containsPattern("Tom Roe.*,0,");
-    assertThat(root.resolve("out/grades.csv")).content().contains("has no MyRaft.java");
+    assertThat(root.resolve("out/grades.csv"))
+        .content()
+        .contains("has no MyRaft.java with the package of this lesson");
 
     Path results = root.resolve("results.json");
     GradeSubmission.main(new String[] {jane.toString(), results.toString()});
