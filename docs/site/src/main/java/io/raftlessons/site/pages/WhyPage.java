@@ -1,6 +1,5 @@
 package io.raftlessons.site.pages;
 
-
 import io.raftlessons.course.trace.TracePage;
 import io.raftlessons.emptypage.cost.Cost;
 import io.raftlessons.emptypage.why.Mark;
