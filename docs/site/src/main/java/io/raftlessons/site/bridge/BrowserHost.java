@@ -67,6 +67,14 @@ abstract class BrowserHost implements Host {
     return (Class<?>) result[0];
   }
 
+  @Override
+  public Object classKey(Object object) {
+    return JSWrapper.dependencyJsToJava(classOf(JSWrapper.directJavaToJs(object)));
+  }
+
+  @JSBody(params = "object", script = "return object.constructor;")
+  private static native JSObject classOf(JSObject object);
+
   /**
    * Makes a new shell an instance of the student's class. The code that {@link HostWriter}
    * generates calls this method.

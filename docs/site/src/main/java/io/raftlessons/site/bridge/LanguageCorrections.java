@@ -5,17 +5,25 @@ import io.raftlessons.site.bridge.Corrections.Replaces;
 import io.raftlessons.site.interpreter.Arithmetic;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Corrections} for enums, numbers, strings and optional values. */
 final class LanguageCorrections {
+  private static final int MAX_SEPARATORS = 100;
+
+  /** The recent separators of {@code split}, by their regular expressions. */
+  private static final Map<String, Pattern> SEPARATORS = new HashMap<>();
+
   private LanguageCorrections() {}
 
   @Replaces(Enum.class)
@@ -158,11 +166,19 @@ final class LanguageCorrections {
     return String.join(delimiter, texts);
   }
 
-  /** Spells out the usual separator of lines, which TeaVM's regular expressions lack. */
+  /**
+   * Spells out the usual separator of lines, which TeaVM's regular expressions lack. Keeps the
+   * compiled separators, because a student's store splits every command that it applies.
+   */
   @Replaces(String.class)
   static String[] split(String text, String separator, int limit) {
+    if (SEPARATORS.size() > MAX_SEPARATORS) {
+      SEPARATORS.clear();
+    }
     String lineBreak = "\\r\\n|[\\n\\x0B\\f\\r\\x85\\u2028\\u2029]";
-    return text.split(separator.equals("\\R") ? lineBreak : separator, limit);
+    return SEPARATORS
+        .computeIfAbsent(separator.equals("\\R") ? lineBreak : separator, Pattern::compile)
+        .split(text, limit);
   }
 
   /** Splits into single characters without the empty first part that TeaVM adds. */

@@ -16,4 +16,12 @@ public interface Host {
    * objects are instances of this class, so casts, arrays and {@code getClass} work as usual.
    */
   Class<?> define(StudentClass type);
+
+  /**
+   * Returns a value that is identical for two objects exactly if they have the same class. The
+   * caller may only compare it with {@code ==}. In a browser, {@code getClass} is much slower.
+   */
+  default Object classKey(Object object) {
+    return object.getClass();
+  }
 }

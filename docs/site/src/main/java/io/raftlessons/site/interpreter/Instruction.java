@@ -37,10 +37,10 @@ final class Instruction {
 
   Instruction[] targets;
 
-  /** The class of the last object that {@link #accepts} has checked; null before the first. */
-  @Nullable Class<?> checked;
+  /** The {@link Host#classKey} of the last object that {@link #accepts} has checked, or null. */
+  @Nullable Object checked;
 
-  /** Whether {@link #checked} is a subtype of {@link #type}. */
+  /** Whether the last checked object is an instance of {@link #type}. */
   boolean matches;
 
   /** The first operand, for the message of a {@link NullPointerException}. */
@@ -71,10 +71,10 @@ final class Instruction {
   }
 
   /** Returns whether an object is an instance of {@link #type}. */
-  boolean accepts(Object object) {
-    Class<?> actual = object.getClass();
+  boolean accepts(Object object, Host host) {
+    Object actual = host.classKey(object);
     if (actual != checked) {
-      matches = type.isAssignableFrom(actual);
+      matches = type.isAssignableFrom(object.getClass());
       checked = actual;
     }
     return matches;

@@ -7,6 +7,7 @@ import static org.objectweb.asm.Opcodes.ACC_SYNTHETIC;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,11 @@ import org.objectweb.asm.tree.LineNumberNode;
 public final class Interpreter {
   private final Machine machine;
   private final Linker linker;
+
+  private record Constructor(Code code, Type[] parameters) {}
+
+  /** The constructors that {@link #create} has used, by class name and descriptor. */
+  private final Map<List<String>, Constructor> constructors = new HashMap<>();
 
   /**
    * Loads class files without running any of their code.
@@ -93,15 +99,17 @@ public final class Interpreter {
    */
   public Object create(String binaryName, String constructorDescriptor, Object... arguments)
       throws NoSuchMethodException {
-    StudentClass type = find(binaryName);
-    Code constructor = type == null ? null : type.methods.get("<init>" + constructorDescriptor);
-    if (type == null || constructor == null || (type.node.access & ACC_ABSTRACT) != 0) {
-      throw new NoSuchMethodException(binaryName + ".<init>" + constructorDescriptor);
+    List<String> key = List.of(binaryName, constructorDescriptor);
+    Constructor constructor = constructors.get(key);
+    if (constructor == null) {
+      constructor = findConstructor(binaryName, constructorDescriptor);
+      constructors.put(key, constructor);
     }
+    StudentClass type = constructor.code().owner;
     type.initialize();
-    Invocation call = new Invocation(machine, constructor);
+    Invocation call = new Invocation(machine, constructor.code());
     call.addRef(new StudentObject(type, type.instanceLayout));
-    Type[] parameters = Type.getArgumentTypes(constructorDescriptor);
+    Type[] parameters = constructor.parameters();
     for (int i = 0; i < parameters.length; i++) {
       if (Slots.holdsInt(parameters[i])) {
         call.addInt(Slots.toInt(arguments[i]));
@@ -112,6 +120,16 @@ public final class Interpreter {
       }
     }
     return call.runForRef();
+  }
+
+  private Constructor findConstructor(String binaryName, String descriptor)
+      throws NoSuchMethodException {
+    StudentClass type = find(binaryName);
+    Code code = type == null ? null : type.methods.get("<init>" + descriptor);
+    if (code == null || (code.owner.node.access & ACC_ABSTRACT) != 0) {
+      throw new NoSuchMethodException(binaryName + ".<init>" + descriptor);
+    }
+    return new Constructor(code, Type.getArgumentTypes(descriptor));
   }
 
   /**

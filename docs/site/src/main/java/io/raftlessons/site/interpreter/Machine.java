@@ -237,11 +237,12 @@ final class Machine {
           base = frame;
         }
         case Op.CAST -> {
-          if (refs[a] != null && !in.accepts(refs[a])) {
+          if (refs[a] != null && !in.accepts(refs[a], host)) {
             throw Failures.wrongClass(refs[a].getClass().getName(), in.type.getName());
           }
         }
-        case Op.INSTANCE_OF -> ints[base + in.to] = refs[a] != null && in.accepts(refs[a]) ? 1 : 0;
+        case Op.INSTANCE_OF ->
+            ints[base + in.to] = refs[a] != null && in.accepts(refs[a], host) ? 1 : 0;
         case Op.ARRAY -> ArrayAccess.run(in, notNull(refs[a], in), ints, refs, base);
         default -> next = executeRare(in, a);
       }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The fields that the student's classes declare for one object. Until the constructor of the
  * library's parent class has created the {@link Shell}, this object also stands for the shell.
  */
-public final class StudentObject {
+public final class StudentObject implements Shell {
   private static final int[] NO_INTS = {};
 
   final StudentClass type;
@@ -24,7 +24,12 @@ public final class StudentObject {
 
   /** Returns the fields of a shell, or of an object that is still under construction. */
   static StudentObject of(Object object) {
-    return object instanceof StudentObject unbuilt ? unbuilt : ((Shell) object).studentObject();
+    return ((Shell) object).studentObject();
+  }
+
+  @Override
+  public StudentObject studentObject() {
+    return this;
   }
 
   public StudentClass type() {

@@ -45,6 +45,7 @@ import org.teavm.tooling.TeaVMProblemRenderer;
 import org.teavm.vm.MemoryBuildTarget;
 import org.teavm.vm.TeaVM;
 import org.teavm.vm.TeaVMBuilder;
+import org.teavm.vm.TeaVMOptimizationLevel;
 
 /**
  * Compiles a Java program to JavaScript with TeaVM. The script defines a function for each method
@@ -74,6 +75,7 @@ public final class JavaScriptBuild {
   private Class<?> policy = PagePolicy.class;
   private boolean strict;
   private boolean quick;
+  private TeaVMOptimizationLevel optimization = TeaVMOptimizationLevel.SIMPLE;
 
   public JavaScriptBuild(Class<?> entry) {
     this.entry = entry;
@@ -123,6 +125,12 @@ public final class JavaScriptBuild {
    */
   public JavaScriptBuild quickAnalysis() {
     quick = true;
+    return this;
+  }
+
+  /** Makes the script faster and the build slower, by inlining small methods. */
+  public JavaScriptBuild optimized() {
+    optimization = TeaVMOptimizationLevel.ADVANCED;
     return this;
   }
 
@@ -194,6 +202,7 @@ public final class JavaScriptBuild {
             .setObfuscated(obfuscated)
             .setStrict(strict)
             .build();
+    compiler.setOptimizationLevel(optimization);
     compiler.installPlugins();
     compiler.add((type, context) -> addMethods(type, context, classes, files));
     compiler.add(this::omitMethods);

@@ -21,7 +21,11 @@ public final class RaftProgram {
     Bridge.write(api, scratch);
     Files.writeString(
         SiteFiles.script(NAME),
-        new JavaScriptBuild(BrowserRaft.class).generated(scratch).quickAnalysis().script());
+        new JavaScriptBuild(BrowserRaft.class)
+            .generated(scratch)
+            .quickAnalysis()
+            .optimized()
+            .script());
     Files.write(SiteFiles.signatures(NAME), api.signatures());
   }
 }

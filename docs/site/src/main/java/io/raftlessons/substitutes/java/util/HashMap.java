@@ -227,6 +227,15 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
   /** Puts a new key last in its bucket, and grows the table afterwards. */
   @Override
   public V put(K key, V value) {
+    return put(key, value, true);
+  }
+
+  @Override
+  public V putIfAbsent(K key, V value) {
+    return put(key, value, false);
+  }
+
+  private V put(K key, V value, boolean replaces) {
     if (buckets == null) {
       grow();
     }
@@ -234,7 +243,7 @@ public class HashMap<K, V> extends AbstractMap<K, V> implements Cloneable, Seria
     Node<K, V> node = find(key, hash);
     if (node != null) {
       onUsed(node);
-      return node.setValue(value);
+      return replaces || node.getValue() == null ? node.setValue(value) : node.getValue();
     }
     node = new Node<>(key, value, hash);
     append(node);

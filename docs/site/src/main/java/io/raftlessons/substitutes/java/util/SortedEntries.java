@@ -15,7 +15,8 @@ final class SortedEntries<K, V> {
   /** The order of the keys, or null for their natural order. */
   final Comparator<? super K> comparator;
 
-  private final ArrayList<Entry<K, V>> entries = new ArrayList<>();
+  /** The entries, or null before the first insertion. Many sets stay empty, and arrays are slow. */
+  private ArrayList<Entry<K, V>> entries;
 
   /** The number of insertions and removals, by which an iterator notices a change. */
   int changes;
@@ -25,7 +26,7 @@ final class SortedEntries<K, V> {
   }
 
   int size() {
-    return entries.size();
+    return entries == null ? 0 : entries.size();
   }
 
   Entry<K, V> get(int index) {
@@ -45,7 +46,7 @@ final class SortedEntries<K, V> {
       checkClass(Objects.requireNonNull(key));
     }
     int from = 0;
-    int to = entries.size();
+    int to = size();
     while (from < to) {
       int middle = (from + to) >>> 1;
       int order = compare(key, entries.get(middle).getKey());
@@ -65,7 +66,7 @@ final class SortedEntries<K, V> {
    * {@code get(1)} on a map with {@code Long} keys would return some entry instead of failing.
    */
   private void checkClass(Object key) {
-    if (key instanceof Number && !entries.isEmpty()) {
+    if (size() > 0 && key instanceof Number) {
       Class<?> present = entries.get(0).getKey().getClass();
       if (present != key.getClass()) {
         throw new ClassCastException(present + " cannot be cast to " + key.getClass());
@@ -84,8 +85,9 @@ final class SortedEntries<K, V> {
     if (index >= 0) {
       return entries.get(index).setValue(value);
     }
-    if (entries.isEmpty()) {
+    if (size() == 0) {
       compare(key, key); // the first key must be comparable too
+      entries = new ArrayList<>();
     }
     entries.add(-index - 1, new SimpleEntry<>(key, value));
     changes++;
@@ -99,7 +101,9 @@ final class SortedEntries<K, V> {
 
   void remove(int from, int to) {
     changes++;
-    entries.subList(from, to).clear();
+    if (from < to) {
+      entries.subList(from, to).clear();
+    }
   }
 
   void checkUnchanged(int expected) {
