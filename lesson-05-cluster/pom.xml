@@ -380,7 +380,8 @@
       <!--
         mvn -q -pl lesson-05-cluster -am test -Dtest=DocsTest
         The option -pl leaves out the module "tools". If -Dtest names one of that module's tests,
-        the next two plugins run the test in a second Maven.
+        the next two plugins run the test in a second Maven. This keeps the commands of 0.7 working,
+        so a new test needs no place in the list.
       -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
