@@ -229,6 +229,11 @@
                 <argument>-Xmx4g</argument>
                 <argument>-Xmn1500m</argument>
                 <argument>-XX:+UseSerialGC</argument>
+                <!-- The second JIT compiler costs more than it saves. See test.jit in the parent. -->
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
+                <argument>-XX:+UseTransparentHugePages</argument>
+                <argument>-Xlog:pagesize=off</argument>
                 <argument>-Dfile.encoding=UTF-8</argument>
                 <argument>-Dsite.programs=${site.programs}</argument>
                 <argument>-Djs.readable=${js.readable}</argument>
