@@ -95,6 +95,7 @@ record LessonBuild(Path lesson) {
 
     // Java archives the classes that a grading loads, so that later calls need not verify them.
     // Without an archive Java is only slower, so the result of this run does not matter.
+    System.err.println("  archiving the classes, so that later calls start faster");
     String archive = relative(directory.resolve("classes.jsa"));
     Path file = directory.resolve("java.args");
     write(file, options, "-XX:ArchiveClassesAtExit=" + archive);

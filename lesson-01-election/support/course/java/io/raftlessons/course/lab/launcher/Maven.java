@@ -20,6 +20,7 @@ final class Maven {
   private static final boolean WINDOWS = File.separatorChar == '\\';
   private static final String DEPENDENCIES = Bootstrap.STATE + "/dependencies";
   private static final String BUILDING = "[INFO] Building ";
+  private static final String COMPILING = "[INFO] Compiling ";
   private static final int MAX_ERRORS = 15;
   private static final int DOWNLOADS_PER_DOT = 20;
 
@@ -110,13 +111,19 @@ final class Maven {
     return process.waitFor() == 0;
   }
 
-  /** Shortens the output of Maven to a line for each lesson and some dots for the downloads. */
+  /** Shortens the output of Maven to the lessons, the compilations, and dots for the downloads. */
   private void showProgress(String line) {
     if (line.startsWith(BUILDING + "lesson-")) {
-      System.err.println("  " + line.substring(BUILDING.length()).replaceFirst(" .*", ""));
+      System.err.println("  " + wordAfter(BUILDING, line));
+    } else if (line.startsWith(COMPILING)) {
+      System.err.println("    compiling " + wordAfter(COMPILING, line) + " files");
     } else if (line.contains("Downloaded from") && ++downloads % DOWNLOADS_PER_DOT == 0) {
       System.err.print('.');
       System.err.flush();
     }
+  }
+
+  private static String wordAfter(String start, String line) {
+    return line.substring(start.length()).replaceFirst(" .*", "");
   }
 }

@@ -34,6 +34,7 @@ class LabScriptTest {
       #!/bin/sh
       [ "$1" != -v ] || exit 0
       echo "[INFO] Building $5 0.1.0 [2/5]"
+      echo "[INFO] Compiling 12 source files with javac"
       mkdir -p $5/target/test-classes
       echo "$PWD/compiled" > $5/target/lab/dependencies
       """;
@@ -109,7 +110,9 @@ class LabScriptTest {
 
   @Test
   void mavenAndASecondJvmRunOnlyIfNecessary() throws Exception {
-    assertThat(lab("1.3").output()).startsWith("First call").contains("  lesson-01-election\n");
+    assertThat(lab("1.3").output())
+        .startsWith("First call")
+        .contains("  lesson-01-election\n    compiling 12 files\n  archiving");
     write("lesson-01-election/src/exercise/java/My.java", "class My {}");
     assertThat(lab("1.3", "-Dx=a b", "c d"))
         .isEqualTo(new Run(1, "lesson-01-election: 1.3|c d x=a b\n"));
