@@ -92,8 +92,8 @@
   <profiles>
     <profile>
       <!--
-        Applies the lessons' profile of this name to the ledger. It needs their .mvn/jvm.config, so
-        delete it in your copy.
+        Checks the ledger with Error Prone and NullAway when the lessons are built with -Perrorprone.
+        This profile needs the repository's .mvn/jvm.config, so delete the profile in your copy.
       -->
       <id>errorprone</id>
       <properties>

@@ -22,8 +22,8 @@ public final class LedgerServer {
   static final String HOST = "127.0.0.1";
 
   /**
-   * The entries between two snapshots. A snapshot copies the whole database, and a restart needs
-   * none. With the default, a busy server with a large database would never stop copying.
+   * Number of log entries between two snapshots. Each snapshot copies the whole database, so with
+   * Raft's lower default a busy server would never stop copying. A restart needs no snapshot.
    */
   private static final long SNAPSHOT_THRESHOLD = 250_000;
 

@@ -56,7 +56,8 @@ class LedgerClusterTest {
       try (var load = new Load(servers)) {
         load.fill(4);
         load.start();
-        // An earlier snapshot keeps the entries that the victim will miss in the log.
+        // A log reaches back to the oldest kept snapshot. So this snapshot tests that Crashes
+        // forces a restore even if the servers already have a snapshot.
         servers.running().forEach(number -> servers.call(number, "POST", "/snapshots/", ""));
         int victim = load.leader();
         Crashes.killBeforeAndInRestore(servers, load, victim);

@@ -38,12 +38,15 @@ public record Bug(
   /**
    * An edit that replaces the text {@code find} by {@code replace}. The text must occur exactly
    * once in the source file. Comments and white space may differ, so that an instructor's bug still
-   * matches after an update that rewords them. If the code occurs at several places, the words of
-   * the comments decide.
+   * matches after an update that rewords them. If the code occurs at several places, the edit
+   * applies to the place with the most similar comments.
    */
   public record Edit(String find, String replace) {}
 
-  /** The lead in shared words that selects a place. A single word may be shared by chance. */
+  /**
+   * If an edit's code occurs at several places, the comments at one place must share this many more
+   * words with the edit than those at any other place. A single word may be shared by chance.
+   */
   private static final int CLEAR_LEAD = 2;
 
   public Bug {
@@ -107,7 +110,10 @@ public record Bug(
         + source.substring(code.end(at + find.length()));
   }
 
-  /** Drops each place whose comments share clearly fewer words with {@code find} than another's. */
+  /**
+   * Returns the places whose comments share the most words with the comments in {@code find},
+   * including places that are less than {@link #CLEAR_LEAD} words behind the best one.
+   */
   private static List<Integer> withClosestComments(
       List<Integer> places, String find, IntFunction<String> linesAt) {
     Set<String> wanted = BareCode.commentWords(find);

@@ -11,8 +11,8 @@ public final class GeneratedFile {
   private GeneratedFile() {}
 
   /**
-   * Fails unless a file has a content. With {@code -Ddocs.update=true}, writes the file first. The
-   * script {@code .ci/regenerate} must name each test that calls this method.
+   * Fails unless a file has the given content. With {@code -Ddocs.update=true}, writes the file
+   * first. The script {@code .ci/regenerate} must name each test that calls this method.
    */
   public static void assertUpToDate(Path file, String content) throws IOException {
     if (Boolean.getBoolean("docs.update")) {

@@ -23,7 +23,7 @@ public interface LessonBugs {
     return List.of();
   }
 
-  /** Returns the implementation of a lesson; a lesson that is not on the class path has none. */
+  /** Returns a lesson's {@code LessonBugs}, or nothing if the lesson is not on the class path. */
   static Optional<LessonBugs> of(Lesson lesson) {
     return ServiceLoader.load(LessonBugs.class).stream()
         .map(ServiceLoader.Provider::get)

@@ -9,8 +9,9 @@ import org.objectweb.asm.ClassReader;
 
 /**
  * The types and members that a class uses, according to its constant pool (JVMS 4.4). Without
- * reflection, a class can use nothing else. A visitor would have to handle each instruction and
- * attribute that can contain a name, and a forgotten one would hide a forbidden class.
+ * reflection, a class can use nothing else. An ASM {@code ClassVisitor} would have to handle each
+ * instruction and attribute that can contain a name, and a forgotten one would let a submission use
+ * a forbidden class.
  *
  * @param types the names of all types, such as {@code java.lang.String}
  * @param members the names of all methods and fields, such as {@code java.lang.System.exit}

@@ -114,7 +114,7 @@ record BugCommands(Lesson lesson, PrintStream out) {
   }
 
   /**
-   * Returns this lesson if it has the bug or if the id is "", or else the lesson that has the bug.
+   * Returns the lesson that has a bug, preferring this lesson. Returns this lesson for the id "".
    *
    * @throws UsageException if no lesson has such a bug
    */

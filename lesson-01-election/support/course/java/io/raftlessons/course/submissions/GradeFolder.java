@@ -150,7 +150,10 @@ public final class GradeFolder {
     }
   }
 
-  /** Grades the separate exercise. Its failure does not affect a grade to which it adds nothing. */
+  /**
+   * Grades the separate exercise, which is the student's own Raft. If the grader fails here and the
+   * grade comes from the other exercises, records the failure so that the student keeps that grade.
+   */
   private Optional<SeparateScore> gradeSeparately(Grader grader, String name, Path work)
       throws IOException, InterruptedException {
     try {

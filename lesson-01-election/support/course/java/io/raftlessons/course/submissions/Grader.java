@@ -118,7 +118,7 @@ public final class Grader {
     }
   }
 
-  /** Throws if an outcome says nothing about the submission, as when its JVM could not start. */
+  /** Throws if the grader itself has failed, for example because a JVM could not start. */
   private static void requireVerdict(Outcome outcome) throws IOException {
     if (outcome.colour() == Colour.BROKEN) {
       throw new IOException(outcome.why() + " (check --heap or -Dgrade.heap, and the free memory)");

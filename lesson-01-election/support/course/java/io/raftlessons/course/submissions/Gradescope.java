@@ -109,7 +109,8 @@ public final class Gradescope {
     for (String entry : System.getProperty("java.class.path").split(java.io.File.pathSeparator)) {
       Path path = Path.of(entry).toAbsolutePath();
       if (path.startsWith(lesson.directory().resolve("target/lab"))) {
-        // ./lab runs from jars of the lessons' directories, which the zip file already contains.
+        // ./lab packs the lessons' class directories into jars. The zip file already contains these
+        // directories, so its class path names them instead of the jars.
         for (Lesson each : lessons()) {
           entries.add(each.name() + "/target/test-classes");
           entries.add(each.name() + "/target/classes");

@@ -103,7 +103,8 @@ public final class GradescopeRun {
       separate = track.scoreOfMissingFile();
     }
     if (track.isSeparate()) {
-      // After a failure in the exercises, a missing file may only have been left uncopied.
+      // Grading the exercises copies the submission. If the grader failed there, a file may be
+      // missing although the student has submitted it.
       hasGrade = !failed.contains(separateFile.orElse(EXERCISES));
     }
     write();
@@ -150,7 +151,7 @@ public final class GradescopeRun {
 
     Map<String, Object> json = report.gradescope(text);
     if (!hasGrade) {
-      // Without a score, Gradescope would add up the points of the tests.
+      // The tests are removed too, because Gradescope adds up their points if there is no score.
       json.keySet().removeAll(List.of("score", "tests"));
     }
     Path unfinished = results.resolveSibling(results.getFileName() + ".tmp");

@@ -100,7 +100,8 @@ public record Submission(
   }
 
   /**
-   * Fails with an unchecked exception, because the grader blames the submission for checked ones.
+   * Writes a file. A failure is an unchecked exception, because the grader would treat an {@code
+   * IOException} as a fault of the submission.
    */
   private static void write(Path file, String text) {
     try {

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Maven ignores an unknown test, so {@code .ci/regenerate} would skip a renamed one in silence. */
+/**
+ * Checks the names of the tests that {@code .ci/regenerate} runs. Maven ignores an unknown name, so
+ * the script would skip a renamed test without an error.
+ */
 class RegenerateScriptTest {
   private static final Pattern SELECTOR = Pattern.compile("(\\*?\\w+Test)(?:#(\\w+))?");
   private static final Pattern WRITES =

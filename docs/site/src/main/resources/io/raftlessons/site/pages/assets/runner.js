@@ -5,7 +5,7 @@ class Runner {
   /** The time limit for a run without progress. It proves no endless loop: the programs count steps for that. */
   static PATIENCE_SECONDS = 30;
 
-  /** The time limit of the search for a harm. The rest of the promised 10 s is for compiling, and for telling the story. */
+  /** The time limit of the search behind "So what?". The button promises 10 s, which include compiling and building the story. */
   static HARM_MILLIS = 8500;
 
   /** Number of the latest run. An earlier run must not change the page any more. */
