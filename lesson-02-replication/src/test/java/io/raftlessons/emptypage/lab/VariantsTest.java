@@ -90,6 +90,21 @@ class VariantsTest {
   }
 
   @Test
+  void candidateThatAsksItselfByMessageMayWinWithoutItsOwnVote() throws IOException {
+    List<Variant.Edit> edits =
+        List.of(
+            new Variant.Edit("votedFor = me;", "votedFor = NOBODY;"),
+            new Variant.Edit(
+                "votes.add(me);",
+                "outside.send(me, new RequestVote(currentTerm, log.size(), termAt(log.size())));"),
+            new Variant.Edit("&& free && upToDate;", "&& free && upToDate && !isLeader();"));
+    Variant asking = new Variant(RaftLesson.FIGURE_2, "asking", 0, false, edits);
+    Implementation implementation = asking.load(Variant.compile(List.of(asking)));
+
+    Goal.named("").forEach(goal -> LaterVariantsTest.assertPasses(implementation, goal, GRADINGS));
+  }
+
+  @Test
   void stage1NeedsNeitherLogNorSave() {
     assertPasses(Implementation.of(ElectionOnlyRaft::new), Goal.ELECTION);
     assertPasses(Implementation.of(io.raftlessons.emptypage.lesson1.PlainRaft::new), Goal.ELECTION);

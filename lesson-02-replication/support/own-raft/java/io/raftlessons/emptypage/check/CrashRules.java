@@ -78,7 +78,10 @@ final class CrashRules implements Rules {
 
   @Override
   public void elected(WatchedServer server, Term term) {
-    requireSavedVote(server, server.id, term);
+    // Every winner must have saved its term, or it could win the same term again after a crash.
+    if (!term.isWonWithoutOwnVote || referee.saved(server.id).currentTerm() < term.number) {
+      requireSavedVote(server, server.id, term);
+    }
   }
 
   private void requireSavedVote(WatchedServer voter, int candidate, Term term) {

@@ -71,7 +71,13 @@ final class ElectionRules implements Rules {
           "%s %s. Of %s, it has only the votes of %s in this term.",
           server, act, referee.votersInWords(voters), Words.serversOrNone(votes & voters));
     }
-    vote(server, server.id, term);
+    // A candidate that asks itself by message can win before it votes, or after a vote for a rival.
+    term.isWonWithoutOwnVote =
+        term.leader == RaftServer.NOBODY
+            && Configurations.isMajority(votes & ~(1 << server.id), voters);
+    if (!term.isWonWithoutOwnVote || !term.hasBindingVote(server.id)) {
+      vote(server, server.id, term);
+    }
   }
 
   private static void vote(WatchedServer voter, int candidate, Term term) {

@@ -21,6 +21,9 @@ final class Term {
   int leader = RaftServer.NOBODY;
   final int[] votedFor;
 
+  /** Whether the leader has won with a majority that consists of other servers only. */
+  boolean isWonWithoutOwnVote;
+
   /** The message by which the leader first acted as one; null if {@code isLeader} came first. */
   @Nullable Object firstAppend;
 
@@ -74,7 +77,8 @@ final class Term {
    */
   boolean hasBindingVote(int voter) {
     return votedFor[voter] != RaftServer.NOBODY
-        && (leader == RaftServer.NOBODY || leader == votedFor[voter]);
+        && (leader == RaftServer.NOBODY || leader == votedFor[voter])
+        && !(voter == leader && isWonWithoutOwnVote);
   }
 
   /** Returns whether a test holds for any voters with which the leader may commit an index. */
