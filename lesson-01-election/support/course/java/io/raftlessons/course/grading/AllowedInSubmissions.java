@@ -112,8 +112,12 @@ public final class AllowedInSubmissions {
           members("java.lang.System", "out|err|arraycopy|lineSeparator|getLogger"),
           members(
               "java.util.logging.Logger",
-              "get(Logger|Global|AnonymousLogger|Name|Level)|set(Level|UseParentHandlers)|addHandler|isLoggable"
+              "get(Logger|Global|AnonymousLogger|Name|Level|Handlers|Parent)"
+                  + "|set(Level|UseParentHandlers)|(add|remove)Handler|isLoggable"
                   + "|logp?|severe|warning|info|config|fine|finer|finest|entering|exiting|throwing"),
+          members(
+              "java.util.logging.LogRecord",
+              "get(Level|Message|Parameters|Thrown|LoggerName|Source(Class|Method)Name|Millis|Instant)"),
           members(
               "java.lang.Class", "getSimpleName|getName|desiredAssertionStatus|cast|isInstance"),
           members("java.io.PrintStream", "print|println|printf|format|append|write|flush"),

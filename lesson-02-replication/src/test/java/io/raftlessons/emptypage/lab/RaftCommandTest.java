@@ -198,6 +198,30 @@ class RaftCommandTest {
   }
 
   @Test
+  void placeholderThatARestartTurnsIntoAnEntryIsNamed() throws IOException {
+    write(
+        "outside.save(new Saved(currentTerm, votedFor, log));",
+        "List<Entry> all = new ArrayList<>(log); all.add(0, new Entry(0, null));"
+            + "outside.save(new Saved(currentTerm, votedFor, all));");
+    assertThat(lab("3")).containsSubsequence("FAILED", "add a second placeholder");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "new java.util.Timer();",
+        "new Thread(this::tick).start();",
+        "java.util.concurrent.Executors.newScheduledThreadPool(1);"
+      })
+  void classThatStartsThreadsIsNotRun(String start) throws IOException {
+    write("votes.clear();", "votes.clear(); if (me < 0) { " + start + " }");
+    assertThat(lab("1"))
+        .containsSubsequence("A server has no threads", "not allowed", "Raft: 0 of 30")
+        .doesNotContain("Stage 1");
+    assertThat(passed).isFalse();
+  }
+
+  @Test
   void storyThatEndsAtARuleNamesTheSearchForTheHarm() throws IOException {
     write("votes.clear();", "");
     assertThat(lab("1")).contains("./lab raft harm searches");
@@ -338,6 +362,27 @@ class RaftCommandTest {
             + "SLF4J.warn(\"tick {}\", me);");
     assertThat(lab("1")).contains("Your prints are hidden", "30 of 30 points");
     assertThat(passed).isTrue();
+  }
+
+  @Test
+  void loggerMayReplaceItsHandlersAndFormatItsRecords() throws IOException {
+    write(
+        "private int ticksLeft;",
+        """
+        private int ticksLeft;
+        static {
+          var logger = java.util.logging.Logger.getAnonymousLogger();
+          for (var old : logger.getHandlers()) { logger.removeHandler(old); }
+          var console = new java.util.logging.ConsoleHandler();
+          console.setFormatter(new java.util.logging.Formatter() {
+            public String format(java.util.logging.LogRecord line) {
+              return line.getLevel() + " " + line.getMessage();
+            }
+          });
+          logger.addHandler(console);
+        }
+        """);
+    assertThat(lab("1")).contains("30 of 30 points");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.check;
 
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import java.util.List;
@@ -30,6 +31,14 @@ final class Causes {
 
   /** Returns the sentence that points to the cause; empty if no move stands out. */
   Optional<String> find() {
+    for (int server = 0; server < group.referee.size(); server++) {
+      if (hasSavedTwoPlaceholders(server)) {
+        return Optional.of(
+            "Does the constructor of "
+                + Words.server(server)
+                + " add a second placeholder? Its saved log begins with two, and this story omits the first. Save log.subList(1, log.size()), without the placeholder at position 0.");
+      }
+    }
     int reply = throwsAboutIndex() ? replyWithSuspectIndex() : -1;
     if (reply >= 0) {
       return Optional.of(indexesOfReply(reply));
@@ -43,6 +52,13 @@ final class Causes {
     return Optional.empty();
   }
 
+  private boolean hasSavedTwoPlaceholders(int server) {
+    List<Entry> log = group.referee.asSaved(server).log();
+    return group.referee.placeholders.containsKey(server)
+        && log.size() > 1
+        && log.get(0).equals(log.get(1));
+  }
+
   private boolean throwsAboutIndex() {
     String seen = group.broken().map(BrokenRule::getMessage).orElse("");
     return group.breaks(Rule.NO_EXCEPTION)
@@ -50,8 +66,9 @@ final class Causes {
   }
 
   /**
-   * Returns the position of the last reply to a failed leader that names an index outside of its
-   * log, or else of the last reply to that leader, or -1.
+   * Returns the position of the move whose reply has most likely brought a bad index to the leader.
+   * Prefers the last reply with an index outside of the leader's log, and otherwise takes the last
+   * reply. Returns -1 if the leader has received no reply.
    */
   private int replyWithSuspectIndex() {
     int newest = -1;

@@ -64,7 +64,7 @@ public final class Grading {
     this.out = out;
   }
 
-  /** Gives no points, like the instructor's grader. The stages still run, for their stories. */
+  /** Sets the score to 0, as the instructor's grader does. {@link #grade} still tells a story. */
   void refuse(String why) {
     refusal = why;
   }
@@ -96,6 +96,11 @@ public final class Grading {
       out.accept(
           "Your prints are hidden, because thousands of runs make them. ./lab play raft shows them in the terminal.");
     }
+    printScore();
+  }
+
+  /** Prints the end of the report: the reason for a refusal, if any, and the score. */
+  void printScore() {
     out.accept("");
     if (!refusal.isEmpty()) {
       out.accept(refusal + ". Remove it to get the points of your stages.");

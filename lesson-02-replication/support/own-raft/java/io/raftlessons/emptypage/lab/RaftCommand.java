@@ -207,6 +207,11 @@ public final class RaftCommand implements LessonCommand {
     Grading grading = new Grading(lesson, goals, progress::println);
     Optional<String> refusal = SubmittedParts.refusal(classes);
     refusal.ifPresent(grading::refuse);
+    if (refusal.isPresent() && UnrepeatableCalls.startThread(classes.values())) {
+      // The walks create thousands of servers, and nothing would end their threads.
+      grading.printScore();
+      return false;
+    }
     grading.grade(solution);
     if (grading.told().isPresent()) {
       followUp(grading.told().orElseThrow(), progress);

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
@@ -21,10 +22,15 @@ import org.objectweb.asm.Type;
  * cannot show such a call: a server that waits for a clock only seems to do nothing.
  */
 final class UnrepeatableCalls extends ClassVisitor {
+  private static final Pattern THREAD_START =
+      Pattern.compile(
+          "Thread\\.start|new Timer|Executors\\.new\\w+|new \\w*ThreadPoolExecutor|CompletableFuture\\.\\w+Async");
+
   /** The first call for each advice, such as "MyRaft.java:7 uses new Random". */
   private final Map<String, String> calls = new LinkedHashMap<>();
 
   private String file = "";
+  private boolean startsThread;
 
   private UnrepeatableCalls() {
     super(Opcodes.ASM9);
@@ -32,11 +38,20 @@ final class UnrepeatableCalls extends ClassVisitor {
 
   /** Returns a line for each kind of call, with the place and with what to use instead. */
   static List<String> in(Collection<byte[]> classFiles) {
-    UnrepeatableCalls found = new UnrepeatableCalls();
-    classFiles.forEach(bytes -> new ClassReader(bytes).accept(found, 0));
-    return found.calls.entrySet().stream()
+    return read(classFiles).calls.entrySet().stream()
         .map(call -> call.getValue() + ". " + call.getKey())
         .toList();
+  }
+
+  /** Returns whether any of the classes has a call that starts a thread. */
+  static boolean startThread(Collection<byte[]> classFiles) {
+    return read(classFiles).startsThread;
+  }
+
+  private static UnrepeatableCalls read(Collection<byte[]> classFiles) {
+    UnrepeatableCalls found = new UnrepeatableCalls();
+    classFiles.forEach(bytes -> new ClassReader(bytes).accept(found, 0));
+    return found;
   }
 
   @Override
@@ -85,6 +100,7 @@ final class UnrepeatableCalls extends ClassVisitor {
               .collect(joining(",", "(", ")"));
       String type = owner.substring(owner.lastIndexOf('/') + 1);
       String call = name.equals("<init>") ? "new " + type : type + "." + name;
+      startsThread |= owner.startsWith("java/") && THREAD_START.matcher(call).matches();
       SolutionRules.insteadOf(owner.replace('/', '.') + "." + name + parameters)
           .ifPresent(advice -> calls.putIfAbsent(advice, file + ":" + line + " uses " + call));
     }
