@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The files as they were before an edit, in a commit of the repository at {@code root}. */
 record BaseCommit(Path root, String name) {
-  /** Returns the paths of all files from the root. */
+  /** Returns the paths of all files in the commit, relative to {@code root}. */
   List<String> files() throws IOException {
     return List.of(git("ls-tree", "-r", "-z", "--name-only", name).split("\0"));
   }

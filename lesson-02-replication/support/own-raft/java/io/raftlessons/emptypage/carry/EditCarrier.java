@@ -16,9 +16,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Repeats the edit of one copy of {@code PlainRaft} in the other files of a clone. It computes each
- * new text from the committed one, and then writes only lines that have no uncommitted change. So
- * no work is lost, and a second run changes nothing.
+ * Repeats the edit of one copy of {@code PlainRaft} in the other files of a clone.
+ *
+ * <p>The carrier applies the edit to the committed version of each file, and merges the result into
+ * the working tree. Lines with uncommitted changes stay untouched, so the maintainer loses no work
+ * and can run the command again.
  */
 final class EditCarrier {
   private static final Pattern COPY =
@@ -39,7 +41,7 @@ final class EditCarrier {
   /**
    * Changes the files, and returns a message for each place that a person must edit.
    *
-   * @param source the path of the edited copy from the root
+   * @param source the path of the edited copy, relative to the root of the repository
    */
   List<String> carry(String source) throws IOException {
     List<String> files = base.files().stream().filter(path -> Files.exists(file(path))).toList();
@@ -130,7 +132,10 @@ final class EditCarrier {
                     path + ": a solution no longer has " + quote + ". Quote the new code"));
   }
 
-  /** Adds the changes from {@code committed} to {@code carried} to a file of the working tree. */
+  /**
+   * Applies the difference between {@code committed} and {@code carried} to a file of the working
+   * tree. Skips each hunk that overlaps an uncommitted change.
+   */
   private void merge(String path, String committed, String carried) throws IOException {
     TextFile saved = TextFile.read(file(path));
     List<Hunk> uncommitted = Hunk.between(committed, saved.normalized());

@@ -55,8 +55,8 @@ record Hunk(int start, int end, List<String> lines) {
   }
 
   /**
-   * Returns this hunk at its place in the text that other hunks produce. The result also covers the
-   * new lines of those that overlap this hunk.
+   * Returns this hunk with the line numbers that it has once {@code others} are applied. If another
+   * hunk overlaps this hunk, the returned range grows to include the new lines of the other hunk.
    */
   Hunk after(List<Hunk> others) {
     int from = start;

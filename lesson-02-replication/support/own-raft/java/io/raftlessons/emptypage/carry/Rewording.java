@@ -12,15 +12,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One changed place of a solution, as the texts see it that quote the solution.
+ * The replacement of one range of characters in a solution. Variants and tests quote pieces of the
+ * solution's code, and this record makes the same replacement in those quotes.
  *
  * @param code the whole solution before the change, in the form of {@link Variant#oneLine}
  * @param start index of the first replaced character, which is never inside a word
  * @param end index of the character after the last replaced one, which is never inside a word
- * @param words the new text of that place
+ * @param words the text that replaces the range
  */
 record Rewording(String code, int start, int end, String words) {
-  /** Returns the changes between two sources. Each change applies to the result of the last. */
+  /** Returns the changes between two sources, in the order in which they must be applied. */
   static List<Rewording> between(String before, String after) {
     List<Rewording> all = new ArrayList<>();
     List<String> old = before.lines().toList();
@@ -37,7 +38,10 @@ record Rewording(String code, int start, int end, String words) {
     return all;
   }
 
-  /** Splits a hunk that rewords several statements, so that no quote has to grow over them all. */
+  /**
+   * Splits a hunk into one hunk for each statement. Otherwise {@link #carry} would extend the quote
+   * of one statement to all statements of the hunk.
+   */
   private static List<Hunk> statements(Hunk hunk, List<String> old) {
     List<String> lines = hunk.lines();
     if (lines.size() != hunk.end() - hunk.start()) {
@@ -94,7 +98,10 @@ record Rewording(String code, int start, int end, String words) {
     return at >= 0 && at == code.lastIndexOf(quote) && !reworded(0, code.length()).contains(quote);
   }
 
-  /** Returns the new form of a broken quote; empty if the change reaches beyond the quote. */
+  /**
+   * Returns the updated text of a quote that this change {@linkplain #breaks breaks}; empty if the
+   * replaced range reaches beyond the quote.
+   */
   Optional<String> requote(String quote) {
     int from = code.indexOf(quote);
     int to = from + quote.length();
@@ -105,7 +112,8 @@ record Rewording(String code, int start, int end, String words) {
 
   /**
    * Returns a variant's edit for the changed solution. If the edit quotes only a part of the
-   * changed place, it grows to the whole place, so that the variant's code keeps its meaning.
+   * replaced range, the returned edit quotes the whole range, so that the code of the variant keeps
+   * its original meaning.
    */
   Edit carry(Edit edit) {
     if (!breaks(edit.find())) {
@@ -129,7 +137,10 @@ record Rewording(String code, int start, int end, String words) {
             .strip());
   }
 
-  /** Rewords a text that repeats a range of the code exactly once; empty for all other texts. */
+  /**
+   * Makes this replacement in a text that contains the code between {@code from} and {@code to}.
+   * Returns empty unless the text contains that code exactly once.
+   */
   private Optional<String> rewordIn(String text, int from, int to) {
     String old = code.substring(from, to);
     Matcher repeated =

@@ -18,7 +18,10 @@ final class SolutionChange {
   private static final Pattern MARK = Pattern.compile("(?m)^at (\\w+): (.*)$");
   private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\\n]|\\\\.)*+)\"");
 
-  /** A name and an operator or a bracket. Any other string may be in the solution by chance. */
+  /**
+   * Matches a string that looks like code, because it has a name and an operator or a bracket.
+   * Other strings of a test may occur in the solution by chance, and must not change.
+   */
   private static final Pattern CODE = Pattern.compile("(?=.*\\w{3}).*[=<>(;&|].*");
 
   private final SolutionFile before;
@@ -55,7 +58,10 @@ final class SolutionChange {
             .collect(joining("\n", "- " + edit.find() + "\n", "\n"));
   }
 
-  /** Lets a mark name the line that has taken the place of its old line. */
+  /**
+   * Returns the text of a mark. If the edit has replaced the marked line, the returned text quotes
+   * the new line instead.
+   */
   private String mark(MatchResult mark) {
     String method = mark.group(1);
     String code = mark.group(2);

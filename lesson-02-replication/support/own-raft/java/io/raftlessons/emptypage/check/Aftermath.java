@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Aftermath {
   private static final int MAX_STEPS = 14;
 
-  /** One continuation in this many ends with a check of progress, which takes long. */
+  /** The average number of continuations per check of progress. Such a check takes long. */
   private static final int CALM_EVERY = 8;
 
   private final Group group;

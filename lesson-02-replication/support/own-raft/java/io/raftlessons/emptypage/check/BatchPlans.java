@@ -12,7 +12,10 @@ final class BatchPlans {
   /** The number of walks in a stage. Each plan gets two. */
   static final int WALKS = 8;
 
-  /** The number of commands with which the batch is measured. A larger limit goes unnoticed. */
+  /**
+   * The number of commands with which the batch is measured. A solution with a larger batch counts
+   * as one without a limit.
+   */
   private static final int BACKLOG = 130;
 
   private final Walk walk;
@@ -56,7 +59,8 @@ final class BatchPlans {
   }
 
   /**
-   * Leaves role 0 a stale tail, which a repair from the start of its term does not reach at once.
+   * Gives role 0 a full batch of committed entries, followed by stale entries of the same term. If
+   * a new leader resends that term from its start, the first message ends before the stale entries.
    */
   private void tailAfterBatch(int batch) {
     commitOneByOne(batch);

@@ -66,7 +66,7 @@ final class CallGuard {
     return Rule.NO_EXCEPTION.broken("%s throws%s: %s%s", server, place, thrown, advice(thrown));
   }
 
-  /** Returns advice, after a period, for an exception that has a common cause; otherwise "". */
+  /** Returns the advice to append to the text of an exception with a common cause, or else "". */
   private static String advice(Throwable thrown) {
     if (thrown instanceof UnsupportedOperationException && thrown.getMessage() == null) {
       return ". The lists of saved.log() and entries(), and the voters of a snapshot, cannot be changed. Change a copy, such as new ArrayList<>(saved.log()).";

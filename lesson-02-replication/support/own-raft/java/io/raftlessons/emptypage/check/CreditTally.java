@@ -13,8 +13,9 @@ final class CreditTally {
   private static final int MIN_WALKS = 3;
 
   /**
-   * The calls that failed walks may use: about half of those of a passed stage. A stalled walk
-   * takes far longer than one that passes, and the page has 10 s for a stage.
+   * The limit on the calls to the student's code in all failed walks together. A passed stage makes
+   * about twice as many calls. A stalled walk takes far longer than one that passes, and the page
+   * has 10 s for a stage.
    */
   private static final int MAX_FAILED_CALLS = 600_000;
 

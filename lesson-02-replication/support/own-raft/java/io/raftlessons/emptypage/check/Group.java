@@ -42,9 +42,10 @@ final class Group implements Calm.Driver {
   /** How often a server has sent or restored a snapshot, voted for a stranger, or lost an entry. */
   int rareEvents;
 
-  /** Whether any move was a restart, and whether any was long, even if {@link #moves} was cut. */
+  /** Whether a server has restarted, even in a move that was later removed from {@link #moves}. */
   boolean hasRestarted;
 
+  /** Whether a move has let time pass for all servers, even if that move was later removed. */
   boolean hasPassedTime;
 
   /** The most entries that one message has carried. */
@@ -63,11 +64,10 @@ final class Group implements Calm.Driver {
 
   private @Nullable BrokenRule broken;
 
-  /**
-   * The first mistake that only costs time, or null; and the number of moves up to that mistake.
-   */
+  /** The first mistake that only costs time; null if there is none. */
   private @Nullable BrokenRule slowness;
 
+  /** The number of moves up to the mistake in {@link #slowness}. */
   private int movesUntilSlowness;
 
   Group(

@@ -94,7 +94,10 @@ final class HarmRules implements Rules {
     }
   }
 
-  /** Needs both the disk and the RequestVote as evidence, because a bug can falsify either one. */
+  /**
+   * Returns whether a leader lacks an applied entry. Both its saved log and its RequestVote must
+   * show the gap, because a bug can falsify either one.
+   */
   private boolean lacks(WatchedServer leader, int term, int index) {
     List<Entry> log = referee.saved(leader.id).log();
     long claimed = referee.term(term).claimed[leader.id];

@@ -67,7 +67,10 @@ public final class Referee {
 
   private boolean isStrict;
 
-  /** The placeholder that each server has saved before its log, if any. Its disk omits it. */
+  /**
+   * The placeholder entry that each server has saved at position 0 of its log, if any. The log in
+   * {@link #disk} omits the placeholder.
+   */
   final Map<Integer, Entry> placeholders = new TreeMap<>();
 
   /** Receives each broken rule that only costs time. */
@@ -79,7 +82,7 @@ public final class Referee {
   /** The precautions of stage 6; null in other stages, and before {@link #applyPrecautions}. */
   @Nullable AnswerRules answerRules;
 
-  /** The only rules after {@link #goOnUntilHarm}; null before that call. */
+  /** The rules that {@link #goOnUntilHarm} puts in place of all others; null before that call. */
   @Nullable HarmRules harmRules;
 
   /** The result of the last {@link #term} call, which most calls ask for again. */

@@ -232,7 +232,7 @@ public record Story(
     return lines;
   }
 
-  /** Returns the legend and the moves, with a note below the move that has a number. */
+  /** Returns the legend and the moves, with {@code note} below move number {@code noted}. */
   List<String> moveLines(int noted, List<String> note) {
     List<String> lines = new ArrayList<>();
     if (!moves.isEmpty()) {

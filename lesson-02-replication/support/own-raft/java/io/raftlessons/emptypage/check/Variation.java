@@ -61,7 +61,7 @@ record Variation(
   }
 
   int role(int server) {
-    // Each delivery asks for a role, and most servers play that of their own number.
+    // Every delivery calls this method, so skip the search if a server's role equals its number.
     return server(server) == server ? server : servers.indexOf(server);
   }
 

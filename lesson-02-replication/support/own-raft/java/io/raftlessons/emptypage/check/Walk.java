@@ -29,7 +29,7 @@ class Walk {
   /** The same for an interference that disrupts the plan. */
   private static final int DISRUPT_EVERY = 40;
 
-  /** The most further heartbeats for which a walk waits until followers have a leader's log. */
+  /** The limit on the extra heartbeats that a walk gives a leader to copy its log. */
   private static final int MAX_HEARTBEATS = 12;
 
   /** The most messages that a leader and a follower exchange between two heartbeats. */
@@ -111,7 +111,7 @@ class Walk {
           if (tries == 2) {
             move(Kind.WAIT, voter); // a server may ignore candidates shortly after a heartbeat
           } else if (Group.contains(silent, voter)) {
-            move(Kind.TIMER, voter); // its election timeout is longer than that wait
+            move(Kind.TIMER, voter); // the voter ignores candidates until its timer expires
           } else if (oneIn(12)) {
             restart(voter);
           }

@@ -19,7 +19,7 @@ final class StoredHarms {
 
   private final List<String> header = new ArrayList<>();
 
-  /** The text after the colon of each line, by the text before it. */
+  /** The recording, cost or reason of each variant, by the key "STEP VARIANT". */
   private final Map<String, String> entries = new TreeMap<>();
 
   StoredHarms() throws IOException {
