@@ -1060,6 +1060,8 @@
       -Phunt                      ./lab hunt
       -Pgrade -Dsubmissions=DIR   ./lab grade DIR
       -Pgradescope                ./lab gradescope
+      -Ptrace -Dscenario=figure8  ./lab trace figure8
+      -Ptrace -Dsim.seed=42       ./lab trace 42
     -->
     <profile>
       <id>zoo</id>
@@ -1159,22 +1161,17 @@
         <lint.failOnWarning>false</lint.failOnWarning>
       </properties>
     </profile>
-    <!-- END aliases of ./lab -->
-
     <profile>
-      <!--
-        mvn -q -Ptrace -pl lesson-02-replication -am test -Dscenario=figure8
-        Writes a page that shows a scenario step by step, and prints the path of the page.
-        -Dsim.seed=42 shows a run of the lesson's simulation instead.
-      -->
       <id>trace</id>
       <properties>
+        <lab.alias>trace</lab.alias>
+        <groups>alias</groups>
         <test.quiet>false</test.quiet>
-        <test.classes>**/*TraceCommand.java</test.classes>
         <raft.selected>${selected.modules}</raft.selected>
-        <surefire.useFile>false</surefire.useFile>
       </properties>
     </profile>
+    <!-- END aliases of ./lab -->
+
     <profile>
       <!-- The profile "page" of lesson 5 describes the command. -->
       <id>page</id>

@@ -16,6 +16,7 @@ import io.raftlessons.course.grading.GradeRun;
 import io.raftlessons.course.lab.launcher.Launcher;
 import io.raftlessons.course.story.StoryReport;
 import io.raftlessons.course.testrun.TestTimeLimit;
+import io.raftlessons.course.trace.TraceCommand;
 import io.raftlessons.script.ScriptException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,9 +38,6 @@ import java.util.Optional;
 public final class Lab {
   private static final int FAILED = 1;
   private static final int WRONG_ARGUMENT = 2;
-
-  /** The start of the line in which a trace command prints the path of its page. */
-  private static final String TRACE = "trace: ";
 
   private static final StoryReport STORY =
       new StoryReport(Lesson.current(), Duration.ofSeconds(12));
@@ -101,7 +99,8 @@ public final class Lab {
         submissions.gradescope();
         return true;
       case "trace":
-        return trace(args.get(1));
+        Browser.open(new TraceCommand(Lesson.current()).write(args.get(1)).toUri().toString());
+        return true;
       case "play":
         LabPlay.run(args.subList(1, args.size()));
         return true;
@@ -125,29 +124,6 @@ public final class Lab {
     System.setProperty("raft.exercises", solution.toString());
     System.setProperty("grade.seeds", "4");
     return gradeOnce(List.of("*"), System.out);
-  }
-
-  /** Writes the page of a scenario or a seed, and opens it. Prints the output only on a failure. */
-  private static boolean trace(String name) {
-    System.setProperty(name.matches("\\d+") ? "sim.seed" : "scenario", name);
-    PrintStream out = System.out;
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(output, true, UTF_8));
-    boolean written = false;
-    try {
-      written = LabTests.named(List.of("\\w+TraceCommand"));
-    } finally {
-      System.setOut(out);
-      if (!written) {
-        out.print(output.toString(UTF_8));
-      }
-    }
-    for (String line : output.toString(UTF_8).lines().toList()) {
-      if (written && line.startsWith(TRACE)) {
-        Browser.open(Path.of(line.substring(TRACE.length())).toUri().toString());
-      }
-    }
-    return written;
   }
 
   /** Returns the next hint of an exercise or of a {@link LessonCommand}. */

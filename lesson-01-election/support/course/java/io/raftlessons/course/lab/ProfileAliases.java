@@ -7,6 +7,8 @@ import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.testrun.OnlySelected;
 import io.raftlessons.course.testrun.TestTimeLimit;
+import io.raftlessons.course.trace.Scenarios;
+import io.raftlessons.course.trace.TraceCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,7 @@ public abstract class ProfileAliases {
       case "hint" -> hint(required("ex", "Name an exercise, for example with -Dex=1.2"));
       case "bug" -> bug(required("bug", "Name a bug, for example with -Dbug=E03"));
       case "hunt" -> bugs.hunt();
+      case "trace" -> trace();
       case "grade" ->
           submissions.grade(
               existing("submissions", Files::isDirectory, "directory"),
@@ -79,6 +82,23 @@ public abstract class ProfileAliases {
       bugs.bug(id);
     } else {
       OnlySelected.requireSelected("bug " + id, owner.name());
+    }
+  }
+
+  private void trace() throws IOException {
+    String name = System.getProperty("scenario");
+    Long seed = Long.getLong("sim.seed");
+    if ((name == null) == (seed == null)) {
+      throw new UsageException(
+          "-Ptrace needs -Dscenario=NAME or -Dsim.seed=N; the scenarios are "
+              + String.join(", ", Scenarios.all().keySet()));
+    }
+    String owner = name == null ? lesson.name() : Scenarios.find(name).lesson();
+    if (owner.equals(lesson.name())) {
+      Path page = new TraceCommand(lesson).write(name == null ? String.valueOf(seed) : name);
+      System.out.println("trace: " + page);
+    } else {
+      OnlySelected.requireSelected("scenario " + name, owner);
     }
   }
 

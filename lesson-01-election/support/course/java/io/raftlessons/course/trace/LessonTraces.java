@@ -5,7 +5,8 @@ import java.io.IOException;
 
 /**
  * The runs of a lesson for which there can be a trace page: its scenarios, and the seeds of its
- * simulation.
+ * simulation. The lesson names its public class in the resource {@code
+ * META-INF/services/io.raftlessons.course.trace.LessonTraces}.
  */
 public interface LessonTraces {
   /** Returns the name of the lesson's directory. */

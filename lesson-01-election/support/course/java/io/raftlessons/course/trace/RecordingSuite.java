@@ -2,10 +2,13 @@ package io.raftlessons.course.trace;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.GeneratedFile;
 import io.raftlessons.course.Json;
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RuleBook;
+import io.raftlessons.course.UsageException;
 import io.raftlessons.course.trace.Recording.Event;
 import io.raftlessons.course.trace.Recording.Message;
 import io.raftlessons.sim.Plan;
@@ -52,6 +55,19 @@ public abstract class RecordingSuite {
       }
     }
     assertThat(run.messages.stream().filter(m -> m.fate().equals("delivered"))).isNotEmpty();
+  }
+
+  @Test
+  void traceCommandWritesAPageThatNamesTheCommand() throws IOException {
+    String name =
+        Scenarios.all().entrySet().stream()
+            .filter(each -> each.getValue().lesson().equals(traces().lesson()))
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .orElseThrow();
+    TraceCommand command = new TraceCommand(Lesson.current());
+    assertThat(Files.readString(command.write(name))).contains("lab trace " + name);
+    assertThatThrownBy(() -> command.write("9".repeat(20))).isInstanceOf(UsageException.class);
   }
 
   @Test

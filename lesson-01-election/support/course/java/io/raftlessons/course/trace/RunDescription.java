@@ -52,7 +52,7 @@ public record RunDescription(
         "",
         shown.title(),
         shown.recording().size() - 1,
-        "./mvnw -q -pl " + lesson + " -am -Ptrace test -Dscenario=" + name,
+        TraceCommand.repeating(lesson, name),
         0,
         0);
   }

@@ -1,57 +1,57 @@
 package io.raftlessons.course.trace;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.course.testrun.OnlySelected;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import java.util.ServiceLoader;
 
-/**
- * Writes a trace page and prints its path. {@code -Ptrace -Dscenario=NAME} shows a scenario, and
- * {@code -Ptrace -Dsim.seed=N} shows a seed. A lesson ignores the scenarios of other lessons.
- */
-public abstract class TraceCommand {
-  protected abstract LessonTraces traces();
+/** Writes the pages of {@code ./lab trace} for one lesson. */
+public final class TraceCommand {
+  private final LessonTraces traces;
 
-  @Test
-  void writesAPage() throws IOException {
-    String name = System.getProperty("scenario");
-    Long seed = Long.getLong("sim.seed");
-    if ((name == null) == (seed == null)) {
-      throw new UsageException(
-          "-Ptrace needs -Dscenario=NAME or -Dsim.seed=N; the scenarios are "
-              + String.join(", ", Scenarios.all().keySet()));
-    }
-    if (seed != null) {
-      say(seed(seed));
-      return;
-    }
-    String lesson = Scenarios.find(name).lesson();
-    if (lesson.equals(traces().lesson())) {
-      say(scenario(name));
-    } else {
-      OnlySelected.requireSelected("scenario " + name, lesson);
-    }
+  public TraceCommand(Lesson lesson) {
+    traces =
+        ServiceLoader.load(LessonTraces.class).stream()
+            .map(ServiceLoader.Provider::get)
+            .filter(each -> each.lesson().equals(lesson.name()))
+            .findFirst()
+            .orElseThrow();
   }
 
-  private Path seed(long seed) {
-    String repeat = "./mvnw -q -pl " + traces().lesson() + " -am -Ptrace test -Dsim.seed=" + seed;
+  /**
+   * Writes the page of a scenario or of a seed of the simulation, and returns its path.
+   *
+   * @throws UsageException if the name is neither a seed nor a scenario of this lesson
+   */
+  public Path write(String name) throws IOException {
+    return name.matches("-?\\d+") ? ofSeed(name) : ofScenario(name);
+  }
+
+  /** Returns the command that writes a page again, for the root of the repository. */
+  static String repeating(String lesson, String name) {
+    return "./" + lesson + "/lab trace " + name;
+  }
+
+  private Path ofSeed(String digits) {
+    long seed;
+    try {
+      seed = Long.parseLong(digits);
+    } catch (NumberFormatException e) {
+      throw new UsageException("the seed " + digits + " is too long. Use at most 18 digits");
+    }
+    String repeat = repeating(traces.lesson(), digits);
     return SimTraces.write(
-        traces().lesson(), traces().simulationTest(), traces().simulation(), seed, repeat);
+        traces.lesson(), traces.simulationTest(), traces.simulation(), seed, repeat);
   }
 
-  private Path scenario(String name) throws IOException {
-    LessonTraces.Shown shown = traces().scenario(Scenarios.find(name).name());
-    return TracePage.write(
-        shown.recording(), RunDescription.ofScenario(name, traces().lesson(), shown));
-  }
-
-  /** Prints the path without the logger, because the path is the result of the command. */
-  @SuppressWarnings("SystemOut")
-  private static void say(Path page) {
-    assertThat(page).isNotEmptyFile();
-    System.out.println("trace: " + page);
+  private Path ofScenario(String name) throws IOException {
+    String owner = Scenarios.find(name).lesson();
+    if (!owner.equals(traces.lesson())) {
+      throw new UsageException(
+          "scenario " + name + " belongs to another lesson. Run the command in " + owner);
+    }
+    LessonTraces.Shown shown = traces.scenario(Scenarios.find(name).name());
+    return TracePage.write(shown.recording(), RunDescription.ofScenario(name, owner, shown));
   }
 }

@@ -7,7 +7,7 @@ import io.raftlessons.replication.sim.ReplicationScenario;
 import io.raftlessons.sim.Scenario;
 import java.io.IOException;
 
-/** The scenarios and the simulation of lesson 2 for {@code -Ptrace}. */
+/** The scenarios and the simulation of lesson 2 for {@code ./lab trace}. */
 public final class ReplicationTraces implements LessonTraces {
   @Override
   public String lesson() {

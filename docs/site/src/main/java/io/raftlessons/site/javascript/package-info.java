@@ -1,4 +1,4 @@
-/** Compiles Java programs to JavaScript with TeaVM, and names the places of the results. */
+/** Compiles Java programs to JavaScript with TeaVM, and defines the paths of the built files. */
 @NullMarked
 package io.raftlessons.site.javascript;
 

@@ -59,7 +59,7 @@ final class JavadocPages {
 
   private static String forSite(String page) {
     return page.replace("<head>", "<head>\n" + POLICY)
-        // The javadoc of JDK 17 writes this link on the page of constants, but not its anchor.
+        // On the page of constants, the javadoc of JDK 17 links to an anchor that does not exist.
         .replace("href=\"#io.raftlessons\"", "href=\"constant-values.html\"");
   }
 
