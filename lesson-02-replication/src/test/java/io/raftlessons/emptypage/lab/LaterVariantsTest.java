@@ -141,6 +141,12 @@ class LaterVariantsTest {
         .contains("RequestVote t20");
   }
 
+  /** In one of these walks, a new voter loses the entry that adds it, and so has the newest log. */
+  @Test
+  void noChangeIsDueWhileAServerThatIsNoVoterBlocksTheElection() {
+    assertThat(Checker.check(load(3, "tellsEveryServer"), Goal.MEMBERS, 34_000).story()).isEmpty();
+  }
+
   @ParameterizedTest
   @MethodSource("wrong")
   void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {

@@ -104,6 +104,19 @@ class VariantsTest {
     Goal.named("").forEach(goal -> LaterVariantsTest.assertPasses(implementation, goal, GRADINGS));
   }
 
+  /** In one of these walks, the winner saves a no-op, but is never seen as the leader. */
+  @Test
+  void serverThatWinsAndStepsDownWithinOneCallMayConfirmItsOwnEntry() {
+    assertThat(Checker.check(Implementation.of(InboxRaft::new), Goal.REPLICATION, 28_600).story())
+        .isEmpty();
+  }
+
+  @Test
+  void productionDesignSurvivesAHintBeyondItsLog() throws IOException {
+    Variant design = right().filter(one -> one.name().equals("production")).findAny().orElseThrow();
+    assertThat(Checker.check(implementation(design), Goal.CRASHES, 39_600).story()).isEmpty();
+  }
+
   @Test
   void stage1NeedsNeitherLogNorSave() {
     assertPasses(Implementation.of(ElectionOnlyRaft::new), Goal.ELECTION);

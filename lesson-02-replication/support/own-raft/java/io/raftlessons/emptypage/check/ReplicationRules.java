@@ -62,7 +62,7 @@ final class ReplicationRules implements Rules {
       int index = stated.getKey();
       if (index > term.confirmed[server.id] && index <= upTo) {
         Term origin = referee.term(stated.getValue());
-        if (origin.leader != server.id
+        if (!origin.mayHaveLed(server.id)
             && !origin.entriesReceived.get(index * referee.size() + server.id)) {
           firstMissing = firstMissing == 0 ? index : Math.min(firstMissing, index);
         }

@@ -107,7 +107,7 @@ final class Rounds {
     } catch (NoMajority excuse) {
       driver.dropAll();
     } catch (BrokenRule broken) {
-      if (broken.rule() == Rule.LEADER_IS_ELECTED
+      if (broken.rule().demandsProgress()
           && leader() == null
           && running.stream().anyMatch(this::blocksElections)) {
         driver.dropAll();

@@ -81,6 +81,14 @@ final class Term {
         && !(voter == leader && isWonWithoutOwnVote);
   }
 
+  /**
+   * Returns whether a server may have created entries of this term. A server that handles several
+   * messages in one call can win, append and step down without being seen as the leader.
+   */
+  boolean mayHaveLed(int server) {
+    return leader == RaftServer.NOBODY ? votesReceived[server] != 0 : leader == server;
+  }
+
   /** Returns whether a test holds for any voters with which the leader may commit an index. */
   boolean anyVotersFrom(int index, IntPredicate test) {
     for (RequestedChange change : requestedChanges) {
