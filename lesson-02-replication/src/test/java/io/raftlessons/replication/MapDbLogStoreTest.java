@@ -20,8 +20,11 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
@@ -45,6 +48,15 @@ class MapDbLogStoreTest implements LogStoreContract {
   public LogStore between(LogStore store, Random random) throws IOException {
     store.close();
     return create();
+  }
+
+  /** Runs with the slow tests, because each reopening syncs a real file. */
+  @Override
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  public void storeBehavesLikeAList(long seed) throws IOException {
+    LogStoreContract.super.storeBehavesLikeAList(seed);
   }
 
   @Test

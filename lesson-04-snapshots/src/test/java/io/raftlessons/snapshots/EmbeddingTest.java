@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles and runs programs that embed {@link Raft}, but without Maven. */
 @Timeout(120)
+@Tag("slow")
 class EmbeddingTest {
   private static final Path PROJECT = Path.of("..", "docs", "embedding");
 
@@ -74,7 +75,6 @@ class EmbeddingTest {
   }
 
   @Test
-  @Tag("slow")
   @Timeout(300)
   void notesSurviveCrashReplacementAndRestartOfServers() throws IOException, InterruptedException {
     compile("../docs/embedding/src/main/java/Notes.java");

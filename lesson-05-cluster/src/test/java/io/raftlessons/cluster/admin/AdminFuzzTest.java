@@ -9,6 +9,7 @@ import io.raftlessons.cluster.ingress.HttpFuzzer.Good;
 import io.raftlessons.sim.SimRandom;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * Sends malformed requests to the admin server. {@code -Dfuzz.requests=N} sets the number of
  * requests, {@code -Dfuzz.seed=N} the random seed.
  */
+@Tag("slow")
 class AdminFuzzTest {
   private static final Logger log = LoggerFactory.getLogger("io.raftlessons.reach");
 

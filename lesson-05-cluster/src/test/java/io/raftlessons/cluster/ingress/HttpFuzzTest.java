@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * Sends malformed requests to the ingress. {@code -Dfuzz.requests=N} sets the number of requests,
  * {@code -Dfuzz.seed=N} the random seed.
  */
+@Tag("slow")
 class HttpFuzzTest {
   private static final Logger log = LoggerFactory.getLogger("io.raftlessons.reach");
   private static final int CONNECTIONS = 16;

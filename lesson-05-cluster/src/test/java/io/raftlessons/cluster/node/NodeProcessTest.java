@@ -44,6 +44,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests how a single node starts from its data directory. Its peers are not running. */
+@Tag("slow")
 class NodeProcessTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -178,7 +179,6 @@ class NodeProcessTest {
 
   /** If a node waited for the end of a long upload, the launcher would have to kill it. */
   @Test
-  @Tag("slow")
   void nodeStopsEvenIfItsS3StoreHangs() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Map<String, String> environment = cluster.environment;
