@@ -51,8 +51,9 @@ final class LockOwner {
       return OptionalLong.empty();
     }
     long id = Long.parseLong(line.group(1));
-    // A restarted container gives its process the id of the crashed one.
-    if (id == ProcessHandle.current().pid()) {
+    // A restarted container gives its process the id of the crashed one. Linux can also give that
+    // id to a thread of this process, and then lists the open files of this process under the id.
+    if (id == ProcessHandle.current().pid() || Files.exists(PROCESSES.resolve("self/task/" + id))) {
       return OptionalLong.empty();
     }
     // Linux knows the open files of a process. Its start times change when the clock is set, and

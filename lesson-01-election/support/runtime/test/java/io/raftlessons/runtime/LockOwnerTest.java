@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,13 @@ class LockOwnerTest {
       Files.writeString(other, id + " 2020-01-01T00:00:00Z (dev=1,ino=2)\n");
       lockAndRelease(other);
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void threadOfThisProcessWithAReusedIdIsNoOwner() throws IOException {
+    Path thread = Path.of("/proc/thread-self").toRealPath().getFileName();
+    lockAndRelease(Files.writeString(file, thread + " 2020-01-01T00:00:00Z (dev=1,ino=2)\n"));
   }
 
   @Test
