@@ -56,8 +56,8 @@ class LedgerClusterTest {
       try (var load = new Load(servers)) {
         load.fill(4);
         load.start();
-        // A log reaches back to the oldest kept snapshot. So this snapshot tests that Crashes
-        // forces a restore even if the servers already have a snapshot.
+        // A server keeps its log from its oldest snapshot on, so a restarted follower could catch
+        // up from that log. The class Crashes must force the follower to restore a snapshot anyway.
         servers.running().forEach(number -> servers.call(number, "POST", "/snapshots/", ""));
         int victim = load.leader();
         Crashes.killBeforeAndInRestore(servers, load, victim);

@@ -65,7 +65,7 @@ class LockOwnerTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux lists threads in /proc")
   void threadOfThisProcessWithAReusedIdIsNoOwner() throws IOException {
     Path thread = Path.of("/proc/thread-self").toRealPath().getFileName();
     lockAndRelease(Files.writeString(file, thread + " 2020-01-01T00:00:00Z (dev=1,ino=2)\n"));

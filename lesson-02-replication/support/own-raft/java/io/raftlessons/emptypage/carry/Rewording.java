@@ -138,8 +138,8 @@ record Rewording(String code, int start, int end, String words) {
   }
 
   /**
-   * Makes this replacement in a text that contains the code between {@code from} and {@code to}.
-   * Returns empty unless the text contains that code exactly once.
+   * Applies this rewording to a text that quotes {@code code.substring(from, to)}. Returns empty
+   * unless the text contains that code exactly once.
    */
   private Optional<String> rewordIn(String text, int from, int to) {
     String old = code.substring(from, to);
