@@ -18,8 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,25 +27,25 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests the routes of the page. {@code ClusterPageBrowserTest} tests the page itself. */
 class ClusterPageTest {
   private static final JsonMapper JSON = new JsonMapper();
-  private static PageNodes nodes;
+  private PageNodes nodes;
 
   private final HttpClient http = HttpClient.newHttpClient();
 
-  @BeforeAll
-  static void start() {
+  @BeforeEach
+  void start() {
     nodes = new PageNodes(new HttpSecurity(Optional.empty(), Optional.of(PageNodes.TOKEN)));
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     nodes.close();
   }
 
-  private static HttpRequest.Builder request(String path) {
+  private HttpRequest.Builder request(String path) {
     return HttpRequest.newBuilder(URI.create(nodes.url(1) + path));
   }
 
-  private static HttpRequest.Builder withToken(String path) {
+  private HttpRequest.Builder withToken(String path) {
     return request(path).header("authorization", "Bearer " + PageNodes.TOKEN);
   }
 
@@ -155,7 +155,7 @@ class ClusterPageTest {
         next = events(withToken("/events"));
       }
       assertThat(next.statusCode()).isEqualTo(503);
-      assertThat(open).hasSizeBetween(5, 8); // pages of other tests may not be closed yet
+      assertThat(open).hasSize(8);
     } finally {
       for (HttpResponse<InputStream> page : open) {
         page.body().close();
