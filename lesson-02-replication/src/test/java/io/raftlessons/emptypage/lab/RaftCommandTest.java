@@ -237,6 +237,22 @@ class RaftCommandTest {
   }
 
   @Test
+  void loopOfAnInitializerDoesNotContinueTheCountOfAnEarlierEndlessLoop() throws IOException {
+    write(TICK, TICK + "while (me >= 0) {}");
+    assertThat(lab("1")).contains("is in an endless loop");
+    write("int ticksLeft;", "int ticksLeft; static int sum; static { while (sum < 3) sum++; }");
+    assertThat(lab("1")).contains("30 of 30 points");
+  }
+
+  @Test
+  void endlessLoopInAnInitializerIsNamed() throws IOException {
+    write("int ticksLeft;", "int ticksLeft; static int sum; static { while (sum < 3) {} }");
+    assertThatThrownBy(() -> lab("1"))
+        .isInstanceOf(UsageException.class)
+        .hasMessage("the initializer of a static field is in an endless loop");
+  }
+
+  @Test
   void randomNumbersFromElsewhereAreReported() throws IOException {
     write("outside.random(ELECTION_TICKS)", "new java.util.Random().nextInt(ELECTION_TICKS)");
     assertThat(lab("1")).contains("Take random numbers only from outside.random");

@@ -152,23 +152,24 @@ public final class RaftClass extends ClassLoader {
    * @throws UsageException if the initializer of a static field fails
    */
   Map<String, String> staticFields() {
-    Map<String, String> contents = new TreeMap<>();
+    return SolutionRules.staticFields(this::staticValues);
+  }
+
+  private Map<String, Object> staticValues() {
+    Map<String, Object> values = new TreeMap<>();
     try {
       for (String each : classes.keySet()) {
         for (Field field : loadClass(each).getDeclaredFields()) {
           if (Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
             field.setAccessible(true);
-            contents.put(
-                each.substring(each.lastIndexOf('.') + 1) + "." + field.getName(),
-                SolutionRules.contents(field.get(null)));
+            values.put(
+                each.substring(each.lastIndexOf('.') + 1) + "." + field.getName(), field.get(null));
           }
         }
       }
-    } catch (ExceptionInInitializerError e) {
-      throw SolutionRules.failedInitializer(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
-    return contents;
+    return values;
   }
 }

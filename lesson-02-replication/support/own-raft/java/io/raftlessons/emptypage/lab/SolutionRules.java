@@ -4,6 +4,7 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Outside;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.check.EndlessLoop;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
@@ -12,7 +13,10 @@ import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +142,26 @@ public final class SolutionRules {
 
   public static UsageException failedInitializer(@Nullable Throwable cause) {
     return new UsageException("the initializer of a static field throws " + cause);
+  }
+
+  /**
+   * Returns the {@link #contents} of static fields by their names.
+   *
+   * @param values initializes the student's classes, and returns the values of their static fields
+   * @throws UsageException if an initializer fails
+   */
+  public static Map<String, String> staticFields(Supplier<Map<String, Object>> values) {
+    Map<String, String> contents = new TreeMap<>();
+    try {
+      // The loops of an initializer must not continue the count of an earlier endless loop.
+      LoopLimit.run(
+          () -> values.get().forEach((name, value) -> contents.put(name, contents(value))));
+    } catch (ExceptionInInitializerError e) {
+      throw failedInitializer(e.getCause());
+    } catch (EndlessLoop e) {
+      throw new UsageException("the initializer of a static field is in an endless loop");
+    }
+    return contents;
   }
 
   /** Returns the text by which a change of a static field is noticed. */

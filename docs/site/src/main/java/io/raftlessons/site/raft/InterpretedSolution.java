@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Type;
@@ -147,14 +146,6 @@ final class InterpretedSolution {
    * @throws UsageException if the initializer of a static field fails
    */
   Map<String, String> staticFields() {
-    Map<String, String> contents = new TreeMap<>();
-    try {
-      interpreter
-          .staticFields()
-          .forEach((name, value) -> contents.put(name, SolutionRules.contents(value)));
-    } catch (ExceptionInInitializerError e) {
-      throw SolutionRules.failedInitializer(e.getCause());
-    }
-    return contents;
+    return SolutionRules.staticFields(interpreter::staticFields);
   }
 }
