@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntConsumer;
 
 /** Counts the results of the walks of one stage, and computes their {@link Credit}. */
 final class CreditTally {
@@ -38,6 +37,9 @@ final class CreditTally {
   private int failures;
   private int failedCalls;
 
+  /** The number of runs without faults that pass; -1 until they are played. */
+  private int worked = -1;
+
   private static final class Exercised {
     final RuleGroup rules;
     int walks;
@@ -51,43 +53,36 @@ final class CreditTally {
     this.implementation = implementation;
     this.goal = goal;
     for (RuleGroup rules : RuleGroup.values()) {
-      if (rules.stage.compareTo(goal) <= 0) {
+      if (rules.appliesIn(goal)) {
         groups.add(new Exercised(rules));
       }
     }
   }
 
-  void add(Group walk) {
+  int walks() {
+    return walks;
+  }
+
+  void add(WalkResult walk) {
     walks++;
-    if (hasFailed(walk)) {
-      broken.add(walk.broken().orElseThrow().rule());
+    Rule rule = walk.broken();
+    if (rule != null && !rule.onlyCostsTime()) {
+      broken.add(rule);
       failures++;
-      failedCalls += walk.breaks(Rule.CALLS_RETURN) ? CALLS_PER_ENDLESS_LOOP : walk.referee.calls;
-      return;
+      failedCalls += rule == Rule.CALLS_RETURN ? CALLS_PER_ENDLESS_LOOP : walk.calls();
     }
     for (Exercised group : groups) {
-      if (group.walks < MIN_WALKS && group.rules.isExercisedBy(walk)) {
-        group.walks++;
-      }
+      group.walks += (walk.exercised() & group.rules.bit()) == 0 ? 0 : 1;
     }
   }
 
-  /**
-   * Plays the runs without faults and the remaining walks, and returns the credit.
-   *
-   * @param progress receives before each walk how many are done
-   */
-  Credit finish(IntConsumer progress) {
-    int worked = 0;
-    for (int voters : VOTERS) {
-      Group group = new Group(implementation, goal, voters + goal.spareServers(), false, null);
-      worked += hasFailed(group.run(this::workWithoutFaults)) ? 0 : 1;
-    }
-    int wanted = worked == 0 ? WALKS_WITHOUT_WORK : goal.walks();
-    while (walks < wanted && failures < goal.walks() / 4 && failedCalls < MAX_FAILED_CALLS) {
-      progress.accept(walks);
-      add(RandomWalk.play(implementation, goal, walks, true));
-    }
+  /** Returns whether the credit of a failed stage needs another walk. */
+  boolean wantsWalk() {
+    int wanted = worked() == 0 ? WALKS_WITHOUT_WORK : goal.walks();
+    return walks < wanted && failures < goal.walks() / 4 && failedCalls < MAX_FAILED_CALLS;
+  }
+
+  Credit credit() {
     int sum = 0;
     List<String> names = new ArrayList<>();
     for (Exercised group : groups) {
@@ -100,11 +95,22 @@ final class CreditTally {
     boolean isSafe =
         walks == goal.walks() && broken.stream().allMatch(rule -> rule.kind() != Rule.Kind.SAFETY);
     return new Credit(
-        100 * worked / VOTERS.length,
+        100 * worked() / VOTERS.length,
         100 * (walks - failures) / walks,
         sum / groups.size(),
         names,
         isSafe);
+  }
+
+  private int worked() {
+    if (worked < 0) {
+      worked = 0;
+      for (int voters : VOTERS) {
+        Group group = new Group(implementation, goal, voters + goal.spareServers(), false, null);
+        worked += group.run(this::workWithoutFaults).hasFailed() ? 0 : 1;
+      }
+    }
+    return worked;
   }
 
   /** Requires the work that the stage introduces, while all servers run and are connected. */
@@ -122,9 +128,5 @@ final class CreditTally {
       calls.request(clients.next(0, "PUT", "a", "v1"));
       calls.request(clients.next(0, "GET", "a", ""));
     }
-  }
-
-  private static boolean hasFailed(Group walk) {
-    return walk.broken().filter(broken -> !broken.rule().onlyCostsTime()).isPresent();
   }
 }

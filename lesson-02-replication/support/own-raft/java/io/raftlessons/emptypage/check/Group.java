@@ -153,6 +153,11 @@ final class Group implements Calm.Driver {
     return Optional.ofNullable(broken);
   }
 
+  /** Returns whether the group has broken a rule that protects safety or progress. */
+  boolean hasFailed() {
+    return broken != null && !broken.rule().onlyCostsTime();
+  }
+
   boolean breaks(Rule rule) {
     return broken != null && broken.rule() == rule;
   }

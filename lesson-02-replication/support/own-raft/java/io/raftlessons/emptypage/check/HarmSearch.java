@@ -79,7 +79,7 @@ public final class HarmSearch {
 
   /** Prefers damaged data to a stall or an exception, because the damage says more about a rule. */
   private static int difficulty(Group harmed) {
-    return Checker.difficulty(harmed)
+    return StorySearch.difficulty(harmed)
         + (harmed.isStalled() || harmed.breaks(Rule.NO_EXCEPTION) ? 10 : 0);
   }
 }

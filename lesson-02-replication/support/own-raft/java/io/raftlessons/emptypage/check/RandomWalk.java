@@ -16,6 +16,15 @@ final class RandomWalk {
 
   private RandomWalk() {}
 
+  static boolean hasLongLog(Goal goal, long seed) {
+    return longLog(goal, seed) >= 0;
+  }
+
+  /** Returns the position of a walk among those with a long log; negative for all other walks. */
+  private static int longLog(Goal goal, long seed) {
+    return goal.hasCommands() ? Math.floorMod(seed, goal.walks()) - (goal.walks() - LONG_LOGS) : -1;
+  }
+
   /**
    * Plays the walk of a seed. Of each {@link Goal#walks} seeds, the first ones begin with a new
    * group, the others with a {@link UsedGroup}, and the last few with a long log. In stage 2,
@@ -32,7 +41,7 @@ final class RandomWalk {
     SplittableRandom random = new SplittableRandom(seed);
     int[] sizes = goal.hasChanges() ? FIRST_VOTERS : SIZES;
     int number = Math.floorMod(seed, goal.walks());
-    int longLog = goal.hasCommands() ? number - (goal.walks() - LONG_LOGS) : -1;
+    int longLog = longLog(goal, seed);
     int batchWalk = goal == Goal.REPLICATION ? longLog + BatchPlans.WALKS : longLog;
     if (goal == Goal.REPLICATION && batchWalk == -1) {
       return groupOfSize

@@ -14,7 +14,7 @@ enum RuleGroup {
   ANSWERS(Goal.STORE);
 
   /** The first stage that applies these rules. */
-  final Goal stage;
+  private final Goal stage;
 
   RuleGroup(Goal stage) {
     this.stage = stage;
@@ -41,12 +41,29 @@ enum RuleGroup {
   }
 
   /**
-   * Returns whether a walk has tested these rules. The walk must also contain the work of its own
-   * stage, or the solution of an earlier stage would earn points in all later ones.
+   * Returns the groups that a walk has tested, as bits. The walk must also contain the work of its
+   * own stage, or the solution of an earlier stage would earn points in all later ones.
    */
-  boolean isExercisedBy(Group walk) {
-    return hasWorkOf(walk.referee.goal, walk)
-        && hasWorkOf(stage, walk)
+  static int exercisedBy(Group walk) {
+    int bits = 0;
+    if (hasWorkOf(walk.referee.goal, walk)) {
+      for (RuleGroup rules : values()) {
+        bits |= rules.appliesIn(walk.referee.goal) && rules.isExercisedBy(walk) ? rules.bit() : 0;
+      }
+    }
+    return bits;
+  }
+
+  boolean appliesIn(Goal goal) {
+    return stage.compareTo(goal) <= 0;
+  }
+
+  int bit() {
+    return 1 << ordinal();
+  }
+
+  private boolean isExercisedBy(Group walk) {
+    return hasWorkOf(stage, walk)
         && switch (this) {
           case PROGRESS -> walk.hasPassedTime;
           case TERMS, VOTES, LOGS, COMMITS -> walk.referee.leaders > 1;

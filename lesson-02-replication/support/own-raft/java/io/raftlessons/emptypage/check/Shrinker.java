@@ -10,8 +10,12 @@ final class Shrinker {
   /** Calls to servers after which a shrinker stops. A count keeps the result repeatable. */
   private static final int MAX_CALLS = 1_500_000;
 
+  /** Calls after which a shrinker in a hurry keeps any story of at most {@link Story#MAX_MOVES}. */
+  private static final int CALLS_IN_A_HURRY = 150_000;
+
   private final BooleanSupplier timeIsUp;
   private int calls;
+  private boolean isInAHurry;
 
   Shrinker() {
     this(() -> false);
@@ -21,13 +25,22 @@ final class Shrinker {
     this.timeIsUp = timeIsUp;
   }
 
+  /**
+   * Lowers the limit for a short story to {@link #CALLS_IN_A_HURRY}, because tries are expensive.
+   */
+  void hurry() {
+    isInAHurry = true;
+  }
+
   boolean isExhausted() {
     return calls > MAX_CALLS || timeIsUp.getAsBoolean();
   }
 
-  /** Returns whether a stage from 4 on has made enough calls to settle for a short story. */
+  /**
+   * Returns whether to settle for a short story: in a hurry, or from stage 4 on after many calls.
+   */
   boolean hasDoneEnough(Goal goal) {
-    return goal.hasChanges() && calls > MAX_CALLS / 4;
+    return isInAHurry || (goal.hasChanges() && calls > MAX_CALLS / 4);
   }
 
   Group shrink(Group failed) {
@@ -139,7 +152,8 @@ final class Shrinker {
 
   /** Returns the group that has played the fewer moves if it fails alike, or else {@code best}. */
   private Group shorter(Group best, List<Move> fewer) {
-    if (isExhausted()) {
+    if (isExhausted()
+        || (isInAHurry && calls > CALLS_IN_A_HURRY && best.moves.size() <= Story.MAX_MOVES)) {
       return best;
     }
     Group tried = replay(best, fewer);

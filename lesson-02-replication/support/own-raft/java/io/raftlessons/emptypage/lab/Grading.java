@@ -43,6 +43,9 @@ public final class Grading {
   /** The verdicts so far, in the order of the goals. */
   private final List<Verdict> verdicts = new ArrayList<>();
 
+  /** The contents of the solution's static fields before the first stage. */
+  private Map<String, String> staticFields = Map.of();
+
   private Costs costs = Costs.NONE;
 
   /** Why the instructor's grader does not run the solution; "" if that grader runs it. */
@@ -71,16 +74,38 @@ public final class Grading {
 
   /** Grades every stage, and tells one story. */
   public void grade(Solution solution) throws InterruptedException {
-    Map<String, String> staticFields = solution.staticFields();
-    for (Goal goal : goals) {
-      Verdict verdict = solution.check(goal);
-      List<String> changed = changed(staticFields, solution.staticFields());
-      if (!changed.isEmpty()) {
-        verdict = new Verdict(goal, Optional.of(Story.ofStaticFields(changed)));
-      }
-      verdicts.add(verdict);
-      printRow(goal, verdict.passed() ? "passed" : "FAILED", points(verdict));
+    begin(solution);
+    while (!isComplete()) {
+      gradeNext(solution);
     }
+  }
+
+  /** Records the solution's static fields, so that {@link #gradeNext} can notice a change. */
+  public void begin(Solution solution) throws InterruptedException {
+    staticFields = solution.staticFields();
+  }
+
+  /** Returns whether every stage has a verdict. */
+  public boolean isComplete() {
+    return verdicts.size() == goals.size();
+  }
+
+  /** Grades the next stage. After the last stage, completes the report. */
+  public void gradeNext(Solution solution) throws InterruptedException {
+    Goal goal = goals.get(verdicts.size());
+    Verdict verdict = solution.check(goal);
+    List<String> changed = changedFields(solution.staticFields());
+    if (!changed.isEmpty()) {
+      verdict = new Verdict(goal, Optional.of(Story.ofStaticFields(changed)));
+    }
+    verdicts.add(verdict);
+    printRow(goal, verdict.passed() ? "passed" : "FAILED", points(verdict));
+    if (isComplete()) {
+      completeReport(solution);
+    }
+  }
+
+  private void completeReport(Solution solution) throws InterruptedException {
     notes().forEach(note -> out.accept("  " + note));
     if (passed()) {
       costs = solution.measure(Collections.max(goals));
@@ -218,9 +243,10 @@ public final class Grading {
     }
   }
 
-  private static List<String> changed(Map<String, String> before, Map<String, String> now) {
-    return before.keySet().stream()
-        .filter(field -> !Objects.equals(before.get(field), now.get(field)))
+  /** Returns the names of the static fields whose contents differ from those at {@link #begin}. */
+  public List<String> changedFields(Map<String, String> now) {
+    return staticFields.keySet().stream()
+        .filter(field -> !Objects.equals(staticFields.get(field), now.get(field)))
         .toList();
   }
 }

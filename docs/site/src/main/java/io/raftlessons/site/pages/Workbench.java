@@ -71,6 +71,7 @@ record Workbench(
                   "panel.js",
                   "task-panels.js",
                   "results.js",
+                  "stages.js",
                   "runner.js",
                   "viewer.js",
                   "start-bar.js",

@@ -1,8 +1,8 @@
 package io.raftlessons.site.raft;
 
-import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.StageGrader;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.cost.CostTable;
@@ -15,36 +15,84 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** One grading of "your own Raft" in a browser, with its progress and its result for the page. */
 final class BrowserGrading implements Grading.Solution {
-  private static final long NANOS_BETWEEN_REPORTS = 200_000_000;
-  private static final int CALLS_BETWEEN_CLOCK_READS = 200;
-
   private final InterpretedSolution solution;
   private final Implementation implementation;
+  private final Implementation reporting;
   private final List<Goal> goals;
   private final Prints prints;
   private final List<String> report = new ArrayList<>();
   private final Grading grading;
 
-  /** The progress at the start of the current walk, and when any progress was last reported. */
-  private Map<String, Object> progress = Map.of();
+  /** The graders of the stages, in the order of {@link #goals}. */
+  private final List<StageGrader> stages;
 
-  private long reportedAt = System.nanoTime();
-  private int calls;
+  /** False once a walk has changed a static field. The assistant's results then no longer apply. */
+  private boolean areWalksIndependent = true;
 
-  BrowserGrading(InterpretedSolution solution, List<Goal> goals, Prints prints) {
+  BrowserGrading(InterpretedSolution solution, List<Goal> goals, Prints prints)
+      throws InterruptedException {
     this.solution = solution;
     this.goals = goals;
     this.prints = prints;
     implementation = solution.implementation();
+    reporting = implementation.guardedBy(new ProgressReports(this::progress));
+    stages = goals.stream().map(goal -> new StageGrader(reporting, goal)).toList();
     grading = new Grading(solution.lesson(), goals, report::add);
+    grading.begin(this);
   }
 
-  /** Grades the stages, and returns the result in the format of the page. */
-  Map<String, Object> run() throws InterruptedException {
-    grading.grade(this);
+  void add(Assistant.Played walk) {
+    // The report mentions prints, so the grader repeats such a walk until it has seen a print.
+    if (areWalksIndependent && (!walk.hasPrinted() || hasPrinted())) {
+      stages.get(walk.stage()).add(walk.result());
+    }
+  }
+
+  /**
+   * Grades until the time is up or a stage ends. Returns the grader's position, or the result after
+   * the last stage.
+   */
+  Map<String, Object> advance(BooleanSupplier timeIsUp) throws InterruptedException {
+    if (prints.discardedDuring(() -> finishesStage(timeIsUp))) {
+      grading.gradeNext(this);
+      if (grading.isComplete()) {
+        return Map.of("result", finalResult());
+      }
+      Map<String, Object> step = progress();
+      step.put("first", resultSoFar());
+      Page.progress(step);
+    }
+    return position();
+  }
+
+  /** Returns the position of the current stage among the graded ones, and its next walk. */
+  Map<String, Object> position() {
+    return Map.of("stage", stage(), "walk", stages.get(stage()).nextWalk());
+  }
+
+  private int stage() {
+    return Math.min(grading.verdicts().size(), goals.size() - 1);
+  }
+
+  private boolean finishesStage(BooleanSupplier timeIsUp) {
+    StageGrader current = stages.get(stage());
+    while (current.step()) {
+      if (areWalksIndependent && !grading.changedFields(staticFields()).isEmpty()) {
+        areWalksIndependent = false;
+        stages.forEach(StageGrader::dropAdded);
+      }
+      if (timeIsUp.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Map<String, Object> finalResult() {
     List<String> nextStep = NextStep.after(solution.lesson(), grading.verdicts());
     report.addAll(nextStep);
     Map<String, Object> result = result(grading.score(), nextStep);
@@ -64,20 +112,11 @@ final class BrowserGrading implements Grading.Solution {
 
   @Override
   public Verdict check(Goal goal) {
-    int before = walks(goals.subList(0, goals.indexOf(goal)));
-    if (before > 0) {
-      Map<String, Object> step = progress(goal, before);
-      step.put("first", resultSoFar());
-      Page.progress(step);
-    }
-    Implementation reporting = implementation.guardedBy(this::runAndReport);
-    return prints.discardedDuring(
-        () -> Checker.grade(reporting, goal, walks -> progress = progress(goal, before + walks)));
+    return prints.discardedDuring(() -> stages.get(goals.indexOf(goal)).finish(walks -> {}));
   }
 
   @Override
   public Costs measure(Goal passed) {
-    Implementation reporting = implementation.guardedBy(this::runAndReport);
     return prints.discardedDuring(() -> Costs.measure(reporting, passed));
   }
 
@@ -90,7 +129,9 @@ final class BrowserGrading implements Grading.Solution {
     return some.stream().mapToInt(Goal::walks).sum();
   }
 
-  private Map<String, Object> progress(Goal goal, int done) {
+  private Map<String, Object> progress() {
+    Goal goal = goals.get(stage());
+    int done = walks(goals.subList(0, stage())) + stages.get(stage()).nextWalk();
     String title = "Stage " + goal.number() + ": " + goal.title();
     return new LinkedHashMap<>(Map.of("done", done, "total", walks(goals), "title", title));
   }
@@ -179,18 +220,5 @@ final class BrowserGrading implements Grading.Solution {
         plays.start(verdict.goal(), story.script()),
         "stage",
         Integer.toString(verdict.goal().number()));
-  }
-
-  /**
-   * Reports progress while calls to the student's code return. A report between walks would not do,
-   * because the watchdog would stop a long walk or the shortening of a story.
-   */
-  private void runAndReport(Runnable call) {
-    call.run();
-    if (++calls % CALLS_BETWEEN_CLOCK_READS == 0
-        && System.nanoTime() - reportedAt > NANOS_BETWEEN_REPORTS) {
-      reportedAt = System.nanoTime();
-      Page.progress(progress);
-    }
   }
 }

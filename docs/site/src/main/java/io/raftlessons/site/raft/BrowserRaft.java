@@ -12,13 +12,19 @@ import io.raftlessons.site.interpreter.Programs;
 import io.raftlessons.site.worker.Page;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 
 /** The program that runs in a Web Worker: {@code ./lab raft} and {@code ./lab play raft}. */
 public final class BrowserRaft {
+  /** The time for which a worker plays walks before it answers the page. */
+  private static final int SLICE_MILLIS = 100;
+
   private static final Prints PRINTS = new Prints();
 
   /** The student's class files by their names; empty until a {@link #load} has succeeded. */
@@ -28,6 +34,12 @@ public final class BrowserRaft {
   private static RaftLesson lesson = RaftLesson.FIGURE_2;
 
   private static StagePlays plays = new StagePlays(OurSolutions::of);
+
+  /** The latest grading; null until {@link #beginGrading} has succeeded. */
+  private static @Nullable BrowserGrading grading;
+
+  /** The assistant of the latest grading; null until {@link #beginAssisting} has run. */
+  private static @Nullable Assistant assistant;
 
   static {
     PRINTS.capture();
@@ -76,12 +88,12 @@ public final class BrowserRaft {
   }
 
   /**
-   * Grades the loaded files, and returns the result as JSON.
+   * Begins to grade the loaded files, and answers as {@link #grade} does.
    *
    * @param stage the number of a stage, or "" for all
    */
   @JSExport
-  public static String grade(String stage) throws InterruptedException {
+  public static String beginGrading(String stage) throws InterruptedException {
     PRINTS.take();
     try {
       if (classes.isEmpty()) {
@@ -92,10 +104,43 @@ public final class BrowserRaft {
         throw new UsageException("there is no stage '" + stage + "'");
       }
       InterpretedSolution solution = new InterpretedSolution(lesson, classes);
-      return Json.text(new BrowserGrading(solution, goals, PRINTS).run());
+      grading = new BrowserGrading(solution, goals, PRINTS);
+      return Json.text(grading.position());
     } catch (UsageException e) {
-      return Json.text(refusal(String.valueOf(e.getMessage())));
+      return Json.text(Map.of("result", refusal(String.valueOf(e.getMessage()))));
     }
+  }
+
+  /**
+   * Continues the grading for a short time.
+   *
+   * @param played the lines that {@link #assist} has returned in the other worker
+   * @return JSON with the grader's {@code stage} and {@code walk}, or with the final {@code result}
+   */
+  @JSExport
+  public static String grade(String played) throws InterruptedException {
+    BrowserGrading current = Objects.requireNonNull(grading);
+    played.lines().map(Assistant.Played::parse).forEach(current::add);
+    return Json.text(current.advance(deadline(SLICE_MILLIS)));
+  }
+
+  /** Makes this worker the assistant of a worker whose {@link #beginGrading} has succeeded. */
+  @JSExport
+  public static void beginAssisting(String stage) {
+    assistant =
+        new Assistant(
+            new InterpretedSolution(lesson, classes), lesson.goals(stage.strip()), PRINTS);
+  }
+
+  /** Plays walks for a short time. Returns their lines for {@link #grade}, or "" at the end. */
+  @JSExport
+  public static String assist(int graderStage, int graderWalk) {
+    return Objects.requireNonNull(assistant).play(graderStage, graderWalk, deadline(SLICE_MILLIS));
+  }
+
+  private static BooleanSupplier deadline(int millis) {
+    long began = System.nanoTime();
+    return () -> System.nanoTime() - began > millis * 1_000_000L;
   }
 
   /**
@@ -106,14 +151,11 @@ public final class BrowserRaft {
    */
   @JSExport
   public static String harm(String stage, int millis) {
-    long began = System.nanoTime();
+    BooleanSupplier timeIsUp = deadline(millis);
     Goal goal = lesson.goals(stage).get(0);
     Implementation servers = new InterpretedSolution(lesson, classes).implementation();
     Optional<HarmStory> found =
-        PRINTS.discardedDuring(
-            () ->
-                HarmSearch.search(
-                    servers, goal, () -> System.nanoTime() - began > millis * 1_000_000L));
+        PRINTS.discardedDuring(() -> HarmSearch.search(servers, goal, timeIsUp));
     if (found.isEmpty()) {
       return Json.text(Map.of("lines", List.of(HarmSearch.NONE_FOUND)));
     }

@@ -21,24 +21,37 @@ import tools.jackson.databind.json.JsonMapper;
 final class BrowserGrader implements AutoCloseable {
   private static final String COMPILER = "compiler";
 
-  private final String program;
+  /** The names of the workers that run the program. "Your own Raft" has two, as on the site. */
+  private final List<String> graders;
+
   private final Page page;
 
   BrowserGrader(Chromium chromium, String program) throws IOException {
-    this.program = program;
+    graders = program.equals("raft") ? List.of(program, "assistant") : List.of(program);
     page = chromium.browser().newPage();
-    try (InputStream script =
-        Objects.requireNonNull(BrowserGrader.class.getResourceAsStream("workers.js"))) {
-      String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
-      page.addScriptTag(new Page.AddScriptTagOptions().setContent(text));
-    }
-    for (String name : List.of(COMPILER, program)) {
-      page.evaluate(
-          "([name, script]) => startWorker(name, script)",
-          List.of(name, Files.readString(built(SiteFiles.script(name)))));
+    addScript("workers.js");
+    addScript("/io/raftlessons/site/pages/assets/programs.js");
+    addScript("/io/raftlessons/site/pages/assets/stages.js");
+    start(COMPILER, COMPILER);
+    for (String grader : graders) {
+      start(grader, program);
     }
     byte[] signatures = Files.readAllBytes(built(SiteFiles.signatures(program)));
     call(COMPILER, "signatures", Base64.getEncoder().encodeToString(signatures));
+  }
+
+  private void addScript(String resource) throws IOException {
+    try (InputStream script =
+        Objects.requireNonNull(BrowserGrader.class.getResourceAsStream(resource))) {
+      String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+      page.addScriptTag(new Page.AddScriptTagOptions().setContent(text));
+    }
+  }
+
+  private void start(String worker, String program) throws IOException {
+    page.evaluate(
+        "([name, script]) => startWorker(name, script)",
+        List.of(worker, Files.readString(built(SiteFiles.script(program)))));
   }
 
   private static Path built(Path file) {
@@ -58,11 +71,16 @@ final class BrowserGrader implements AutoCloseable {
       List<String> types = List.copyOf(compiled.path("classes").propertyNames());
       List<String> classes =
           types.stream().map(type -> compiled.path("classes").path(type).asString()).toList();
-      String loaded = call(program, "load", names, texts, types, classes);
-      errors = JsonMapper.shared().readTree(loaded).path("errors");
+      for (String grader : graders) {
+        String loaded = call(grader, "load", names, texts, types, classes);
+        errors = JsonMapper.shared().readTree(loaded).path("errors");
+      }
     }
     if (errors.isEmpty()) {
-      return call(program, "grade", submission.arguments());
+      return (String)
+          page.evaluate(
+              "([graders, args]) => grade(graders, args)",
+              List.of(graders, submission.arguments()));
     }
     List<String> report = new ArrayList<>(List.of("does not compile"));
     errors.forEach(error -> report.add(error.toString()));

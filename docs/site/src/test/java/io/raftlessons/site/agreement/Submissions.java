@@ -135,6 +135,22 @@ public final class Submissions {
       String text = TextFile.readString(file).replace(name, "MyRaft");
       chosen.add(new Submission(name, Map.of(MY_RAFT, text), all ? "" : "2", true));
     }
+    // The grader skips the assistant's walks, and must still notice what only a few walks do.
+    String rarely = "if (currentTerm == 12 && me == 4) ";
+    chosen.add(edited("rare-print", "", rarely + "System.out.println();", true));
+    chosen.add(edited("rare-static-field", "static int count;", rarely + "count++;", false));
+    chosen.add(
+        edited(
+            "static-field-that-each-walk-resets",
+            "static boolean seen; { seen = false; }",
+            "seen |= me == 4;",
+            true));
+    chosen.add(
+        edited(
+            "loop-after-initializer",
+            "static int sum; static { while (sum < 3) sum++; }",
+            "while (me >= 0) {}",
+            false));
     List<Variant> designs = Variant.all();
     for (int i = 0; i < designs.size(); i += all ? 1 : DESIGNS_PER_SAMPLE) {
       Variant design = designs.get(i);
@@ -144,6 +160,18 @@ public final class Submissions {
       chosen.add(new Submission(design.name(), files, all ? "" : Integer.toString(stage), right));
     }
     return chosen;
+  }
+
+  /** Returns our Raft of lesson 2, with more members and a first statement in tick. */
+  private static Submission edited(String name, String members, String statement, boolean right)
+      throws IOException {
+    String tick = "void tick() {";
+    String text = ours(RaftLesson.FIGURE_2, "Raft").replace(tick, tick + statement);
+    return new Submission(
+        name,
+        Map.of(MY_RAFT, text.substring(0, text.lastIndexOf('}')) + members + "}"),
+        right ? "2" : "",
+        right);
   }
 
   private static Submission written(Path directory, Map<String, String> files, String ifRight) {

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Uses the built site from disk, as a student does. The site must contain the programs {@code
@@ -279,6 +281,27 @@ class SiteBrowserTest {
         .containsText(new String[] {"messages in 100 idle ticks", "80", "80", "57.2"});
     page.locator(".costs summary").first().click();
     assertThat(page.locator(".costs a[href$='/replication/Followers.java.html']")).isVisible();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Promise.reject(new Error('out of memory'))", "new Promise(() => {})"})
+  void stageGetsItsVerdictIfTheAssistantFailsOrNeverAnswers(String answer) throws IOException {
+    open(page, ELECTION);
+    page.evaluate(
+        """
+        () => {
+          const call = Program.prototype.call;
+          Program.prototype.call = function (name, ...rest) {
+            if (name !== 'beginAssisting') return call.call(this, name, ...rest);
+            window.asked = true;
+            return %s;
+          };
+        }"""
+            .formatted(answer));
+    write(plainRaft());
+    click("Run stage 1");
+    assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
+    assertThat(page.evaluate("window.asked")).isEqualTo(true);
   }
 
   @Test

@@ -19,6 +19,17 @@ function startWorker(program, script) {
   workers.set(program, new Worker(URL.createObjectURL(new Blob([script, '\n', CALLS]))));
 }
 
+async function grade([grader, assistant], args) {
+  if (!assistant) return callWorker(grader, 'grade', [args]);
+  let lastAssistance;
+  const result = await gradeStages(
+    {call: (name, its) => callWorker(grader, name, its)},
+    {call: (name, its) => lastAssistance = callWorker(assistant, name, its)},
+    args);
+  await lastAssistance; // unlike the site, the test fails if the assistant fails
+  return JSON.stringify(result);
+}
+
 function callWorker(program, name, args) {
   const worker = workers.get(program);
   return new Promise((resolve, reject) => {

@@ -22,7 +22,7 @@
  * @property {string} className the production class that keeps this cost low
  * @property {string} path the path of that class in the repository
  *
- * @typedef {object} Result what a program's function `grade` returns
+ * @typedef {object} Result the result of a grading
  * @property {boolean} passed
  * @property {string} headline
  * @property {string[]} report the lines that ./lab prints

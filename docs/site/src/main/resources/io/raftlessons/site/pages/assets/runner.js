@@ -14,11 +14,15 @@ class Runner {
   /** The phase of the latest run: '' if it has ended, else 'compiling', 'grading', 'long runs', 'story' or 'harm'. */
   #phase = '';
 
+  /** The second worker of "your own Raft"; undefined in the lessons' exercises. @type {Program | undefined} */
+  #assistant;
+
   /** @param {Workbench} bench */
   constructor(bench) {
     this.bench = bench;
     this.results = bench.results;
     this.grader = new Program(bench.program, Runner.PATIENCE_SECONDS);
+    if (bench.program === 'raft') this.#assistant = new Program(bench.program, Runner.PATIENCE_SECONDS);
     $('stop').onclick = () => this.stop();
   }
 
@@ -32,13 +36,14 @@ class Runner {
   }
 
   /**
-   * Compiles the present files, and loads them into the grader.
+   * Compiles the present files, and loads them into the workers.
    * @param {() => boolean} stillWanted asked after the compilation
    * @returns {Promise<{errors: CompilerError[], open?: string[]}>}
    */
   async load(stillWanted) {
     const [compiled] = await Promise.all([this.bench.compiler.compile(textsOf(this.bench.files)), unpacked(this.grader.name)]);
     if (compiled.errors.length || !stillWanted()) return compiled;
+    this.#assistant?.call('load', compiled.loadArguments).catch(reportAssistantFailure);
     return JSON.parse(await this.grader.call('load', compiled.loadArguments));
   }
 
@@ -57,7 +62,7 @@ class Runner {
   /** Begins a run, which loads the present files and then does some work. @param {(open: string[]) => Promise<void>} work */
   async #withCode(phase, status, work) {
     // Stopping terminates the worker, and a new one starts slowly. So an earlier run is stopped, but a check for compiler errors may finish.
-    if (this.busy) this.grader.stop();
+    if (this.busy) this.#stopWorkers();
     const run = ++this.#latest;
     const current = () => run === this.#latest;
     this.#enter(phase, status);
@@ -67,7 +72,9 @@ class Runner {
       if (errors.length) this.results.showErrors(errors);
       else await work(open);
     } catch (failure) {
-      if (current()) this.#explain(failure);
+      if (!current()) return;
+      this.#assistant?.stop();
+      this.#explain(failure);
     } finally {
       if (current()) this.#enter('', '');
     }
@@ -77,15 +84,23 @@ class Runner {
   stop() {
     if (!this.busy) return;
     this.#latest++;
-    this.grader.stop();
+    this.#stopWorkers();
     if (this.#phase === 'long runs') this.results.addNote('You stopped the run, so this is not the final verdict.');
     else if (!this.#hasVerdict) this.results.say('', 'You stopped the run.');
     this.#enter('', '');
   }
 
+  #stopWorkers() {
+    this.grader.stop();
+    this.#assistant?.stop();
+  }
+
   async #grade(args, open) {
     this.#enter('grading', 'Testing…');
-    const result = JSON.parse(await this.grader.call('grade', [args], step => this.#onProgress(step)));
+    const onProgress = step => this.#onProgress(step);
+    const result = this.#assistant
+      ? await gradeStages(this.grader, this.#assistant, args, onProgress)
+      : JSON.parse(await this.grader.call('grade', [args], onProgress));
     this.bench.onVerdict(args, result, open);
     if (this.bench.program !== 'raft' && result.red?.length && !result.story) {
       this.#enter('story', 'Searching for a short run that shows the failure…');
