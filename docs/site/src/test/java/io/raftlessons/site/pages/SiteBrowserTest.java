@@ -145,6 +145,10 @@ class SiteBrowserTest {
     phone.navigate(shared);
     assertThat(phone.locator("#story-ending")).isInViewport();
     assertThat(phone.frameLocator("#story iframe").locator(".badrow")).isInViewport();
+    // The page may have drawn the move twice. The first drawing, without a table, must suffice.
+    Locator table = phone.frameLocator("#story iframe").locator("#state");
+    table.evaluate("table => { table.replaceChildren(); showMove(); }");
+    assertThat(phone.frameLocator("#story iframe").locator(".badrow")).isInViewport();
     phone.click("#close-story");
     assertThat(phone.locator("[id='2-commitByCounting']")).isInViewport();
     assertThat(phone.evaluate("document.documentElement.scrollWidth")).isEqualTo(375);
