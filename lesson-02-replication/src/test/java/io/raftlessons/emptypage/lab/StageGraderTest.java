@@ -35,7 +35,7 @@ class StageGraderTest {
             });
   }
 
-  /** Returns a grader that has received the results of all walks as text, and resets the count. */
+  /** Returns a grader with the results of all walks, and sets {@link #calls} to 0. */
   private StageGrader withAllResults(Implementation raft, Goal goal) {
     StageGrader grader = new StageGrader(raft, goal);
     for (int walk = 0; walk < goal.walks(); walk++) {

@@ -41,8 +41,8 @@ enum RuleGroup {
   }
 
   /**
-   * Returns the groups that a walk has tested, as bits. The walk must also contain the work of its
-   * own stage, or the solution of an earlier stage would earn points in all later ones.
+   * Returns the groups of rules that a walk has tested, as bits. The walk must also contain the
+   * work of its own stage, or the solution of an earlier stage would earn points in all later ones.
    */
   static int exercisedBy(Group walk) {
     int bits = 0;

@@ -25,9 +25,7 @@ final class Shrinker {
     this.timeIsUp = timeIsUp;
   }
 
-  /**
-   * Lowers the limit for a short story to {@link #CALLS_IN_A_HURRY}, because tries are expensive.
-   */
+  /** Lowers the limit for a short story to {@link #CALLS_IN_A_HURRY}, for slow replays. */
   void hurry() {
     isInAHurry = true;
   }

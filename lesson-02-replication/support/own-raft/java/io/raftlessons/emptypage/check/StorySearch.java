@@ -15,13 +15,19 @@ final class StorySearch {
   private final long firstSeed;
   private final Shrinker shrinker = new Shrinker();
 
-  /** The easiest failure so far, already shrunk; null if there is none. */
+  /** The failed walk with the lowest {@link #difficulty} after shrinking; null if there is none. */
   private @Nullable Group best;
 
-  /** The easiest walk that has broken a precaution; null if there is none. */
+  /**
+   * Of the walks that have broken a {@linkplain Rule#isPrecaution precaution}, the one with the
+   * lowest {@link #difficulty}; null if there is none.
+   */
   private @Nullable Group careless;
 
-  /** The easiest walk with a mistake that only costs time; null if there is none. */
+  /**
+   * Of the walks whose mistake only costs time, the one with the lowest {@link #difficulty}; null
+   * if there is none.
+   */
   private @Nullable Group flawed;
 
   private int walks;
@@ -80,8 +86,9 @@ final class StorySearch {
       group = RandomWalk.play(implementation, goal, seed, false); // looks for the harm
     }
     if (group.hasFailed()) {
-      // Each try repeats the flood or the long log, and the page has 10 s for a stage.
-      // From stage 4 on, the walks before the long logs take most of that time.
+      // The shrinker replays a walk many times, which is slow with a flood of messages or with a
+      // long log. A stage should take at most 10 s in a browser, and from stage 4 on the walks
+      // before the long logs take most of that time.
       if (group.breaks(Rule.NO_FLOOD) || (goal.hasChanges() && RandomWalk.hasLongLog(goal, seed))) {
         shrinker.hurry();
       }
