@@ -49,7 +49,7 @@ class SubmittedStoreTest {
   @Test
   @Tag("slow")
   void onlyTheRaftAndTheStoreOfThisLessonAreGraded() throws Exception {
-    for (RaftLesson lesson : RaftLesson.values()) {
+    for (RaftLesson lesson : RaftLesson.rafts()) {
       submit("a-all", lesson, "Raft");
     }
     submit("a-all", RaftLesson.STORE, "Store");

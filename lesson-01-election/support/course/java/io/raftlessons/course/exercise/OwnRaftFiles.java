@@ -65,26 +65,26 @@ public final class OwnRaftFiles {
   }
 
   /**
-   * Returns MyRaft.java and the other files of the solution.
+   * Returns the file of a main class, such as MyRaft.java, and the other files of its solution.
    *
    * @throws IOException if a helper has two versions, and neither is recognizable as a stray copy
    */
-  public List<SourceFile> usedBy(SourceFile myRaft, List<SourceFile> all) throws IOException {
-    Predicate<SourceFile> isBeside = file -> file.directory().equals(myRaft.directory());
+  public List<SourceFile> usedBy(SourceFile main, List<SourceFile> all) throws IOException {
+    Predicate<SourceFile> isBeside = file -> file.directory().equals(main.directory());
     List<SourceFile> unused = new ArrayList<>();
     for (SourceFile file : all) {
-      if (!file.name().equals(MY_RAFT)
+      if (!file.name().equals(main.name())
           && !file.name().endsWith("Test.java")
           && (isBeside.test(file) || isOfThisLesson(file))
           && !isOfCourse(file)) {
         unused.add(file);
       }
     }
-    List<SourceFile> used = new ArrayList<>(List.of(myRaft));
-    Set<String> declared = new HashSet<>(myRaft.topLevelTypes());
+    List<SourceFile> used = new ArrayList<>(List.of(main));
+    Set<String> declared = new HashSet<>(main.topLevelTypes());
     for (int i = 0; i < used.size(); i++) {
       Set<String> words = new TreeSet<>(used.get(i).tokens());
-      if (lesson.equals("5")) {
+      if (lesson.equals("5") && main.name().equals(MY_RAFT)) {
         words.add("MyStore");
       }
       Set<String> offered = typesIn(unused);

@@ -69,6 +69,8 @@ public final class AllowedInSubmissions {
           "io.raftlessons.replication",
           "io.raftlessons.membership",
           "io.raftlessons.snapshots",
+          "io.raftlessons.emptypage.archive",
+          "io.raftlessons.emptypage.ingress",
           "io.raftlessons.emptypage.members",
           "io.raftlessons.emptypage.snapshots",
           "io.raftlessons.emptypage.store",
@@ -83,7 +85,9 @@ public final class AllowedInSubmissions {
   /** Further classes that a submission may use. */
   private static final Set<String> SINGLE =
       Set.of(
+          "java.io.IOException",
           "java.io.PrintStream",
+          "java.io.UncheckedIOException",
           "java.nio.ByteBuffer",
           "io.raftlessons.course.Todo",
           "io.raftlessons.cluster.services.machine.ReferenceSuspensionRules",

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class GradingTest {
   private record Failing(List<Goal> failed) implements Grading.Solution {
@@ -23,7 +23,8 @@ class GradingTest {
     @Override
     public Verdict check(Goal goal) {
       return new Verdict(
-          goal, failed.contains(goal) ? Optional.of(Story.ofBlockedCall("")) : Optional.empty());
+          goal,
+          failed.contains(goal) ? Optional.of(Story.ofBlockedCall(goal, "")) : Optional.empty());
     }
 
     @Override
@@ -39,8 +40,8 @@ class GradingTest {
   }
 
   @ParameterizedTest
-  @EnumSource
-  void everyLessonHas100Points(RaftLesson lesson) throws InterruptedException {
+  @MethodSource("io.raftlessons.emptypage.lab.RaftLesson#rafts")
+  void everyRaftHas100Points(RaftLesson lesson) throws InterruptedException {
     assertThat(report(lesson)).endsWith("100 of 100 points");
   }
 

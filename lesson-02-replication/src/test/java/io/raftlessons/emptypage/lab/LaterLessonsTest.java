@@ -201,7 +201,7 @@ class LaterLessonsTest {
 
   @Test
   void lastLessonHasTheHintsOfAllStages() throws IOException {
-    for (Goal goal : Goal.values()) {
+    for (Goal goal : RaftLesson.STORE.goals()) {
       assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
           .contains(goal.title(), "Hint 1 of 3");
     }

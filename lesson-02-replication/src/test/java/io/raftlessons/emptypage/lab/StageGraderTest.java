@@ -37,7 +37,7 @@ class StageGraderTest {
 
   /** Returns a grader with the results of all walks, and sets {@link #calls} to 0. */
   private StageGrader withAllResults(Implementation raft, Goal goal) {
-    StageGrader grader = new StageGrader(raft, goal);
+    StageGrader grader = StageGrader.of(raft, goal);
     for (int walk = 0; walk < goal.walks(); walk++) {
       grader.add(WalkResult.parse(WalkResult.play(raft, goal, walk).text()));
     }

@@ -15,8 +15,13 @@ final class CallGuard {
   private @Nullable Throwable failure;
 
   CallGuard(Implementation implementation, int id) {
+    this(implementation, Words.server(id));
+  }
+
+  /** Creates the guard of a class that stories call by a name, such as "the ingress of s1". */
+  CallGuard(Implementation implementation, String name) {
     guard = implementation.guard();
-    server = Words.server(id);
+    server = name;
   }
 
   void call(Runnable call) {

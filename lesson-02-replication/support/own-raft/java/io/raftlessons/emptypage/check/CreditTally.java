@@ -16,10 +16,10 @@ final class CreditTally {
    * about twice as many calls. A stalled walk takes far longer than one that passes, and the page
    * has 10 s for a stage.
    */
-  private static final int MAX_FAILED_CALLS = 600_000;
+  static final int MAX_FAILED_CALLS = 600_000;
 
   /** The number of calls that take about as long as the detection of an endless loop. */
-  private static final int CALLS_PER_ENDLESS_LOOP = 100_000;
+  static final int CALLS_PER_ENDLESS_LOOP = 100_000;
 
   /** The walks for a solution that fails even without faults, such as one that is just begun. */
   private static final int WALKS_WITHOUT_WORK = 50;

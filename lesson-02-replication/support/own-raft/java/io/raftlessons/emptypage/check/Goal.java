@@ -3,14 +3,19 @@ package io.raftlessons.emptypage.check;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A stage of the exercise. Each stage includes the rules of the stages before it. */
+/**
+ * A stage of the exercise. Each stage up to the store includes the rules of the stages before it.
+ * The ingress and the archive stand alone.
+ */
 public enum Goal {
   ELECTION("a leader is elected", 30, 500, 100),
   REPLICATION("commands are replicated", 40, 2_400, 200),
   CRASHES("crashes lose nothing", 30, 1_200, 600),
   MEMBERS("the voters change", 70, 1_000, 1_000),
   SNAPSHOTS("the log stays short", 60, 1_000, 1_100),
-  STORE("clients see one store", 50, 800, 600);
+  STORE("clients see one store", 50, 800, 600),
+  INGRESS("a call counts once", 50, 1_000, 0),
+  ARCHIVE("a backup restores", 50, 2_000, 0);
 
   private final String title;
   private final int points;
@@ -38,7 +43,7 @@ public enum Goal {
 
   /** Returns the number of the lesson that introduces this stage. */
   public int lesson() {
-    return Math.max(2, number() - 1);
+    return Math.min(5, Math.max(2, number() - 1));
   }
 
   public String title() {
@@ -58,6 +63,11 @@ public enum Goal {
   /** Returns how many of the walks begin with a new group. They are the first ones. */
   int walksOfNewGroups() {
     return walksOfNewGroups;
+  }
+
+  /** Returns whether the stage runs the student's Raft. The methods below describe such stages. */
+  public boolean hasRaft() {
+    return compareTo(STORE) <= 0;
   }
 
   boolean hasCommands() {

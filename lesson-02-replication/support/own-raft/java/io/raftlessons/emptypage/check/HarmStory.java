@@ -177,6 +177,7 @@ public record HarmStory(
         story.cause(),
         story.servers(),
         story.voters(),
+        story.legend(),
         story.moves(),
         story.lastMessages(),
         script);

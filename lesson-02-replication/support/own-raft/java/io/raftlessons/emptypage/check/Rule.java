@@ -253,7 +253,57 @@ public enum Rule {
       "The saved log holds only entries that a leader has appended, and no placeholder."),
 
   /** Two leaders of one term can put different entries at the same index and term. */
-  ELECTION_SAFETY(Kind.SAFETY, "A term has at most one leader (Figure 3).");
+  ELECTION_SAFETY(Kind.SAFETY, "A term has at most one leader (Figure 3)."),
+
+  // The rules of the ingress
+
+  /** A caller has no other way to learn what became of its call. */
+  ONE_OUTCOME(Kind.PROGRESS, "Each call gets exactly one outcome, within its timeout."),
+
+  /** A second APPEND extends a value twice, and a second PUT undoes a later write. */
+  AT_MOST_ONCE(
+      Kind.SAFETY,
+      "A call takes effect at most once, and so do all calls with one idempotency key together."),
+
+  /** A caller that reads "done" never sends its call again. */
+  DONE_IS_TRUE(Kind.SAFETY, "A call that is done has taken effect, and gets its own answer."),
+
+  /** A caller that reads "not done" may send its call again, without an idempotency key. */
+  NOT_DONE_IS_TRUE(Kind.SAFETY, "A call that is not done never takes effect."),
+
+  /** The outcome "unknown" is always true, so only this rule demands any work. */
+  HEALTHY_IS_DONE(
+      Kind.PROGRESS, "While a leader can be reached and no message is lost, each call is done."),
+
+  /** A caller that reads "unknown" has to find out what has happened. */
+  REFUSED_IS_NOT_DONE(Kind.PROGRESS, "If every server refuses, a call is not done."),
+
+  /** A flood changes no outcome, but loads the servers when they can least afford it. */
+  FEW_ATTEMPTS(Kind.SPEED, "An ingress waits between the attempts of a call."),
+
+  /** The store keeps each session for ever, in memory and in each snapshot. */
+  FEW_SESSIONS(Kind.SPEED, "An ingress uses a session again after its call is done."),
+
+  // The rules of the archive
+
+  /** A cluster that starts from a damaged snapshot serves wrong values. */
+  RESTORE_IS_UNDAMAGED(Kind.SAFETY, "A restore returns only a snapshot that was published."),
+
+  /** A server may delete its log after a confirmation, and all disks may be lost at any time. */
+  CONFIRMED_IS_RESTORED(
+      Kind.SAFETY, "A restore returns a snapshot that is at least as new as each confirmed one."),
+
+  /** An object can rot long after it was read back. */
+  ROT_IS_SURVIVED(
+      Kind.SAFETY,
+      "After two confirmed snapshots, a restore finds a snapshot even if one object has rotted."),
+
+  /** An exception is always safe, so only this rule demands any work. */
+  ARCHIVE_WORKS(
+      Kind.PROGRESS, "While the bucket works, the newest snapshot is confirmed and restored."),
+
+  /** A bucket that grows costs ever more, and each list of its objects takes ever longer. */
+  BUCKET_STAYS_SMALL(Kind.PROGRESS, "The bucket does not grow, also after failed uploads.");
 
   /** The property that a rule protects. */
   public enum Kind {

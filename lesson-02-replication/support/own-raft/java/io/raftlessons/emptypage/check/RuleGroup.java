@@ -11,7 +11,9 @@ enum RuleGroup {
   SAVING(Goal.CRASHES),
   MEMBERSHIP(Goal.MEMBERS),
   SNAPSHOTS(Goal.SNAPSHOTS),
-  ANSWERS(Goal.STORE);
+  ANSWERS(Goal.STORE),
+  OUTCOMES(Goal.INGRESS),
+  RESTORES(Goal.ARCHIVE);
 
   /** The first stage that applies these rules. */
   private final Goal stage;
@@ -36,6 +38,8 @@ enum RuleGroup {
       case CHANGE_AS_ASKED, CHANGE_WAITS, VOTERS_ARE_IN_THE_LOG, CAMPAIGN_IS_COMPLETE -> MEMBERSHIP;
       case EXACT_SNAPSHOT, NO_ROLLBACK, LOG_IS_SHORT -> SNAPSHOTS;
       case LINEARIZABLE, ANSWER_NEEDS_MAJORITY, READ_IS_CURRENT -> ANSWERS;
+      case ONE_OUTCOME, AT_MOST_ONCE, DONE_IS_TRUE, NOT_DONE_IS_TRUE -> OUTCOMES;
+      case RESTORE_IS_UNDAMAGED, CONFIRMED_IS_RESTORED, ROT_IS_SURVIVED -> RESTORES;
       default -> rule.kind() == Rule.Kind.SAFETY ? VOTES : PROGRESS;
     };
   }
@@ -83,6 +87,7 @@ enum RuleGroup {
           !referee.committed.isEmpty()
               && referee.clients().someIds().stream()
                   .anyMatch(client -> referee.clients().requests(client).size() > 1);
+      case INGRESS, ARCHIVE -> false; // no walk of Raft reaches these stages
     };
   }
 }

@@ -11,10 +11,12 @@ import java.util.Map;
  * @param seen what happened in the last move
  * @param cause a sentence that points to an earlier move on which the failure seems to rest, or ""
  * @param voters how many of the servers are voters at the start
+ * @param legend the lines before the moves, which say how the story starts and how to read it
  * @param moves the text of each move. A message that no move delivers is lost
  * @param lastMessages the exchange that repeats, or else the last delivered messages, if the last
- *     move lets time pass
- * @param script the same moves as commands of {@code ./lab play}, with their numbers as comments
+ *     move lets time pass. In a story of the archive, the objects in the bucket
+ * @param script the same moves as commands of {@code ./lab play}, with their numbers as comments.
+ *     Empty if the story has no moves, or no Raft
  */
 public record Story(
     Rule rule,
@@ -22,6 +24,7 @@ public record Story(
     String cause,
     int servers,
     int voters,
+    List<String> legend,
     List<String> moves,
     List<String> lastMessages,
     List<String> script) {
@@ -34,22 +37,56 @@ public record Story(
     int size = failed.referee.size();
     Group group = failed.replay(failed.moves, narrator);
     List<String> lastMessages = narrator.ends(group);
-    return group
-        .broken()
-        .map(
-            broken ->
-                new Story(
-                    broken.rule(),
-                    String.valueOf(broken.getMessage()),
-                    group.referee.judgesSingleSteps()
-                        ? new Causes(group, numbers(group.moves)).find().orElse("")
-                        : "",
-                    size,
-                    size - failed.referee.goal.spareServers(),
-                    joined(group.moves, withRepetitions(group, narrator.lines)),
-                    lastMessages,
-                    script(group, narrator.lines)))
-        .orElseGet(Story::notRepeatable);
+    if (group.broken().isEmpty()) {
+      return notRepeatable(failed.referee.goal);
+    }
+    String seen = String.valueOf(group.broken().get().getMessage());
+    int voters = size - failed.referee.goal.spareServers();
+    List<String> moves = joined(group.moves, withRepetitions(group, narrator.lines));
+    String text = String.join("\n", moves) + "\n" + String.join("\n", lastMessages) + "\n" + seen;
+    return new Story(
+        group.broken().get().rule(),
+        seen,
+        group.referee.judgesSingleSteps()
+            ? new Causes(group, numbers(group.moves)).find().orElse("")
+            : "",
+        size,
+        voters,
+        legend(size, voters, text),
+        moves,
+        lastMessages,
+        script(group, narrator.lines));
+  }
+
+  private static List<String> legend(int servers, int voters, String text) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        servers
+            + " servers start"
+            + (voters == servers
+                ? ""
+                : ", and " + Words.servers((1 << voters) - 1) + " are the voters")
+            + ". \"s1 < s0\" means that s1 receives a message from s0. Other messages are lost.");
+    if (voters < servers) {
+      Legend.of(text).ifPresent(lines::add);
+    }
+    return List.copyOf(lines);
+  }
+
+  /**
+   * Returns the story of one of the {@link Trials}.
+   *
+   * @param belowMoves the lines that follow the last move
+   */
+  static Story ofTrial(
+      BrokenRule broken, List<String> legend, List<String> moves, List<String> belowMoves) {
+    String seen = String.valueOf(broken.getMessage());
+    return new Story(broken.rule(), seen, "", 0, 0, legend, moves, belowMoves, List.of());
+  }
+
+  /** Returns whether {@code ./lab play} can show the story. */
+  public boolean isPlayable() {
+    return !moves.isEmpty() && !script.isEmpty();
   }
 
   /** Returns the number under which the story tells each move. */
@@ -111,23 +148,35 @@ public record Story(
    *
    * @param place the student's lines, as {@link WatchedServer#place} returns them
    */
-  public static Story ofBlockedCall(String place) {
+  public static Story ofBlockedCall(Goal goal, String place) {
     return withoutMoves(
         Rule.CALLS_RETURN,
         "Your code blocks"
             + place
             + ". All servers share one thread, so no time passes and no message arrives until the call returns."
-            + " Do not sleep, wait or read input. To let time pass, count the calls of tick. To wait for an answer, return, and handle the answer in receive.");
+            + " Do not sleep, wait or read input. "
+            + switch (goal) {
+              case ARCHIVE ->
+                  "After a timeout, repeat the request at once, or throw the exception.";
+              case INGRESS ->
+                  "To let time pass, count the calls of tick. To wait for a reply, return, and handle it in answered or refused.";
+              default ->
+                  "To let time pass, count the calls of tick. To wait for an answer, return, and handle the answer in receive.";
+            });
   }
 
-  static Story notRepeatable() {
+  static Story notRepeatable(Goal goal) {
     return withoutMoves(
         Rule.REPEATABLE,
-        "The same moves had two different results. Take random numbers only from outside.random, count ticks instead of using a clock, a timer or a thread, and keep no state in static fields.");
+        "The same moves had two different results. "
+            + (goal.hasRaft()
+                ? "Take random numbers only from outside.random, count ticks instead of using a clock, a timer or a thread,"
+                : "Use no random numbers, clocks, timers or threads,")
+            + " and keep no state in static fields.");
   }
 
   private static Story withoutMoves(Rule rule, String seen) {
-    return new Story(rule, seen, "", 0, 0, List.of(), List.of(), List.of());
+    return new Story(rule, seen, "", 0, 0, List.of(), List.of(), List.of(), List.of());
   }
 
   private static List<String> script(Group group, List<String> told) {
@@ -234,20 +283,7 @@ public record Story(
 
   /** Returns the legend and the moves, with {@code note} below move number {@code noted}. */
   List<String> moveLines(int noted, List<String> note) {
-    List<String> lines = new ArrayList<>();
-    if (!moves.isEmpty()) {
-      lines.add(
-          servers
-              + " servers start"
-              + (voters == servers
-                  ? ""
-                  : ", and " + Words.servers((1 << voters) - 1) + " are the voters")
-              + ". \"s1 < s0\" means that s1 receives a message from s0. Other messages are lost.");
-      if (voters < servers) {
-        Legend.of(String.join("\n", moves) + "\n" + String.join("\n", lastMessages) + "\n" + seen)
-            .ifPresent(lines::add);
-      }
-    }
+    List<String> lines = new ArrayList<>(moves.isEmpty() ? List.of() : legend);
     for (int i = 0; i < moves.size(); i++) {
       String margin = (i < 9 ? "   " : "  ") + (i + 1) + ". ";
       for (String step : moves.get(i).split("\n", -1)) {

@@ -103,7 +103,7 @@ final class StorySearch {
   /** Chooses and shortens the story, and returns the verdict without partial credit. */
   Verdict finish() {
     if (!isRepeatable) {
-      return new Verdict(goal, Optional.of(Story.notRepeatable()));
+      return new Verdict(goal, Optional.of(Story.notRepeatable(goal)));
     }
     Group told = best;
     if (careless != null && (best == null || best.moves.size() > 2 * Story.MAX_MOVES)) {

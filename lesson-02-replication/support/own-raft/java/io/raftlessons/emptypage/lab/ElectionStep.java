@@ -29,7 +29,7 @@ public final class ElectionStep {
    * @throws UsageException if the student has written a Raft, or if the old file cannot be kept
    */
   static List<String> startFromOurs() throws IOException {
-    Path mine = RaftFiles.myRaft(LESSON);
+    Path mine = RaftFiles.mainFile(LESSON);
     if (RaftFiles.isWritten(LESSON)) {
       throw new UsageException(
           "you have begun to write %s, so it stays as it is. To start again, move it out of its directory first"

@@ -107,7 +107,7 @@ public final class Grading {
 
   private void completeReport(Solution solution) throws InterruptedException {
     notes().forEach(note -> out.accept("  " + note));
-    if (passed()) {
+    if (passed() && lesson.hasRaft()) {
       costs = solution.measure(Collections.max(goals));
       new CostTable(costs).lines().forEach(out);
     }
@@ -119,7 +119,10 @@ public final class Grading {
     if (solution.hasPrinted()) {
       out.accept("");
       out.accept(
-          "Your prints are hidden, because thousands of runs make them. ./lab play raft shows them in the terminal.");
+          "Your prints are hidden, because thousands of runs make them. "
+              + (lesson.hasRaft()
+                  ? "./lab play raft shows them in the terminal."
+                  : "To see a value, throw an exception that contains it."));
     }
     printScore();
   }
@@ -178,7 +181,7 @@ public final class Grading {
 
   /** Returns the last line of the report. */
   public String score() {
-    return "Your own Raft: " + points() + " of " + maxPoints() + " points";
+    return lesson.title() + ": " + points() + " of " + maxPoints() + " points";
   }
 
   /**
@@ -234,7 +237,7 @@ public final class Grading {
   static void printStory(Story story, Consumer<String> out) {
     out.accept("");
     story.lines().forEach(out);
-    if (!story.moves().isEmpty()) {
+    if (story.isPlayable()) {
       out.accept("");
       out.accept("./lab play raft opens this story with your servers.");
       if (!story.rule().onlyCostsTime() && HarmStory.consequence(story.rule()).isEmpty()) {

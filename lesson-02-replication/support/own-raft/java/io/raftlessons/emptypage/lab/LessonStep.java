@@ -55,25 +55,32 @@ public record LessonStep(RaftLesson lesson) {
     return start("our solution", Map.of(PLAIN_RAFT, text));
   }
 
+  /** Creates the empty class of the ingress or the archive, which has no earlier solution. */
+  List<String> startEmpty() throws IOException {
+    List<String> lines = new ArrayList<>(List.of(lesson.title() + " starts as an empty class:"));
+    lines.addAll(writeMissing(StartingFiles.of(lesson, Map.of())));
+    lines.addAll(List.of("Read " + lesson.chapter() + ".", ""));
+    return lines;
+  }
+
   /** Compares our solution with our solution of the lesson before. */
   public List<String> diff() throws IOException {
     List<String> lines = new ArrayList<>();
-    for (String name : List.of(PLAIN_RAFT, "PlainStore.java")) {
+    for (String type : lesson.classes()) {
+      String name = "Plain" + type + ".java";
       Path after = ours(lesson, name);
       Path before = ours(lesson.previous(), name);
-      if (Files.exists(after)) {
-        String old = Files.exists(before) ? TextFile.readString(before) : "";
-        lines.add("--- " + (old.isEmpty() ? "no " : "") + title(lesson.previous(), name));
-        lines.add("+++ " + title(lesson, name));
-        lines.addAll(LineDiff.changes(old, TextFile.readString(after)));
-      }
+      String old = Files.exists(before) ? TextFile.readString(before) : "";
+      lines.add("--- " + (old.isEmpty() ? "no " : "") + title(lesson.previous(), name));
+      lines.add("+++ " + title(lesson, name));
+      lines.addAll(LineDiff.changes(old, TextFile.readString(after)));
     }
     return lines;
   }
 
   private List<String> startedAlready() throws IOException {
     List<String> lines = new ArrayList<>();
-    lines.add(RaftFiles.shown(RaftFiles.myRaft(lesson)) + " exists already, and stays as it is.");
+    lines.add(RaftFiles.shown(RaftFiles.mainFile(lesson)) + " exists already, and stays as it is.");
     lines.addAll(writeMissing(StartingFiles.of(lesson, Map.of()))); // the empty store
     lines.add("./lab raft grades it. To start again, move it out of its directory first.");
     return lines;
@@ -85,9 +92,7 @@ public record LessonStep(RaftLesson lesson) {
         "Lesson %d starts from %s of lesson %d:"
             .formatted(lesson.number(), origin, lesson.previous().number()));
     lines.addAll(writeMissing(StartingFiles.of(lesson, before)));
-    lines.add(
-        "Read chapters/%d.9-your-own-raft.md. Then ./lab raft says what to add first."
-            .formatted(lesson.number()));
+    lines.add("Read " + lesson.chapter() + ". Then ./lab raft says what to add first.");
     return lines;
   }
 

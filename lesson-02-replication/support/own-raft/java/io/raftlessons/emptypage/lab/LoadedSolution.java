@@ -63,7 +63,7 @@ final class LoadedSolution implements Grading.Solution {
 
   private Verdict verdict(Goal goal, Supplier<Verdict> check) throws InterruptedException {
     return withHiddenPrints(
-        check, place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(place))));
+        check, place -> new Verdict(goal, Optional.of(Story.ofBlockedCall(goal, place))));
   }
 
   /** Searches for a harm until the time is up. */

@@ -37,6 +37,10 @@ public final class NextStep {
   }
 
   private static String afterSuccess(RaftLesson lesson, List<Verdict> verdicts) {
+    if (!lesson.hasRaft()) {
+      return "./lab raft diff %d shows our solution. Next: chapter %s."
+          .formatted(lesson.goals().get(0).number(), lesson == RaftLesson.INGRESS ? "5.8" : "5.9");
+    }
     if (verdicts.size() == lesson.goals().size()) {
       return "All stages have passed. "
           + (lesson == RaftLesson.FIGURE_2 ? "" : "./lab raft diff shows our solution. ")

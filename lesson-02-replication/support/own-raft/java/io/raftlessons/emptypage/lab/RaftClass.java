@@ -2,7 +2,9 @@ package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
@@ -18,7 +20,7 @@ import java.util.TreeMap;
 /** A compiled solution, loaded with a {@link LoopLimit} and with static fields of its own. */
 public final class RaftClass extends ClassLoader {
   private final RaftLesson lesson;
-  private final String raftName;
+  private final String mainName;
   private final String storeName;
 
   /** The class files of the solution and of its helpers, by name. */
@@ -26,12 +28,12 @@ public final class RaftClass extends ClassLoader {
 
   /** Loads the student's classes of a lesson. */
   public RaftClass(RaftLesson lesson, Map<String, byte[]> classes) {
-    this(lesson, SolutionRules.raftClass(lesson), SolutionRules.storeClass(lesson), classes);
+    this(lesson, SolutionRules.mainClass(lesson), SolutionRules.storeClass(lesson), classes);
   }
 
   /** Loads a solution of lesson 2 with another name. */
-  RaftClass(String raftName, Map<String, byte[]> classes) {
-    this(RaftLesson.FIGURE_2, raftName, "", classes);
+  RaftClass(String mainName, Map<String, byte[]> classes) {
+    this(RaftLesson.FIGURE_2, mainName, "", classes);
   }
 
   /**
@@ -39,10 +41,10 @@ public final class RaftClass extends ClassLoader {
    *
    * @param storeName unused in a lesson without a store
    */
-  RaftClass(RaftLesson lesson, String raftName, String storeName, Map<String, byte[]> classes) {
+  RaftClass(RaftLesson lesson, String mainName, String storeName, Map<String, byte[]> classes) {
     super(RaftClass.class.getClassLoader());
     this.lesson = lesson;
-    this.raftName = raftName;
+    this.mainName = mainName;
     this.storeName = storeName;
     this.classes = classes;
   }
@@ -71,42 +73,48 @@ public final class RaftClass extends ClassLoader {
    * @throws UsageException if a class, its interface or its constructor is missing
    */
   public Implementation implementation() {
-    Implementation raft = raft().guardedBy(LoopLimit::run);
+    Implementation main = withMainClass().guardedBy(LoopLimit::run);
     if (!lesson.hasStore()) {
-      return raft;
+      return main;
     }
     Constructor<?> store =
         declared(storeName)
             .filter(Store.class::isAssignableFrom)
             .flatMap(type -> constructor(type, List.of(List.of(StoreOutside.class))))
             .orElseThrow(SolutionRules::incompleteStore);
-    return raft.withStore(outside -> (Store) create(store, outside));
+    return main.withStore(outside -> (Store) create(store, outside));
   }
 
-  private Implementation raft() {
+  private Implementation withMainClass() {
     Class<?> type =
-        declared(raftName)
+        declared(mainName)
             .orElseThrow(
                 () ->
                     lesson == RaftLesson.FIGURE_2
-                        ? SolutionRules.missingConstructor(raftName)
+                        ? SolutionRules.missingConstructor(mainName)
                         : new UsageException(
-                            "MyRaft.java must begin with 'package "
-                                + lesson.packageName()
-                                + ";' and declare the class MyRaft"));
-    boolean hasInterface = SolutionRules.raftInterface(lesson).isAssignableFrom(type);
+                            "%1$s.java must begin with 'package %2$s;' and declare the class %1$s"
+                                .formatted(lesson.mainClass(), lesson.packageName())));
+    boolean hasInterface = SolutionRules.mainInterface(lesson).isAssignableFrom(type);
     Optional<Constructor<?>> found = constructor(type, SolutionRules.constructors(lesson));
     if (!hasInterface || found.isEmpty()) {
-      throw SolutionRules.incompleteRaft(lesson, hasInterface, found.isPresent());
+      throw SolutionRules.incomplete(lesson, hasInterface, found.isPresent());
     }
-    Constructor<?> raft = found.get();
-    if (List.of(raft.getParameterTypes()).contains(Snapshot.class)) {
+    Constructor<?> main = found.get();
+    if (lesson == RaftLesson.INGRESS) {
+      return Implementation.ofIngress(
+          (me, servers, outside) -> (Ingress) create(main, me, servers, outside));
+    }
+    if (lesson == RaftLesson.ARCHIVE) {
+      return Implementation.ofArchive(bucket -> (Archive) create(main, bucket));
+    }
+    if (List.of(main.getParameterTypes()).contains(Snapshot.class)) {
       return Implementation.of(
           (me, servers, saved, snapshot, outside) ->
-              (RaftServer) create(raft, me, servers, saved, snapshot, outside));
+              (RaftServer) create(main, me, servers, saved, snapshot, outside));
     }
     return Implementation.of(
-        (me, servers, saved, outside) -> (RaftServer) create(raft, me, servers, saved, outside));
+        (me, servers, saved, outside) -> (RaftServer) create(main, me, servers, saved, outside));
   }
 
   /** Returns a class of the solution; empty if its files do not declare that class. */

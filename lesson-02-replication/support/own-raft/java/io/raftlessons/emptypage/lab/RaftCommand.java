@@ -29,7 +29,8 @@ import java.util.regex.Pattern;
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
   private static final Pattern OUR_SOLUTION =
-      Pattern.compile("io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store)|TunedRaft)\\b");
+      Pattern.compile(
+          "io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store|Ingress|Archive)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
       Usage: ./lab raft [1|2|3|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
@@ -78,6 +79,18 @@ public final class RaftCommand implements LessonCommand {
         ./lab raft costs   prints a hint for each row of the table of costs
         ./lab raft tuned   prints our tuned solution as its difference from PlainRaft
         ./lab raft why     shows what goes wrong without each line of our solution. --help says more
+      """;
+
+  private static final String USAGE_OF_LESSON_5 =
+      """
+
+      The ingress and the archive need no Raft, and have a score of their own:
+
+        ./lab raft 7       grades MyIngress (chapter 5.7). The first call creates the empty class
+        ./lab raft 8       does the same for MyArchive (chapter 5.8)
+        ./lab raft diff 7  prints our solution of a stage
+
+      These stages also have hints, --deep, watch and why. ./lab raft includes each that you have begun.
       """;
 
   /** Seconds for compiling and searching. The rest of the promised 10 s is for starting the JVM. */
@@ -135,15 +148,46 @@ public final class RaftCommand implements LessonCommand {
       List<Goal> goals = goals(args.subList(0, deep));
       return search(goals, seconds(args.subList(deep + 1, args.size())), out);
     }
-    return grade(goals(args), out);
+    if (!args.isEmpty()) {
+      return grade(goals(args), out);
+    }
+    boolean passed = true;
+    for (RaftLesson part : begunParts()) {
+      if (part != begunParts().get(0)) {
+        out.println();
+      }
+      passed &= grade(part.goals(), out);
+    }
+    return passed;
+  }
+
+  /** Returns the chapters of this lesson that have a file, or else its Raft. */
+  private List<RaftLesson> begunParts() {
+    List<RaftLesson> begun = lesson.parts().stream().filter(RaftFiles::isStarted).toList();
+    return begun.isEmpty() ? List.of(lesson) : begun;
+  }
+
+  /** Returns the chapter of this lesson that grades a stage. */
+  private RaftLesson partOf(Goal goal) {
+    return goal.hasRaft() ? lesson : RaftLesson.of(goal);
+  }
+
+  /** Returns the stage of this lesson with a number, such as "7"; empty for other text. */
+  private Optional<Goal> stage(String number) {
+    return Goal.named(number).stream()
+        .filter(goal -> !number.isEmpty() && goal.lesson() <= lesson.number())
+        .findFirst();
   }
 
   private List<Goal> goals(List<String> args) {
     String stage = String.join(" ", args);
-    if (lesson.goals(stage).isEmpty()) {
-      throw new UsageException("there is no stage '" + stage + "'.\n" + usage().strip());
+    if (stage.isEmpty()) {
+      return begunParts().get(0).goals();
     }
-    return lesson.goals(stage);
+    return stage(stage)
+        .map(List::of)
+        .orElseThrow(
+            () -> new UsageException("there is no stage '" + stage + "'.\n" + usage().strip()));
   }
 
   private static long seconds(List<String> args) {
@@ -165,7 +209,8 @@ public final class RaftCommand implements LessonCommand {
             .sorted()
             .map(goal -> " ".repeat(23) + goal.number() + " " + goal.title())
             .collect(joining("\n"));
-    return USAGE.formatted(lesson.goals().get(0).number(), lesson.previous().number(), stages);
+    return USAGE.formatted(lesson.goals().get(0).number(), lesson.previous().number(), stages)
+        + (lesson.hasStore() ? USAGE_OF_LESSON_5 : "");
   }
 
   private List<String> startOrCompare(List<String> args) throws IOException {
@@ -175,7 +220,10 @@ public final class RaftCommand implements LessonCommand {
       }
       throw new UsageException(
           "./lab raft %s works in lessons 3 to 5. In chapters 1.9 and 2.9, write your Raft in %s"
-              .formatted(args.get(0), RaftFiles.shown(RaftFiles.myRaft(lesson))));
+              .formatted(args.get(0), RaftFiles.shown(RaftFiles.mainFile(lesson))));
+    }
+    if (args.size() == 2 && args.get(0).equals("diff")) {
+      return new LessonStep(partOf(goals(args.subList(1, 2)).get(0))).diff();
     }
     LessonStep step = new LessonStep(lesson);
     return switch (String.join(" ", args)) {
@@ -190,11 +238,12 @@ public final class RaftCommand implements LessonCommand {
 
   private boolean grade(List<Goal> goals, PrintStream out)
       throws IOException, InterruptedException {
-    Map<String, byte[]> classes = compile(out);
+    RaftLesson part = partOf(goals.get(0));
+    Map<String, byte[]> classes = compile(part, out);
     ProgressLine progress = ProgressLine.onTerminal(out);
     LoadedSolution solution;
     try {
-      solution = new LoadedSolution(new RaftClass(lesson, classes), progress::show);
+      solution = new LoadedSolution(new RaftClass(part, classes), progress::show);
     } catch (UsageException incomplete) {
       if (lesson == RaftLesson.FIGURE_2) {
         throw incomplete;
@@ -203,8 +252,10 @@ public final class RaftCommand implements LessonCommand {
       out.println(incomplete.getMessage());
       return false;
     }
-    lastStory.delete();
-    Grading grading = new Grading(lesson, goals, progress::println);
+    if (part.hasRaft()) {
+      lastStory.delete();
+    }
+    Grading grading = new Grading(part, goals, progress::println);
     Optional<String> refusal = SubmittedParts.refusal(classes);
     refusal.ifPresent(grading::refuse);
     if (refusal.isPresent() && UnrepeatableCalls.startThread(classes.values())) {
@@ -217,13 +268,16 @@ public final class RaftCommand implements LessonCommand {
       followUp(grading.told().orElseThrow(), progress);
     }
     if (refusal.isEmpty()) {
-      NextStep.after(lesson, grading.verdicts()).forEach(out::println);
+      NextStep.after(part, grading.verdicts()).forEach(out::println);
     }
     return grading.passed();
   }
 
-  private Map<String, byte[]> compile(PrintStream out) throws IOException {
-    Map<String, byte[]> classes = RaftFiles.compile(lesson);
+  private static Map<String, byte[]> compile(RaftLesson part, PrintStream out) throws IOException {
+    if (!part.hasRaft() && !RaftFiles.isStarted(part)) {
+      new LessonStep(part).startEmpty().forEach(out::println);
+    }
+    Map<String, byte[]> classes = RaftFiles.compile(part);
     classes.values().forEach(RaftCommand::refuseOurSolution);
     UnrepeatableCalls.in(classes.values()).forEach(out::println);
     return classes;
@@ -233,7 +287,7 @@ public final class RaftCommand implements LessonCommand {
   private void followUp(Verdict told, ProgressLine progress)
       throws IOException, InterruptedException {
     Story story = told.story().orElseThrow();
-    if (!story.moves().isEmpty()) {
+    if (story.isPlayable()) {
       lastStory.write(told.goal(), story);
       if (!told.passed()) {
         new EarlierCopies(lesson, progress).report(told);
@@ -245,7 +299,9 @@ public final class RaftCommand implements LessonCommand {
       throws IOException, InterruptedException {
     ProgressLine progress = ProgressLine.onTerminal(out);
     DeepSearch search = new DeepSearch(goals, progress);
-    LoadedSolution solution = new LoadedSolution(new RaftClass(lesson, compile(out)), search::show);
+    RaftLesson part = partOf(goals.get(0));
+    LoadedSolution solution =
+        new LoadedSolution(new RaftClass(part, compile(part, out)), search::show);
     long start = System.nanoTime();
     Optional<Verdict> failed =
         search.run(
@@ -254,7 +310,7 @@ public final class RaftCommand implements LessonCommand {
     if (failed.isPresent()) {
       Grading.printStory(failed.get().story().orElseThrow(), out::println);
       followUp(failed.get(), progress);
-      NextStep.after(lesson, List.of(failed.get())).forEach(out::println);
+      NextStep.after(part, List.of(failed.get())).forEach(out::println);
     }
     return failed.isEmpty();
   }
@@ -269,13 +325,17 @@ public final class RaftCommand implements LessonCommand {
             () ->
                 new UsageException(
                     "there is no story of a mistake. Run ./lab raft first, or name a stage, as in ./lab raft harm 2"));
+    if (!goal.hasRaft()) {
+      out.println("The story of stage " + goal.number() + " already ends in the harm.");
+      return grade(List.of(goal), out);
+    }
     LoadedSolution solution =
-        new LoadedSolution(new RaftClass(lesson, compile(out)), (any, walks) -> {});
+        new LoadedSolution(new RaftClass(lesson, compile(lesson, out)), (any, walks) -> {});
     out.println("Searching stage " + goal.number() + " for a harm, for up to 10 s.");
     Optional<HarmStory> harm = solution.searchHarm(goal, () -> System.nanoTime() - end > 0);
     out.println();
     harm.map(HarmStory::lines).orElse(List.of(HarmSearch.NONE_FOUND)).forEach(out::println);
-    if (harm.isPresent() && !harm.get().story().moves().isEmpty()) {
+    if (harm.isPresent() && harm.get().story().isPlayable()) {
       lastStory.write(goal, harm.get().story());
       out.println();
       out.println("./lab play raft opens this story with your servers.");
@@ -296,13 +356,14 @@ public final class RaftCommand implements LessonCommand {
   @Override
   public String hint(List<String> args, Hints hints) throws IOException {
     String stage = String.join(" ", args);
-    List<Goal> goals = lesson.goals(stage);
-    if (stage.isEmpty() || goals.isEmpty()) {
+    Optional<Goal> named = stage(stage);
+    if (named.isEmpty()) {
+      int stages = lesson.parts().stream().mapToInt(part -> part.goals().size()).sum();
       throw new UsageException(
           "name a stage from 1 to %d, as in ./lab hint raft %d"
-              .formatted(lesson.goals().size(), lesson.goals().get(0).number()));
+              .formatted(stages, lesson.goals().get(0).number()));
     }
-    Goal goal = goals.get(0);
+    Goal goal = named.get();
     Lesson owner = RaftFiles.module(RaftLesson.numbered(goal.lesson()));
     return hints.next(owner, hintsName(goal), "Stage " + stage + ": " + goal.title());
   }

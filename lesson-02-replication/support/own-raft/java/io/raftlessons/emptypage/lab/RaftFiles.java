@@ -24,20 +24,21 @@ public final class RaftFiles {
 
   /** Returns the lesson in whose directory this JVM runs, and lesson 2 in other directories. */
   public static RaftLesson currentLesson() {
-    return Stream.of(RaftLesson.values())
+    return RaftLesson.rafts().stream()
         .filter(lesson -> lesson.directory().equals(Lesson.current().name()))
         .findFirst()
         .orElse(RaftLesson.FIGURE_2);
   }
 
   /**
-   * Compiles MyRaft and the other files that {@link OwnRaftFiles} selects.
+   * Compiles the main class and the other files that {@link OwnRaftFiles} selects.
    *
-   * @throws UsageException if the lesson has no MyRaft
+   * @throws UsageException if the main class has no file
    */
   public static Map<String, byte[]> compile(RaftLesson lesson) throws IOException {
-    if (!isStarted(lesson) && lesson == RaftLesson.FIGURE_2) {
-      throw new UsageException("there is no MyRaft.java in " + directory(lesson));
+    if (!isStarted(lesson) && (lesson == RaftLesson.FIGURE_2 || !lesson.hasRaft())) {
+      throw new UsageException(
+          "there is no " + lesson.mainClass() + ".java in " + directory(lesson));
     }
     if (!isStarted(lesson)) {
       throw new UsageException(
@@ -63,17 +64,19 @@ public final class RaftFiles {
     }
   }
 
-  static boolean isStarted(RaftLesson lesson) {
-    return Files.isRegularFile(myRaft(lesson));
+  /** Returns whether the main class has a file. */
+  public static boolean isStarted(RaftLesson lesson) {
+    return Files.isRegularFile(mainFile(lesson));
   }
 
-  /** Returns whether a lesson has a MyRaft that is more than the starter of lesson 2. */
-  static boolean isWritten(RaftLesson lesson) throws IOException {
-    return isStarted(lesson) && !read(myRaft(lesson)).text().contains(LessonStep.EMPTY_TICK);
+  /** Returns whether the main class has a file that is more than its starter. */
+  public static boolean isWritten(RaftLesson lesson) throws IOException {
+    return isStarted(lesson)
+        && !read(mainFile(lesson)).text().contains(StartingFiles.emptyMethod(lesson));
   }
 
-  static Path myRaft(RaftLesson lesson) {
-    return directory(lesson).resolve(OwnRaftFiles.MY_RAFT);
+  static Path mainFile(RaftLesson lesson) {
+    return directory(lesson).resolve(lesson.mainClass() + ".java");
   }
 
   /** Returns a path for a message: relative to the working directory if the file is below it. */
@@ -99,9 +102,9 @@ public final class RaftFiles {
       }
     }
     OwnRaftFiles rule = new OwnRaftFiles(Integer.toString(lesson.number()));
-    SourceFile myRaft = read(myRaft(lesson));
+    SourceFile main = read(mainFile(lesson));
     try {
-      return rule.usedBy(myRaft, sources);
+      return rule.usedBy(main, sources);
     } catch (IOException twoVersions) {
       throw new UsageException(String.valueOf(twoVersions.getMessage()));
     }

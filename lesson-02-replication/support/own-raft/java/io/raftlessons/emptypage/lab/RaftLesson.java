@@ -3,13 +3,21 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.emptypage.check.Goal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
-/** "Your own Raft" in one lesson: the student's classes, and the stages that make 100 points. */
+/**
+ * The classes that a student writes in one chapter, and the stages that grade them together. Each
+ * lesson from 2 on has a Raft with 100 points. Lesson 5 also has the ingress and the archive, which
+ * need no Raft and share 100 points of their own.
+ */
 public enum RaftLesson {
   FIGURE_2(2, "lesson-02-replication"),
   MEMBERS(3, "lesson-03-membership"),
   SNAPSHOTS(4, "lesson-04-snapshots"),
-  STORE(5, "lesson-05-cluster");
+  STORE(5, "lesson-05-cluster"),
+  INGRESS(5, "lesson-05-cluster"),
+  ARCHIVE(5, "lesson-05-cluster");
 
   /** The points of a stage that an earlier lesson has introduced. */
   private static final int EARLIER_STAGE_POINTS = 10;
@@ -22,9 +30,64 @@ public enum RaftLesson {
     this.directory = directory;
   }
 
-  /** Returns the lesson with a number from 2 to 5. */
+  /** Returns the Raft of the lesson with a number from 2 to 5. */
   public static RaftLesson numbered(int number) {
     return values()[number - FIGURE_2.number];
+  }
+
+  /** Returns the Rafts of lessons 2 to 5. */
+  public static List<RaftLesson> rafts() {
+    return Stream.of(values()).filter(RaftLesson::hasRaft).toList();
+  }
+
+  /** Returns the chapter that introduces a stage. */
+  public static RaftLesson of(Goal goal) {
+    return switch (goal) {
+      case INGRESS -> INGRESS;
+      case ARCHIVE -> ARCHIVE;
+      default -> numbered(goal.lesson());
+    };
+  }
+
+  /** Returns all chapters of this lesson, with its Raft first. */
+  public List<RaftLesson> parts() {
+    return Stream.of(values()).filter(part -> part.number == number).toList();
+  }
+
+  public boolean hasRaft() {
+    return compareTo(STORE) <= 0;
+  }
+
+  /**
+   * Returns the names of the classes without their prefix, the main class first. The student's
+   * classes begin with "My", and ours with "Plain".
+   */
+  public List<String> classes() {
+    return switch (this) {
+      case STORE -> List.of("Raft", "Store");
+      case INGRESS -> List.of("Ingress");
+      case ARCHIVE -> List.of("Archive");
+      default -> List.of("Raft");
+    };
+  }
+
+  /** Returns the simple name of the student's main class, such as {@code MyRaft}. */
+  public String mainClass() {
+    return "My" + classes().get(0);
+  }
+
+  /** Returns the name of the score in a report. */
+  public String title() {
+    return "Your own " + (hasRaft() ? "Raft" : name().toLowerCase(Locale.ROOT));
+  }
+
+  /** Returns the path of the chapter in the lesson's directory. */
+  public String chapter() {
+    return switch (this) {
+      case INGRESS -> "chapters/5.7-ingress.md";
+      case ARCHIVE -> "chapters/5.8-archive.md";
+      default -> "chapters/" + number + ".9-your-own-raft.md";
+    };
   }
 
   public int number() {
@@ -59,8 +122,8 @@ public enum RaftLesson {
   public List<Goal> goals() {
     List<Goal> goals = new ArrayList<>();
     List<Goal> all = List.of(Goal.values());
-    all.stream().filter(goal -> goal.lesson() == number).forEach(goals::add);
-    all.stream().filter(goal -> goal.lesson() < number).forEach(goals::add);
+    all.stream().filter(goal -> of(goal) == this).forEach(goals::add);
+    all.stream().filter(goal -> hasRaft() && goal.lesson() < number).forEach(goals::add);
     return goals;
   }
 

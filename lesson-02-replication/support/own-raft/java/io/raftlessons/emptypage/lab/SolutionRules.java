@@ -4,7 +4,11 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Outside;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.archive.Archive;
+import io.raftlessons.emptypage.archive.Bucket;
 import io.raftlessons.emptypage.check.EndlessLoop;
+import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
@@ -62,9 +66,9 @@ public final class SolutionRules {
     return Optional.empty();
   }
 
-  /** Returns the full name of the student's server in a lesson. */
-  public static String raftClass(RaftLesson lesson) {
-    return lesson.packageName() + ".MyRaft";
+  /** Returns the full name of the student's main class: the server, the ingress or the archive. */
+  public static String mainClass(RaftLesson lesson) {
+    return lesson.packageName() + "." + lesson.mainClass();
   }
 
   /** Returns the full name of the student's store, in a lesson that has a store. */
@@ -72,17 +76,28 @@ public final class SolutionRules {
     return lesson.packageName() + ".MyStore";
   }
 
-  /** Returns the interface that the student's server must implement. */
-  public static Class<? extends RaftServer> raftInterface(RaftLesson lesson) {
-    if (lesson == RaftLesson.FIGURE_2) {
-      return RaftServer.class;
-    }
-    return lesson == RaftLesson.MEMBERS ? MemberServer.class : SnapshotServer.class;
+  /** Returns the interface that the student's main class must implement. */
+  public static Class<?> mainInterface(RaftLesson lesson) {
+    return switch (lesson) {
+      case FIGURE_2 -> RaftServer.class;
+      case MEMBERS -> MemberServer.class;
+      case SNAPSHOTS, STORE -> SnapshotServer.class;
+      case INGRESS -> Ingress.class;
+      case ARCHIVE -> Archive.class;
+    };
   }
 
-  /** Returns the parameter types of each allowed constructor of a server, the preferred first. */
+  /**
+   * Returns the parameter types of each allowed constructor of the main class, the preferred first.
+   */
   public static List<List<Class<?>>> constructors(RaftLesson lesson) {
-    if (raftInterface(lesson) != SnapshotServer.class) {
+    if (lesson == RaftLesson.INGRESS) {
+      return List.of(List.of(int.class, int.class, IngressOutside.class));
+    }
+    if (lesson == RaftLesson.ARCHIVE) {
+      return List.of(List.of(Bucket.class));
+    }
+    if (mainInterface(lesson) != SnapshotServer.class) {
       return List.of(List.of(int.class, int.class, Saved.class, Outside.class));
     }
     List<Class<?>> withSnapshots =
@@ -93,13 +108,23 @@ public final class SolutionRules {
   }
 
   /**
-   * Returns the error for a server that lacks its {@linkplain #raftInterface interface}, one of its
-   * {@linkplain #constructors constructors}, or both.
+   * Returns the error for a main class that lacks its {@linkplain #mainInterface interface}, one of
+   * its {@linkplain #constructors constructors}, or both.
    */
-  public static UsageException incompleteRaft(
+  public static UsageException incomplete(
       RaftLesson lesson, boolean hasInterface, boolean hasConstructor) {
     if (lesson == RaftLesson.FIGURE_2) {
       return missingConstructor(MY_RAFT);
+    }
+    if (!lesson.hasRaft()) {
+      return new UsageException(
+          "the class %s must implement %s, and needs a constructor (%s)"
+              .formatted(
+                  lesson.mainClass(),
+                  lesson.classes().get(0),
+                  lesson == RaftLesson.INGRESS
+                      ? "int me, int servers, IngressOutside outside"
+                      : "Bucket bucket"));
     }
     boolean members = lesson == RaftLesson.MEMBERS;
     List<String> lines = new ArrayList<>();

@@ -49,15 +49,93 @@ public final class StartingFiles {
       }
       """;
 
+  private static final String EMPTY_INGRESS =
+      """
+      package io.raftlessons.emptypage.lesson5;
+
+      import io.raftlessons.emptypage.ingress.Ingress;
+      import io.raftlessons.emptypage.store.Store.Request;
+
+      /**
+       * Your ingress. Each node has one. Read Ingress first.
+       *
+       * <p>All nodes run in one JVM, so keep your state in instance fields.
+       */
+      public final class MyIngress implements Ingress {
+        private final int servers;
+        private final IngressOutside outside;
+
+        public MyIngress(int me, int servers, IngressOutside outside) {
+          this.servers = servers;
+          this.outside = outside;
+        }
+
+        @Override
+        public void call(Call call) {}
+
+        @Override
+        public void tick() {}
+
+        @Override
+        public void answered(Attempt attempt, String value) {}
+
+        @Override
+        public void refused(Attempt attempt, int leader) {}
+      }
+      """;
+  private static final String EMPTY_ARCHIVE =
+      """
+      package io.raftlessons.emptypage.lesson5;
+
+      import io.raftlessons.emptypage.archive.Archive;
+      import io.raftlessons.emptypage.archive.Bucket;
+      import java.io.IOException;
+      import java.util.Optional;
+
+      /**
+       * Your archive. Read Archive and Bucket first.
+       *
+       * <p>Each server has its own archive, and a crash loses its fields. Only the bucket lasts.
+       */
+      public final class MyArchive implements Archive {
+        private final Bucket bucket;
+
+        public MyArchive(Bucket bucket) {
+          this.bucket = bucket;
+        }
+
+        @Override
+        public void publish(Snapshot snapshot) throws IOException {}
+
+        @Override
+        public Optional<Snapshot> restore() throws IOException {
+          return Optional.empty();
+        }
+      }
+      """;
+
   private StartingFiles() {}
+
+  /** Returns a line of the main class's starter with which no solution works. */
+  public static String emptyMethod(RaftLesson lesson) {
+    return switch (lesson) {
+      case INGRESS -> "public void call(Call call) {}";
+      case ARCHIVE -> "public void publish(Snapshot snapshot) throws IOException {}";
+      default -> LessonStep.EMPTY_TICK;
+    };
+  }
 
   /**
    * Returns the first files of a lesson from 3 to 5, by names such as {@code MyRaft.java}.
    *
    * @param before the texts of the lesson before by their names: MyRaft.java with its helpers, or
-   *     PlainRaft.java
+   *     PlainRaft.java. The ingress and the archive start empty, and use none of these texts
    */
   public static Map<String, String> of(RaftLesson lesson, Map<String, String> before) {
+    if (!lesson.hasRaft()) {
+      String text = lesson == RaftLesson.INGRESS ? EMPTY_INGRESS : EMPTY_ARCHIVE;
+      return Map.of(lesson.mainClass() + ".java", text);
+    }
     Map<String, String> files = new TreeMap<>(before);
     String ours = files.remove("PlainRaft.java");
     if (ours != null) {

@@ -33,7 +33,10 @@ record StoryFile(String name) {
   /** Returns the stage of the story; empty if the file does not exist or is another script. */
   Optional<Goal> goal() throws IOException {
     String text = new File(name).isFile() ? TextFile.readString(Path.of(name)) : "";
-    return Stream.of(Goal.values()).filter(goal -> text.startsWith(title(goal))).findFirst();
+    return Stream.of(Goal.values())
+        .filter(Goal::hasRaft)
+        .filter(goal -> text.startsWith(title(goal)))
+        .findFirst();
   }
 
   private static String title(Goal goal) {

@@ -11,13 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Grades "your own Raft" in a submission, with the stages and the report of {@code ./lab raft}. */
 public final class SubmittedRaft implements SeparateExercise {
   @Override
   public boolean belongsTo(Lesson lesson) {
-    return Stream.of(RaftLesson.values()).anyMatch(each -> each.directory().equals(lesson.name()));
+    return RaftLesson.rafts().stream().anyMatch(each -> each.directory().equals(lesson.name()));
   }
 
   @Override
@@ -39,7 +38,7 @@ public final class SubmittedRaft implements SeparateExercise {
   @Override
   public List<String> givenCode(Lesson lesson) throws IOException {
     List<String> texts = new ArrayList<>(List.of(ElectionStep.oursAsMyRaft()));
-    for (RaftLesson earlier : RaftLesson.values()) {
+    for (RaftLesson earlier : RaftLesson.rafts()) {
       if (earlier.directory().compareTo(lesson.name()) < 0) {
         texts.add(TextFile.readString(LessonStep.ours(earlier, LessonStep.PLAIN_RAFT)));
       }

@@ -70,7 +70,14 @@ public record Variant(
 
   /** Returns the same edits as a variant of another lesson's solution. */
   public Variant inStep(int other) {
-    return new Variant(lessonOf(other), name, failedStage, onlyCostsTime, edits, comment, other);
+    return new Variant(
+        lesson.hasRaft() ? lessonOf(other) : lesson,
+        name,
+        failedStage,
+        onlyCostsTime,
+        edits,
+        comment,
+        other);
   }
 
   /** Returns the lesson that loads and checks the solution of a step from 1 to 5. */
@@ -82,12 +89,17 @@ public record Variant(
     return lessonOf(step).packagePath() + (step == 1 ? "/lesson1" : "");
   }
 
-  /** Returns the source files of our solution: the server, and in lesson 5 also the store. */
+  /** Returns the source files of our Raft of a step: the server, and in lesson 5 also the store. */
   public static List<Path> solutionFiles(int step) {
-    RaftLesson lesson = lessonOf(step);
+    return solutionFiles(lessonOf(step), step);
+  }
+
+  /** Returns the source files of our solution of a chapter, the main class first. */
+  public static List<Path> solutionFiles(RaftLesson lesson, int step) {
     Path directory = ROOT.resolve(lesson.directory() + "/src/main/java/" + packagePath(step));
-    Path raft = directory.resolve("PlainRaft.java");
-    return lesson.hasStore() ? List.of(raft, directory.resolve("PlainStore.java")) : List.of(raft);
+    return lesson.classes().stream()
+        .map(type -> directory.resolve("Plain" + type + ".java"))
+        .toList();
   }
 
   /** Returns a path from the root of the repository, with slashes. */
@@ -176,15 +188,16 @@ public record Variant(
     return source(name);
   }
 
-  /** Returns the source code of the server, in which the class has another name. */
+  /** Returns the source code of the main class, in which that class has another name. */
   public String source(String className) throws IOException {
-    return editedLines().get(0).replace("PlainRaft", className);
+    return editedLines().get(0).replace("Plain" + lesson.classes().get(0), className);
   }
 
   /** Returns the variant as a student's files, by their paths below the source root. */
   public Map<String, String> studentFiles() throws IOException {
     Map<String, String> files = new TreeMap<>();
-    files.put(lesson.packagePath() + "/MyRaft.java", source("MyRaft"));
+    files.put(
+        lesson.packagePath() + "/" + lesson.mainClass() + ".java", source(lesson.mainClass()));
     if (lesson.hasStore()) {
       String store = editedLines().get(1).replace("PlainStore", "MyStore");
       files.put(lesson.packagePath() + "/MyStore.java", store);
@@ -207,13 +220,13 @@ public record Variant(
   /** Returns our solution with one line for each file. */
   private String solutionLines() throws IOException {
     List<String> files = new ArrayList<>();
-    for (Path file : solutionFiles(step)) {
+    for (Path file : solutionFiles(lesson, step)) {
       files.add(oneLine(TextFile.readString(file)));
     }
     return String.join("\n", files);
   }
 
-  /** Returns the edited server, and in lesson 5 also the edited store, each as one line. */
+  /** Returns the edited main class, and in lesson 5 also the edited store, each as one line. */
   private List<String> editedLines() throws IOException {
     String source = solutionLines();
     for (Edit edit : edits) {
@@ -251,6 +264,9 @@ public record Variant(
 
   @Override
   public String toString() {
+    if (!lesson.hasRaft()) {
+      return name + " in stage " + lesson.goals().get(0).number();
+    }
     return step == 2 ? name : name + " in lesson " + step;
   }
 }

@@ -121,8 +121,10 @@ record Task(
               case MEMBERS -> List.of("members/MemberServer", "members/Voters");
               case SNAPSHOTS -> List.of("snapshots/SnapshotServer");
               case STORE -> List.of("store/Store", "store/ReadServer");
+              case INGRESS -> List.of("ingress/Ingress", "store/Store");
+              case ARCHIVE -> List.of("archive/Archive", "archive/Bucket");
             });
-    if (lesson != RaftLesson.FIGURE_2) {
+    if (lesson.hasRaft() && lesson != RaftLesson.FIGURE_2) {
       types.addAll(interfaces(lesson.previous()));
     }
     return types;

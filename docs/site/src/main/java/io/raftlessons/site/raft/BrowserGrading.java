@@ -40,7 +40,7 @@ final class BrowserGrading implements Grading.Solution {
     this.prints = prints;
     implementation = solution.implementation();
     reporting = implementation.guardedBy(new ProgressReports(this::progress));
-    stages = goals.stream().map(goal -> new StageGrader(reporting, goal)).toList();
+    stages = goals.stream().map(goal -> StageGrader.of(reporting, goal)).toList();
     grading = new Grading(solution.lesson(), goals, report::add);
     grading.begin(this);
   }

@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 
@@ -81,7 +80,7 @@ public final class BrowserRaft {
   }
 
   private static RaftLesson lessonOf(String[] paths) {
-    return Stream.of(RaftLesson.values())
+    return RaftLesson.rafts().stream()
         .filter(each -> List.of(paths).contains(each.packagePath() + "/MyRaft.java"))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no MyRaft.java in " + List.of(paths)));

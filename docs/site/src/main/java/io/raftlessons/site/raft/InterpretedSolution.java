@@ -45,7 +45,7 @@ final class InterpretedSolution {
   InterpretedSolution(RaftLesson lesson, Map<String, byte[]> classes) {
     this.lesson = lesson;
     this.classes = classes;
-    raft = SolutionRules.raftClass(lesson);
+    raft = SolutionRules.mainClass(lesson);
     store = SolutionRules.storeClass(lesson);
     interpreter = new Interpreter(classes, LoopLimit::turn);
   }
@@ -57,12 +57,11 @@ final class InterpretedSolution {
   /** Returns what the browser cannot run in these classes, and each missing part of a class. */
   List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(interpreter.problems());
-    boolean hasInterface = isSubtype(raft, SolutionRules.raftInterface(lesson));
+    boolean hasInterface = isSubtype(raft, SolutionRules.mainInterface(lesson));
     boolean hasConstructor = raftParameters().isPresent();
     if (!hasInterface || !hasConstructor) {
       problems.add(
-          problem(
-              "MyRaft.java", SolutionRules.incompleteRaft(lesson, hasInterface, hasConstructor)));
+          problem("MyRaft.java", SolutionRules.incomplete(lesson, hasInterface, hasConstructor)));
     }
     if (lesson.hasStore()
         && !(isSubtype(store, Store.class) && hasConstructor(store, STORE_CONSTRUCTOR))) {

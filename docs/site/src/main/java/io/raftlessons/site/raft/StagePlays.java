@@ -60,6 +60,7 @@ public final class StagePlays {
 
   private Optional<LessonPlay> named(String name) {
     return Stream.of(Goal.values())
+        .filter(Goal::hasRaft)
         .filter(goal -> name(goal).equals(name))
         .findFirst()
         .map(this::playOf);

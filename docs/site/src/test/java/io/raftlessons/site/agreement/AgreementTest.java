@@ -55,7 +55,7 @@ class AgreementTest {
 
   private static IntStream lessonsOf(String program) {
     return program.equals(EMPTY_PAGE)
-        ? Stream.of(RaftLesson.values()).mapToInt(RaftLesson::number)
+        ? RaftLesson.rafts().stream().mapToInt(RaftLesson::number)
         : IntStream.of(Integer.parseInt(program.substring("lesson-".length())));
   }
 

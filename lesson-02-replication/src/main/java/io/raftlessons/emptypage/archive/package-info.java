@@ -1,0 +1,5 @@
+/** The task of chapter 5.8. It is in lesson 2 because the checker is there. */
+@NullMarked
+package io.raftlessons.emptypage.archive;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The task of chapter 5.7. It is in lesson 2 because the checker is there. */
+@NullMarked
+package io.raftlessons.emptypage.ingress;
+
+import org.jspecify.annotations.NullMarked;
