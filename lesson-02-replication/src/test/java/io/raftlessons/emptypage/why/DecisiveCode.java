@@ -34,11 +34,14 @@ final class DecisiveCode extends TreeScanner<Void, Void> {
   record Span(int first, int last) {}
 
   /** The fields that the constructor only copies from its arguments. They are not state. */
-  private static final Set<String> SETTINGS = Set.of("me", "servers", "outside");
+  private static final Set<String> SETTINGS = Set.of("me", "servers", "outside", "bucket");
 
-  /** The names of the methods that save, or that change a collection or an array. */
+  /**
+   * The names of the methods that save, that change a bucket, or that change a collection or an
+   * array.
+   */
   private static final String CHANGES =
-      "save|fill|clear|set|merge|poll|(add|put|remove|retain)(All)?";
+      "save|putIfAbsent|replace|delete|fill|clear|set|merge|poll|push|pop|(add|put|remove|retain)(All)?";
 
   private final CompilationUnitTree unit;
   private final SourcePositions positions;

@@ -37,6 +37,7 @@ class StoredHarmsTest {
     marks =
         Walkthrough.read().ownMarks().stream()
             .filter(mark -> mark.kind() == Mark.Kind.RULE && seen.add(mark.variant().orElseThrow()))
+            .filter(mark -> mark.variant().orElseThrow().lesson().hasRaft())
             .toList();
     experiments = Experiments.compile(marks);
   }

@@ -39,7 +39,7 @@ class WalkthroughTest {
   @ValueSource(ints = {1, 2, 3, 4, 5})
   void everyConditionAssignmentAndSaveHasAMark(int number) throws IOException {
     assertThat(unexplained(walkthrough.step(number)))
-        .as("lines that need a mark in src/test/resources/emptypage/why/step%d.txt", number)
+        .as("lines of step %d that need a mark in src/test/resources/emptypage/why", number)
         .isEmpty();
   }
 
@@ -73,6 +73,13 @@ class WalkthroughTest {
             .as("marked lines of %s", file.path())
             .isSubsetOf(file.linesInMethods());
       }
+    }
+  }
+
+  @Test
+  void marksOfAStepHaveDifferentIds() {
+    for (Step step : walkthrough.steps()) {
+      assertThat(step.marks()).extracting(Mark::id).doesNotHaveDuplicates();
     }
   }
 

@@ -60,6 +60,11 @@ public final class Experiments {
     return Goal.values()[rule.variant().orElseThrow().failedStage() - 1];
   }
 
+  /** Returns whether the {@link #story} of a rule ends in the harm, so that none is searched. */
+  public boolean storyEndsInHarm(Mark rule) {
+    return !goal(rule).hasRaft();
+  }
+
   /** Plays the stored moves that lead from a rule's mistake to a harm; empty if none are known. */
   public Optional<HarmStory> harm(Mark rule) {
     return harms

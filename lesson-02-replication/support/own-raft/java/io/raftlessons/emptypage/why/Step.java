@@ -6,7 +6,7 @@ import java.util.List;
  * Our solution of one lesson, with its marks.
  *
  * @param number the number of the lesson
- * @param files the server, and in step 5 also the store
+ * @param files the server, and in step 5 also the store, the ingress and the archive
  * @param marks the step's own and its inherited marks, in the order of the files and their lines
  */
 public record Step(int number, List<SolutionFile> files, List<Mark> marks) {

@@ -75,7 +75,7 @@ record StepPrinter(Step step, PrintStream out) {
       if (mark.kind() == Mark.Kind.RULE) {
         out.println();
         Optional<HarmStory> harm = experiments.harm(mark);
-        if (harm.isEmpty()) {
+        if (harm.isEmpty() && !experiments.storyEndsInHarm(mark)) {
           printWrapped(experiments.withoutHarm(mark));
           out.println();
         }

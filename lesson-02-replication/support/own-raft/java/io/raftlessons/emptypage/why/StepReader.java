@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.TextFile;
 import io.raftlessons.emptypage.cost.Cost;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the marks of one step, and adds those that its lines inherit from the step before. */
+/** Reads the marks of one chapter of a step, and adds those that its lines inherit. */
 final class StepReader {
   private record Place(SolutionFile file, int line) {
     /** Compares the code some lines below two places. */
@@ -36,30 +37,43 @@ final class StepReader {
   private static final Pattern COST = Pattern.compile("(?m)^cost: (\\w+)$");
 
   private final int number;
+  private final RaftLesson part;
   private final List<Step> earlier;
   private final List<SolutionFile> files = new ArrayList<>();
   private final Map<String, Variant> variants = new HashMap<>();
   private final Map<String, Mark> marks = new LinkedHashMap<>();
 
-  StepReader(int number, List<Step> earlier) {
+  /**
+   * Creates the reader of a chapter.
+   *
+   * @param earlier the steps from which the chapter's solution has grown
+   */
+  StepReader(int number, RaftLesson part, List<Step> earlier) {
     this.number = number;
+    this.part = part;
     this.earlier = earlier;
   }
 
   Step read() throws IOException {
-    for (Path file : Variant.solutionFiles(number)) {
+    for (Path file : Variant.solutionFiles(part, number)) {
       files.add(new SolutionFile(Variant.fromRoot(file), TextFile.readLines(file)));
     }
-    for (Variant variant : number <= 2 ? Variant.all() : Variant.of(Variant.lessonOf(number))) {
+    for (Variant variant : number <= 2 ? Variant.all() : Variant.of(part)) {
       variants.put(variant.name(), variant);
     }
     if (!earlier.isEmpty()) {
       inherit(earlier.get(earlier.size() - 1));
     }
-    String text = TextFile.readString(Variant.DIRECTORY.resolve("why/step" + number + ".txt"));
+    String text = TextFile.readString(Variant.DIRECTORY.resolve(marksFile()));
     Stream.of(text.split("(?m)^== ", -1)).skip(1).forEach(this::add);
     Comparator<Mark> order = Comparator.comparing(Mark::file).thenComparingInt(Mark::line);
     return new Step(number, List.copyOf(files), marks.values().stream().sorted(order).toList());
+  }
+
+  String marksFile() {
+    return "why/"
+        + (part.hasRaft() ? "step" + number : part.name().toLowerCase(Locale.ROOT))
+        + ".txt";
   }
 
   /** Copies each mark whose line this step keeps in a method of the same name. */
@@ -109,7 +123,7 @@ final class StepReader {
 
   /** Returns a mark on the first line that its variant changes, or on line 0 without a variant. */
   private Mark newMark(String id, String sentence, String block) {
-    Variant own = Variant.parse(Variant.lessonOf(number), block, Map.of());
+    Variant own = Variant.parse(part, block, Map.of());
     Optional<Variant> variant =
         Optional.ofNullable(own.edits().isEmpty() ? variants.get(id) : own)
             .map(found -> found.inStep(number));
@@ -163,7 +177,6 @@ final class StepReader {
   }
 
   private IllegalStateException broken(String id, String problem) {
-    return new IllegalStateException(
-        "the mark %s in why/step%d.txt %s".formatted(id, number, problem));
+    return new IllegalStateException("the mark %s in %s %s".formatted(id, marksFile(), problem));
   }
 }

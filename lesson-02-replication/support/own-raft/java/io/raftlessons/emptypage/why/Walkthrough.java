@@ -1,6 +1,9 @@
 package io.raftlessons.emptypage.why;
 
+import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +30,19 @@ public record Walkthrough(List<Step> steps) {
   static Walkthrough readUpTo(int last) throws IOException {
     List<Step> steps = new ArrayList<>();
     for (int number = 1; number <= last; number++) {
-      steps.add(new StepReader(number, List.copyOf(steps)).read());
+      List<SolutionFile> files = new ArrayList<>();
+      List<Mark> marks = new ArrayList<>();
+      for (RaftLesson part : Variant.lessonOf(number).parts()) {
+        StepReader reader =
+            new StepReader(number, part, part.hasRaft() ? List.copyOf(steps) : List.of());
+        if (!Files.exists(Variant.DIRECTORY.resolve(reader.marksFile()))) {
+          continue;
+        }
+        Step chapter = reader.read();
+        files.addAll(chapter.files());
+        marks.addAll(chapter.marks());
+      }
+      steps.add(new Step(number, List.copyOf(files), List.copyOf(marks)));
     }
     return new Walkthrough(List.copyOf(steps));
   }

@@ -21,8 +21,8 @@ public final class WhyCommand implements RaftSubcommand {
 
         ./lab raft why           lists the lines of this lesson's solution that have an explanation
         ./lab raft why LINE      prints a change of that line, the rule, and the story of what goes
-                                 wrong. LINE is a number from the list. In lesson 5, a line of the
-                                 store is written as PlainStore:56
+                                 wrong. LINE is a number from the list. In lesson 5, the other classes
+                                 are written as PlainStore:56, PlainIngress:60 or PlainArchive:30
         ./lab raft why votesTwice
                                  selects an explanation by the name in its heading
         ./lab raft why --step 1  uses the solution of another lesson, here the election of lesson 1
@@ -79,9 +79,9 @@ public final class WhyCommand implements RaftSubcommand {
       return Walkthrough.readUpTo(number).step(number);
     } catch (IllegalStateException changed) {
       throw new UsageException(
-          "the explanations do not fit our solutions: %s. If you have edited a PlainRaft.java or"
+          "the explanations do not fit our solutions: %s. If you have edited one of our"
                   .formatted(changed.getMessage())
-              + " PlainStore.java, undo that change");
+              + " files Plain*.java, undo that change");
     }
   }
 
@@ -108,7 +108,7 @@ public final class WhyCommand implements RaftSubcommand {
     if (!names.contains(name)) {
       throw new UsageException(
           "step %d has no file %s. It has %s"
-              .formatted(step.number(), name, String.join(" and ", names)));
+              .formatted(step.number(), name, String.join(", ", names)));
     }
     return step.files().get(names.indexOf(name));
   }
