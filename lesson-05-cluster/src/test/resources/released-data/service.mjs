@@ -24,7 +24,16 @@ const tally = restate.object({
   },
 });
 
-const echo = restate.service({ name: "Echo", handlers: { echo: async (ctx, input) => input, slowEcho: hang } });
+const echo = restate.service({
+  name: "Echo",
+  handlers: {
+    echo: async (ctx, input) => input,
+    slowEcho: hang,
+    slowLength: hang,
+    failingEcho: () => Promise.reject(new Error("this attempt fails on purpose")),
+  },
+  options: { retryPolicy: { initialInterval: { hours: 1 }, maxInterval: { hours: 1 } } },
+});
 
 const signup = restate.workflow({
   name: "Signup",

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.integration.StandaloneNodes.Program;
 import io.raftlessons.cluster.launcher.ThreeNodes;
+import io.raftlessons.cluster.log.RuleLevel;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,15 +42,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingUpgradeTest {
   @TempDir Path temporary;
 
-  /**
-   * @param goesBack whether a node returns to the release in the middle of the upgrade. Only the
-   *     newest release does so, because each restart takes seconds
-   */
   @ParameterizedTest
-  @CsvSource({"0.4.0, false", "0.5.0, false", "0.6.0, false", "0.7.0, true"})
+  @CsvSource({"0.5.0, V0_5", "0.6.0, V0_6", "0.7.0, V0_7", "0.8.0, V0_8"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete(
-      String version, boolean goesBack) throws Exception {
+      String version, RuleLevel level) throws Exception {
+    // Each restart takes seconds, so only the previous level returns in the middle of the upgrade.
+    boolean goesBack = level.ordinal() == RuleLevel.LATEST.ordinal() - 1;
+    boolean rulesChange = level != RuleLevel.LATEST;
     Program released = released(version);
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
         StandaloneNodes nodes = new StandaloneNodes(temporary)) {
@@ -80,18 +80,22 @@ class RollingUpgradeTest {
         }
 
         replace(nodes, 3, Program.CURRENT);
-        nodes.awaitOutput(1, "all members have version 0.8");
+        if (rulesChange) {
+          nodes.awaitOutput(1, "all members have version " + RuleLevel.LATEST.version());
+        }
         check.run();
         assertThat(addOnce(nodes)).isEqualTo("1");
         assertThat(addOnce(nodes, "x-idempotency-retention", "999d")).isEqualTo("1");
         assertThat(nodes.done("snapshot")).startsWith("snapshot ");
 
-        // The released program would apply the log in another way, so it must refuse the data.
         stop(nodes, 3);
         nodes.start(released, 3);
-        nodes.awaitOutput(3, "identity has format 5");
-        nodes.kill(3);
-        nodes.start(Program.CURRENT, 3);
+        if (rulesChange) {
+          // The released program would apply the log in another way, so it must refuse the data.
+          nodes.awaitOutput(3, "identity has format " + RuleLevel.LATEST.directoryFormat());
+          nodes.kill(3);
+          nodes.start(Program.CURRENT, 3);
+        }
         awaitReady(nodes, 3);
         check.run();
       }

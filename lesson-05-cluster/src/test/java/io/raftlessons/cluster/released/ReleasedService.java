@@ -19,8 +19,8 @@ import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 
 /**
- * Plays one attempt of a handler in {@code released-data/service.mjs}. The handlers that hang there
- * end here.
+ * Plays one attempt of a handler in {@code released-data/service.mjs}. The handlers that hang or
+ * fail there succeed here.
  */
 final class ReleasedService implements ServiceClient.Stream {
   private final String handler;
@@ -75,7 +75,8 @@ final class ReleasedService implements ServiceClient.Stream {
         String next = Integer.toString(sum + Integer.parseInt(input));
         answer(setState("sum", next), output(next), END);
       }
-      case "echo", "slowEcho" -> answer(output(input), END);
+      case "echo", "slowEcho", "failingEcho" -> answer(output(input), END);
+      case "slowLength" -> answer(output(Integer.toString(input.length())), END);
       case "approve" -> answer(completePromise(1, "approval", input), output(input), END);
       default -> {} // The journal already has the command for whose result the handler waits.
     }

@@ -33,6 +33,9 @@ class ReleasedServicesTest {
   /** The time after which the scheduled calls are due, and no key has expired. */
   private static final Duration DUE = Duration.ofHours(2);
 
+  /** The size of the long input: a string of 1 MiB and its quotes. */
+  private static final int LONG_INPUT_BYTES = (1 << 20) + 2;
+
   @TempDir Path temporary;
 
   @ParameterizedTest
@@ -93,8 +96,21 @@ class ReleasedServicesTest {
       for (String name : series) {
         List<Exchange> expected = expected(data, name);
         assertThat(cluster.repeat(expected)).containsExactlyElementsOf(expected);
+        if (hasRetriesAndLongInputs(data)) {
+          List<Exchange> further =
+              List.of(
+                  post("/Echo/failingEcho", "backing-off-" + name, "0", "200 3"),
+                  post("/Echo/slowLength", "long-" + name, "0", "200 " + LONG_INPUT_BYTES));
+          assertThat(cluster.repeat(further)).containsExactlyElementsOf(further);
+        }
       }
     }
+  }
+
+  /** Returns whether the data has these two kinds of calls, as it does from version 0.8.0 on. */
+  private static boolean hasRetriesAndLongInputs(ReleasedData data) throws IOException {
+    return data.answersOfServices().stream()
+        .anyMatch(sent -> sent.path().equals("/Echo/failingEcho/send"));
   }
 
   /** A request with a known idempotency key has the input 0, so a second invocation would show. */

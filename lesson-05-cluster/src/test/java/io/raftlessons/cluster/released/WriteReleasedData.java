@@ -66,10 +66,10 @@ final class WriteReleasedData {
   private void writeServices(String uri) throws Exception {
     run("up", "--detach");
     send(adminPort(), "POST", "/deployments", "", "{\"uri\":\"" + uri + "\"}");
-    callsOfServices("snapshot", 3);
+    callsOfServices("snapshot", 1);
     run("snapshot");
     run("backup", target.resolve("backup.zip").toString());
-    callsOfServices("log", 6);
+    callsOfServices("log", 2);
     save("answers.txt");
     for (String node : List.of("1", "2", "3")) {
       run("kill", node);
@@ -78,9 +78,9 @@ final class WriteReleasedData {
 
   /**
    * @param name the end of all keys
-   * @param suspended how many calls are suspended afterwards
+   * @param series how many times this method has been called, including this time
    */
-  private void callsOfServices(String name, int suspended) throws Exception {
+  private void callsOfServices(String name, int series) throws Exception {
     call(1, "/Tally/own-" + name + "/add", "ended", "40");
     call(2, "/Tally/own-" + name + "/slowAdd/send", "running", "2");
     call(3, "/Tally/own-" + name + "/add/send", "queued", "100");
@@ -90,11 +90,19 @@ final class WriteReleasedData {
     call(1, "/Echo/echo", "ended-" + name, "1");
     call(2, "/Echo/slowEcho/send", "running-" + name, "2");
     call(3, "/Signup/" + name + "/run/send", "", "0");
+    call(1, "/Echo/failingEcho/send", "backing-off-" + name, "3");
+    // The cluster stores this input in two parts. It is too long for the file of answers.
+    send(port(2), "POST", "/Echo/slowLength/send", "long-" + name, "\"" + "x".repeat(MIB) + "\"");
+    awaitCalls("suspended", 3 * series);
+    awaitCalls("backing-off", series);
+    call(1, "/Tally/gate-" + name + "/awakeable", "", "0");
+  }
+
+  private void awaitCalls(String status, int count) throws Exception {
     String calls = "";
-    while (calls.split("\"suspended\"").length <= suspended) {
+    while (calls.split("\"" + status + "\"").length <= count) {
       calls = send(adminPort(), "GET", "/invocations", "", "").body();
     }
-    call(1, "/Tally/gate-" + name + "/awakeable", "", "0");
   }
 
   private void write() throws Exception {
