@@ -6,9 +6,16 @@ import io.raftlessons.emptypage.store.Store.Request;
  * The ingress of one node. It turns a call, which its caller sends only once, into requests to the
  * leader's store. A restart creates a new ingress, which gets no replies to the attempts of the old
  * one. The methods never run at the same time, and never inside a method of the outside.
+ *
+ * <p>The store keeps a session for each client id: the number of the last executed request, and its
+ * answer. It executes a request with any higher number, repeats the answer for the same number, and
+ * ignores a lower number without a reply. Numbers begin at 1. Chapter 5.7 has the rules.
  */
 public interface Ingress {
-  /** Handles a call. Report exactly one outcome for it, within its timeout. */
+  /**
+   * Handles a call. Report exactly one outcome for it, at the latest in the tick that ends its
+   * timeout. With a timeout of 100, that is the 100th tick after this method.
+   */
   void call(Call call);
 
   /** Lets 10 ms pass. */
@@ -18,7 +25,8 @@ public interface Ingress {
   void answered(Attempt attempt, String value);
 
   /**
-   * Handles a refusal: the server does not lead, and this attempt never takes effect.
+   * Handles a refusal: the server does not lead, and this attempt never takes effect. Another
+   * attempt with the same request still can.
    *
    * @param leader the server's guess at the leader, which can be out of date; or {@link #NOBODY}
    */
@@ -49,7 +57,10 @@ public interface Ingress {
     /** Tells a caller that its call has taken effect once, with the store's answer. */
     void done(int call, String value);
 
-    /** Tells a caller that its call has not taken effect, and never will. */
+    /**
+     * Tells a caller that its call has not taken effect, and never will. Another call with the same
+     * idempotency key still can. A GET has no effect, so this outcome is always true of it.
+     */
     void notDone(int call);
 
     /** Tells a caller that its call takes effect at most once, perhaps later. */
@@ -57,7 +68,9 @@ public interface Ingress {
   }
 
   /**
-   * A call for the store. Calls with the same idempotency key have the same method, key and value.
+   * A call for the store. Calls with the same idempotency key have the same method, key and value,
+   * and take effect once together. Calls without one are different operations, even if they are
+   * equal.
    *
    * @param id a number that no other call of this ingress has
    * @param idempotencyKey the caller's name for the operation, or "" if the caller has given none
@@ -70,7 +83,7 @@ public interface Ingress {
   /**
    * One sending of a request to one server, which may be this node's own.
    *
-   * @param call the id of the call that the request serves
+   * @param call the id of the call that the request serves. The reply brings the attempt back
    */
   record Attempt(int call, int server, Request request) {}
 }

@@ -1,15 +1,50 @@
 package io.raftlessons.emptypage.check;
 
+import java.util.List;
+import java.util.Optional;
+
+/** The runs of stage 7: first the calm {@link IngressScenes}, and then random plans. */
 final class IngressTrials implements Trials {
-  IngressTrials(Implementation implementation) {}
+  private final Implementation implementation;
+  private final List<IngressPlan> scenes = IngressScenes.all();
+
+  IngressTrials(Implementation implementation) {
+    this.implementation = implementation;
+  }
 
   @Override
   public int withoutFaults() {
-    throw new UnsupportedOperationException();
+    return scenes.size();
   }
 
   @Override
   public Trial play(long number) {
-    throw new UnsupportedOperationException();
+    boolean isScene = number >= 0 && number < scenes.size();
+    IngressPlan plan = isScene ? scenes.get((int) number) : IngressRandomPlan.of(number);
+    return new Played(implementation, new IngressRun(implementation, plan, null));
+  }
+
+  private record Played(Implementation implementation, IngressRun run) implements Trial {
+    @Override
+    public Optional<Rule> broken() {
+      return run.broken().map(BrokenRule::rule);
+    }
+
+    @Override
+    public int calls() {
+      return run.calls();
+    }
+
+    @Override
+    public int digest() {
+      return run.digest();
+    }
+
+    @Override
+    public Story story() {
+      Rule rule = broken().orElseThrow();
+      IngressPlan shrunk = IngressShrinker.shrink(implementation, run.plan(), rule);
+      return IngressStory.of(implementation, shrunk, rule);
+    }
   }
 }
