@@ -9,8 +9,11 @@ import java.util.Optional;
  * {@code / . - _}. Each request is atomic, and sees all requests that have taken effect.
  *
  * <p>An {@link IOException} is a timeout: the request has no effect, has taken effect, or takes
- * effect later. A write can also store damaged content and report success. Damage always changes
- * the {@link String#hashCode} of the content, and never changes a name.
+ * effect later. An outage can last for any time.
+ *
+ * <p>A write can store damaged content and report success, unless the object already has the right
+ * content. An object can also rot: its content is damaged long after the write. Damage can be any
+ * change of the content, but always changes its {@link String#hashCode}, and never a name.
  */
 public interface Bucket {
   /** Returns how many characters an object may have. The number is at least 200, and constant. */

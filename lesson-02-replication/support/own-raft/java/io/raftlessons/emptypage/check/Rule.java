@@ -302,6 +302,9 @@ public enum Rule {
   ARCHIVE_WORKS(
       Kind.PROGRESS, "While the bucket works, the newest snapshot is confirmed and restored."),
 
+  /** A real bucket refuses such a request each time, so the snapshot is never stored. */
+  VALID_REQUESTS(Kind.PROGRESS, "Each object has a valid name, and at most maxLength characters."),
+
   /** A bucket that grows costs ever more, and each list of its objects takes ever longer. */
   BUCKET_STAYS_SMALL(Kind.PROGRESS, "The bucket does not grow, also after failed uploads.");
 

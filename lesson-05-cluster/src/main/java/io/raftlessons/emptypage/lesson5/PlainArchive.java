@@ -4,15 +4,14 @@ import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.archive.Bucket;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Stores a snapshot as the objects "INDEX/0", "INDEX/1" and so on, and "INDEX/manifest". */
+/**
+ * Stores a snapshot in a folder of its own: the parts "INDEX/0", "INDEX/1" and so on, and then
+ * "INDEX/manifest", which has the number of parts and the checksum of the state.
+ */
 public final class PlainArchive implements Archive {
-  /** The number of undamaged snapshots that stay in the bucket. */
-  private static final int KEPT = 2;
-
   private final Bucket bucket;
 
   public PlainArchive(Bucket bucket) {
@@ -22,32 +21,29 @@ public final class PlainArchive implements Archive {
   @Override
   public void publish(Snapshot snapshot) throws IOException {
     String state = snapshot.state();
+    String folder = folder(snapshot.index());
     int parts = 0;
     for (int from = 0; from < state.length(); from += bucket.maxLength()) {
       int to = Math.min(state.length(), from + bucket.maxLength());
-      store(snapshot.index() + "/" + parts++, state.substring(from, to));
+      store(folder + parts++, state.substring(from, to));
     }
-    store(snapshot.index() + "/manifest", parts + " " + state.hashCode());
-    deleteOld();
+    store(folder + "manifest", parts + " " + state.hashCode());
+    deleteOld(snapshot.index());
   }
 
   private void store(String name, String content) throws IOException {
-    bucket.putIfAbsent(name, content);
-    Optional<String> stored = bucket.get(name);
-    if (stored.isPresent() && !stored.get().equals(content)) {
-      bucket.replace(name, stored.get(), content);
-      stored = bucket.get(name);
-    }
-    if (!stored.equals(Optional.of(content))) {
+    bucket.put(name, content);
+    if (!bucket.get(name).equals(Optional.of(content))) {
       throw new IOException("the object " + name + " is missing or damaged");
     }
   }
 
-  private void deleteOld() throws IOException {
+  /** Keeps a stored snapshot, an undamaged one before it as a spare, and all newer objects. */
+  private void deleteOld(int stored) throws IOException {
     List<String> names = names();
-    List<Snapshot> kept = newest(names, KEPT);
+    int spare = newest(names, stored - 1).map(Snapshot::index).orElse(0);
     for (String name : names) {
-      if (kept.size() == KEPT && indexOf(name) < kept.get(KEPT - 1).index()) {
+      if (indexOf(name) < spare) {
         bucket.delete(name);
       }
     }
@@ -56,40 +52,45 @@ public final class PlainArchive implements Archive {
   @Override
   public Optional<Snapshot> restore() throws IOException {
     List<String> names = names();
-    List<Snapshot> found = newest(names, 1);
+    Optional<Snapshot> found = newest(names, Integer.MAX_VALUE);
+    // A snapshot that a new leader has just deleted looks like a damaged one.
     if (!names.equals(names())) {
       throw new IOException("another server has changed the bucket during the restore");
-    }
-    return found.stream().findFirst();
-  }
-
-  /** Returns at most {@code count} undamaged snapshots, the newest first. */
-  private List<Snapshot> newest(List<String> names, int count) throws IOException {
-    List<Integer> indexes = new ArrayList<>(names.stream().map(this::indexOf).distinct().toList());
-    indexes.sort(Comparator.reverseOrder());
-    List<Snapshot> found = new ArrayList<>();
-    for (int i = 0; i < indexes.size() && found.size() < count; i++) {
-      download(indexes.get(i)).ifPresent(found::add);
     }
     return found;
   }
 
+  /** Returns the newest undamaged snapshot whose index is at most {@code limit}. */
+  private Optional<Snapshot> newest(List<String> names, int limit) throws IOException {
+    for (int i = names.size() - 1; i >= 0; i--) {
+      String name = names.get(i);
+      if (name.endsWith("/manifest") && indexOf(name) <= limit) {
+        Optional<Snapshot> snapshot = download(indexOf(name));
+        if (snapshot.isPresent()) {
+          return snapshot;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Returns a snapshot; empty if one of its objects is missing or damaged. */
   private Optional<Snapshot> download(int index) throws IOException {
-    String manifest = bucket.get(index + "/manifest").orElse("");
-    if (!manifest.matches("\\d{1,3} -?\\d+")) {
+    String manifest = bucket.get(folder(index) + "manifest").orElse("");
+    if (!manifest.matches("\\d{1,6} -?\\d+")) {
       return Optional.empty();
     }
     String[] words = manifest.split(" ", -1);
     StringBuilder parts = new StringBuilder();
     for (int part = 0; part < Integer.parseInt(words[0]); part++) {
-      parts.append(bucket.get(index + "/" + part).orElse(""));
+      parts.append(bucket.get(folder(index) + part).orElse(""));
     }
     String state = parts.toString();
     boolean isWhole = words[1].equals("" + state.hashCode());
     return isWhole ? Optional.of(new Snapshot(index, state)) : Optional.empty();
   }
 
+  /** Returns all names in the bucket, those of the oldest snapshot first. */
   private List<String> names() throws IOException {
     List<String> names = new ArrayList<>();
     List<String> page = bucket.list("", "");
@@ -100,7 +101,13 @@ public final class PlainArchive implements Archive {
     return names;
   }
 
-  private int indexOf(String name) {
+  /** Returns an index with ten digits and a slash, so that names sort like their indexes. */
+  private static String folder(int index) {
+    String digits = "000000000" + index;
+    return digits.substring(digits.length() - 10) + "/";
+  }
+
+  private static int indexOf(String name) {
     return Integer.parseInt(name.substring(0, name.indexOf('/')));
   }
 }
