@@ -18,7 +18,8 @@ import java.util.function.Predicate;
  *
  * <p>The files are MyRaft.java, in lesson 5 also MyStore.java, and the helpers that these files
  * use. A helper lies beside MyRaft.java, or declares the package of MyRaft. Tests and copies of the
- * course's own classes are never helpers.
+ * course's own classes are never helpers. MyIngress.java and MyArchive.java of lesson 5 need no
+ * Raft, and each has its helpers by the same rule.
  */
 public final class OwnRaftFiles {
   public static final String MY_RAFT = "MyRaft.java";
@@ -44,19 +45,43 @@ public final class OwnRaftFiles {
     return file.packageName().equals(packageName);
   }
 
+  /** Returns whether a file declares a package of the course in which exercises can lie. */
+  public static boolean isInPackageOfExercises(SourceFile file) {
+    String name = file.packageName();
+    return name.startsWith("io.raftlessons.") && !name.startsWith(PACKAGE);
+  }
+
+  /** Returns the files of this lesson's main classes that need no Raft. */
+  public List<String> standaloneFiles() {
+    return lesson.equals("5") ? List.of("MyIngress.java", "MyArchive.java") : List.of();
+  }
+
+  /**
+   * Returns whether a file is a version of one of the {@link #standaloneFiles}. A wrong package
+   * counts too, so that the student learns of that mistake. A helper of an exercise does not count.
+   */
+  public boolean isStandalone(SourceFile file) {
+    return standaloneFiles().contains(file.name()) && !isInPackageOfExercises(file);
+  }
+
   /** Returns the directory of the files below a source root. */
   public String packagePath() {
     return packageName.replace('.', '/');
   }
 
   /**
-   * Returns the MyRaft.java of this lesson among files in any directories; empty if there is none.
+   * Returns a main file of this lesson, such as MyRaft.java, among files in any directories; empty
+   * if there is none.
    *
    * @throws IOException if there are two versions, and neither is recognizable as a stray copy
    */
-  public Optional<SourceFile> myRaft(List<SourceFile> all) throws IOException {
-    List<SourceFile> versions =
-        all.stream().filter(file -> file.name().equals(MY_RAFT) && isOfThisLesson(file)).toList();
+  public Optional<SourceFile> main(String name, List<SourceFile> all) throws IOException {
+    List<SourceFile> named =
+        all.stream()
+            .filter(
+                file -> file.name().equals(name) && (isOfThisLesson(file) || isStandalone(file)))
+            .toList();
+    List<SourceFile> versions = prefer(named, this::isOfThisLesson);
     if (versions.isEmpty()) {
       return Optional.empty();
     }

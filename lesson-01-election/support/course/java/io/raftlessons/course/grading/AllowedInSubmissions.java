@@ -85,10 +85,21 @@ public final class AllowedInSubmissions {
   /** Further classes that a submission may use. */
   private static final Set<String> SINGLE =
       Set.of(
+          "java.io.EOFException",
+          "java.io.FileNotFoundException",
           "java.io.IOException",
+          "java.io.InterruptedIOException",
           "java.io.PrintStream",
           "java.io.UncheckedIOException",
+          "java.io.UnsupportedEncodingException",
           "java.nio.ByteBuffer",
+          "java.security.GeneralSecurityException",
+          "java.security.MessageDigest",
+          "java.security.NoSuchAlgorithmException",
+          "java.util.zip.Adler32",
+          "java.util.zip.CRC32",
+          "java.util.zip.CRC32C",
+          "java.util.zip.Checksum",
           "io.raftlessons.course.Todo",
           "io.raftlessons.cluster.services.machine.ReferenceSuspensionRules",
           "io.raftlessons.cluster.services.machine.SuspensionRules",

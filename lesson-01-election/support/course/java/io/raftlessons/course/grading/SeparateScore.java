@@ -3,6 +3,7 @@ package io.raftlessons.course.grading;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.grading.SeparateExercise.Part;
 import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
@@ -17,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The score of a {@link SeparateExercise}.
+ * The score of a {@link SeparateExercise}, or of one of its parts.
  *
  * @param key the {@link SeparateExercise#key} of the exercise
  * @param report the lines for the student, of which the last one has the points
@@ -29,6 +30,9 @@ public record SeparateScore(
     String key, int points, List<String> report, String note, Map<String, String> figures) {
   /** The name that selects the separate exercise instead of a test. */
   public static final String JOB = "separate exercise";
+
+  /** The system property for the file of the part that {@link #gradeHere} grades. */
+  public static final String PART = "grade.part";
 
   /** The length of the longest report in characters. A report must fit into an outcome. */
   private static final int MAX_REPORT = 16_000;
@@ -44,10 +48,12 @@ public record SeparateScore(
     this(key, points, report, note, Map.of());
   }
 
-  /** Grades the separate exercise in this JVM, and returns the score as the outcome of a test. */
+  /**
+   * Grades the chosen {@link #PART} in this JVM, and returns the score as the outcome of a test.
+   */
   public static Outcome gradeHere() {
     try {
-      SeparateScore score = SeparateExercise.of(Lesson.current()).orElseThrow().grade();
+      SeparateScore score = grade(System.getProperty(PART, ""));
       String text = score.figuresLine() + "\n" + score.text();
       Grade grade = new Grade(JOB, Grade.State.PASSED, score.points, score.points, 0, text, "");
       return new Outcome(JOB, Colour.GREEN, 0, "", grade);
@@ -60,6 +66,17 @@ public record SeparateScore(
       // Without an outcome, the grader would wait until the time limit.
       return failed(Colour.BROKEN, e.toString());
     }
+  }
+
+  private static SeparateScore grade(String file) throws IOException, InterruptedException {
+    for (SeparateExercise exercise : SeparateExercise.of(Lesson.current())) {
+      for (Part part : exercise.parts()) {
+        if (part.file().equals(file)) {
+          return exercise.grade(part);
+        }
+      }
+    }
+    throw new IllegalArgumentException("no separate exercise has the file '" + file + "'");
   }
 
   private static Outcome failed(Colour colour, String why) {
@@ -84,9 +101,9 @@ public record SeparateScore(
   }
 
   /** Returns the score that {@link #gradeHere} has sent, or 0 points with the reason. */
-  public static SeparateScore of(SeparateExercise exercise, Outcome outcome) {
+  public static SeparateScore of(SeparateExercise exercise, Part part, Outcome outcome) {
     if (outcome.colour() != Colour.GREEN) {
-      return notGraded(exercise, outcome.why());
+      return notGraded(exercise, part, outcome.why());
     }
     Grade grade = outcome.grade();
     List<String> lines = grade.why().lines().toList();
@@ -99,9 +116,42 @@ public record SeparateScore(
   }
 
   /** Returns 0 points, with the reason as the report and as the note. */
-  public static SeparateScore notGraded(SeparateExercise exercise, String why) {
-    String line = exercise.title() + ": 0 points, not graded: " + why;
+  public static SeparateScore notGraded(SeparateExercise exercise, Part part, String why) {
+    String line = part.title() + ": 0 points, not graded: " + why;
     return new SeparateScore(exercise.key(), 0, List.of(line), why);
+  }
+
+  /** Returns the score of a part that the submission does not contain. */
+  public static SeparateScore missing(SeparateExercise exercise, Part part) {
+    String why = "the submission has no " + part.file() + " with the package of this lesson";
+    return notGraded(exercise, part, why);
+  }
+
+  /** Returns the score of an exercise from the scores of all its parts, in their order. */
+  public static SeparateScore sum(SeparateExercise exercise, List<SeparateScore> parts) {
+    if (parts.size() == 1) {
+      return parts.get(0);
+    }
+    int points = 0;
+    List<String> report = new ArrayList<>();
+    List<String> notes = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      SeparateScore part = parts.get(i);
+      points += part.points;
+      report.addAll(part.report);
+      report.add("");
+      if (!part.note.isEmpty()) {
+        String file = exercise.parts().get(i).file();
+        notes.add(part.note.contains(file) ? part.note : file + ": " + part.note);
+      }
+    }
+    report.add(exercise.title() + ": " + points + " of 100 points");
+    return new SeparateScore(exercise.key(), points, report, String.join("; ", notes));
+  }
+
+  /** Returns the line of the report that has the points. */
+  public String summary() {
+    return report.get(report.size() - 1);
   }
 
   /** Returns the lines that follow the report of the lesson. */
@@ -119,14 +169,21 @@ public record SeparateScore(
   }
 
   /** Returns the fields that a JSON file of the lesson's score gets, in Gradescope's format. */
-  public Map<String, Object> json() {
+  public static Map<String, Object> json(List<SeparateScore> scores) {
+    Map<String, Object> points = new LinkedHashMap<>();
     List<Object> leaderboard = new ArrayList<>();
-    for (String name : figures.keySet()) {
-      if (figure(name) instanceof Number value) {
-        leaderboard.add(new TreeMap<>(Map.of("name", name, "value", value, "order", "asc")));
+    for (SeparateScore score : scores) {
+      points.put(score.key, score.points);
+      for (String name : score.figures.keySet()) {
+        if (score.figure(name) instanceof Number value) {
+          leaderboard.add(new TreeMap<>(Map.of("name", name, "value", value, "order", "asc")));
+        }
       }
     }
-    Map<String, Object> json = new TreeMap<>(Map.of("extra_data", Map.of(key, points)));
+    Map<String, Object> json = new TreeMap<>();
+    if (!points.isEmpty()) {
+      json.put("extra_data", points);
+    }
     if (!leaderboard.isEmpty()) {
       json.put("leaderboard", leaderboard);
     }

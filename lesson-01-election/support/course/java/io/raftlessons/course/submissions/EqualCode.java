@@ -8,9 +8,9 @@ import io.raftlessons.course.submissions.MethodTokens.Method;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,49 +42,60 @@ public final class EqualCode {
   /** The methods from which any student may start, as sequences of tokens. They do not count. */
   private final Set<String> given;
 
-  /** The methods of each student, as sequences of tokens. */
-  private final Map<String, Set<String>> students = new TreeMap<>();
+  /** The methods in each piece of work of each student, as sequences of tokens. */
+  private final Map<String, List<Set<String>>> students = new TreeMap<>();
 
   public EqualCode(Lesson lesson) throws IOException {
     List<String> solutions = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
       solutions.add(TextFile.readString(part.reference()));
     }
+    List<String> starters = new ArrayList<>();
+    for (SeparateExercise exercise : SeparateExercise.of(lesson)) {
+      solutions.addAll(exercise.referenceCode());
+      starters.addAll(exercise.givenCode(lesson));
+    }
     reference = written(solutions);
-    Optional<SeparateExercise> separate = SeparateExercise.of(lesson);
-    given = separate.isPresent() ? written(separate.get().givenCode(lesson)) : Set.of();
+    given = written(starters);
   }
 
   /**
    * Adds a submission.
    *
-   * @param files the texts of the student's files
+   * @param pieces the texts of the files in each piece of work. Each piece is compared alone, so
+   *     that the student's own work in one piece does not hide a copy in another
    */
-  void add(String student, Collection<String> files) throws IOException {
-    Set<String> own = written(files);
-    own.removeAll(given);
-    students.put(student, own);
+  void add(String student, Collection<List<String>> pieces) throws IOException {
+    List<Set<String>> methods = new ArrayList<>();
+    for (List<String> files : pieces) {
+      Set<String> own = written(files);
+      own.removeAll(given);
+      methods.add(own);
+    }
+    students.put(student, methods);
   }
 
   /**
-   * Returns the names of the students whose submissions also contain the methods of this student,
-   * or "" if there are none. If the reference contains these methods, returns only "the reference",
+   * Returns the names of the students whose submissions also contain a piece of this student's
+   * work, or "" if there are none. A piece that the reference contains adds only "the reference",
    * because all copies of the reference are equal to each other.
    */
   String of(String student) {
-    Set<String> own = students.getOrDefault(student, Set.of());
-    if (own.size() < MIN_METHODS) {
-      return "";
+    Set<String> names = new LinkedHashSet<>();
+    for (Set<String> own : students.getOrDefault(student, List.of())) {
+      if (own.size() >= MIN_METHODS) {
+        names.addAll(isIn(reference, own) ? List.of(REFERENCE) : othersWith(own, student));
+      }
     }
-    if (isIn(reference, own)) {
-      return REFERENCE;
-    }
-    return String.join(
-        "; ",
-        students.entrySet().stream()
-            .filter(other -> !other.getKey().equals(student) && isIn(other.getValue(), own))
-            .map(Map.Entry::getKey)
-            .toList());
+    return String.join("; ", names);
+  }
+
+  private List<String> othersWith(Set<String> own, String student) {
+    return students.entrySet().stream()
+        .filter(other -> !other.getKey().equals(student))
+        .filter(other -> other.getValue().stream().anyMatch(piece -> isIn(piece, own)))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static boolean isIn(Set<String> others, Set<String> own) {

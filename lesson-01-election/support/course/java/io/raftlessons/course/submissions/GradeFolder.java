@@ -7,6 +7,7 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.ScoreFiles;
 import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.grading.SeparateExercise.Part;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
 import io.raftlessons.course.testrun.Grade;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,13 +42,24 @@ public final class GradeFolder {
    * @param cells the cells before the one that names equal submissions, which may change with every
    *     further submission
    * @param points the grade for Moodle and Canvas; empty if the grader has failed
-   * @param separate the score of the lesson's separate exercise, if the student has handed it in
+   * @param separate the scores of the separate exercises that the student has handed in
+   * @param failed why the grader has failed in a separate exercise, by the key of that exercise
    */
   private record Row(
       SubmissionFolder.Entry submission,
       List<Object> cells,
       OptionalInt points,
-      Optional<SeparateScore> separate) {}
+      List<SeparateScore> separate,
+      Map<String, String> failed) {
+    Optional<SeparateScore> scoreOf(SeparateExercise exercise) {
+      return separate.stream().filter(score -> score.key().equals(exercise.key())).findFirst();
+    }
+
+    /** Returns the score that has figures for the leaderboard, if there is one. */
+    Optional<SeparateScore> ranked() {
+      return separate.stream().filter(score -> !score.figures().isEmpty()).findFirst();
+    }
+  }
 
   private final Lesson lesson;
   private final Track track;
@@ -113,12 +127,17 @@ public final class GradeFolder {
       Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
       Score score = grader.grade(name, submission.files(), work);
       Optional<Hunt.Result> hunt = grader.hunt(work);
-      Optional<SeparateScore> separate = gradeSeparately(grader, name, work);
-      equalCode.add(name, keepFiles(work, Files.createDirectories(grades.resolve(name))));
+      Map<String, String> failed = new TreeMap<>();
+      List<SeparateScore> separate = gradeSeparately(grader, work, failed);
+      failed.forEach((key, why) -> failures.add(name + ", only " + key + ": " + why));
+      keepFiles(name, work);
       SubmissionReport parts = new SubmissionReport(track, Optional.of(score), hunt, separate);
-      List<String> text = parts.lines();
-      ScoreFiles.write(
-          grades.resolve(name), score, text, separate.map(SeparateScore::json).orElse(Map.of()));
+      List<String> text = new ArrayList<>(parts.lines());
+      failed.forEach(
+          (key, why) ->
+              text.add(
+                  "Not graded: " + key + ", because the grader failed. Tell your instructor."));
+      ScoreFiles.write(grades.resolve(name), score, text, SeparateScore.json(separate));
       if (track.isSeparate()) {
         ScoreFiles.writeResults(grades.resolve(name), parts.gradescope(text));
       }
@@ -128,13 +147,12 @@ public final class GradeFolder {
       if (parts.showsOnlySeparateExercise()) {
         ScoreFiles.writePage(grades.resolve(name), text);
         out.println(name + ": " + text.get(0));
+        parts.shown().stream().skip(1).forEach(each -> out.println("  " + each.summary()));
       } else {
         out.println(text.get(0));
-        separate
-            .map(SeparateScore::report)
-            .ifPresent(lines -> out.println("  " + lines.get(lines.size() - 1)));
+        separate.forEach(each -> out.println("  " + each.summary()));
       }
-      return row(submission, score, parts);
+      return row(submission, score, parts, failed);
     } catch (IOException | RuntimeException e) {
       // A problem with one submission must not prevent the grading of the others.
       out.println(name + ": not graded: " + e);
@@ -143,7 +161,8 @@ public final class GradeFolder {
           submission,
           List.of(name, "", "", "", "", "", "", "not graded: " + e),
           OptionalInt.empty(),
-          Optional.empty());
+          List.of(),
+          Map.of());
     } finally {
       deleteAllIn(work);
       Files.delete(work);
@@ -151,30 +170,46 @@ public final class GradeFolder {
   }
 
   /**
-   * Grades the separate exercise, which is the student's own Raft. If the grader fails here and the
-   * grade comes from the other exercises, records the failure so that the student keeps that grade.
+   * Grades the separate exercises. If the grader fails in an exercise that does not give the grade,
+   * that exercise has no score, and the student keeps the grade.
+   *
+   * @param failed receives the reason for each such failure, by the key of the exercise
    */
-  private Optional<SeparateScore> gradeSeparately(Grader grader, String name, Path work)
+  private List<SeparateScore> gradeSeparately(Grader grader, Path work, Map<String, String> failed)
       throws IOException, InterruptedException {
-    try {
-      return grader.gradeSeparately(work).or(track::scoreOfMissingFile);
-    } catch (IOException e) {
-      if (track.isSeparate()) {
-        throw e;
+    List<SeparateScore> scores = new ArrayList<>();
+    for (SeparateExercise exercise : grader.separateExercises()) {
+      if (!track.isOf(exercise) && StagedPart.submitted(exercise, work).isEmpty()) {
+        continue;
       }
-      failures.add(name + ", only the own Raft: " + e);
-      return Optional.empty();
+      try {
+        List<SeparateScore> parts = new ArrayList<>();
+        for (Part part : exercise.parts()) {
+          parts.add(grader.gradeSeparately(exercise, part, work));
+        }
+        scores.add(SeparateScore.sum(exercise, parts));
+      } catch (IOException e) {
+        if (track.isOf(exercise)) {
+          throw e;
+        }
+        failed.put(exercise.key(), "not graded: " + e);
+      }
     }
+    return scores;
   }
 
-  private static Row row(SubmissionFolder.Entry submission, Score score, SubmissionReport parts) {
+  private static Row row(
+      SubmissionFolder.Entry submission,
+      Score score,
+      SubmissionReport parts,
+      Map<String, String> failed) {
     List<Object> cells = new ArrayList<>(List.of(submission.name(), score.points()));
     for (Section section : Section.values()) {
       cells.add(score.points(section));
     }
     cells.add(parts.hunt().map(Hunt.Result::points).orElse(0));
     cells.add(note(score));
-    return new Row(submission, cells, OptionalInt.of(parts.grade()), parts.separate());
+    return new Row(submission, cells, OptionalInt.of(parts.grade()), parts.separate(), failed);
   }
 
   /** Returns why the score is limited, why tests were not run, and what is wrong with the files. */
@@ -190,30 +225,42 @@ public final class GradeFolder {
   }
 
   /**
-   * Copies the graded files into the directory of the report, where JPlag finds them, and returns
-   * the texts of these files.
+   * Copies the graded files into the directory of the report, where JPlag finds them, and adds them
+   * to the check for equal code.
    */
-  private static List<String> keepFiles(Path work, Path report) throws IOException {
-    List<String> texts = new ArrayList<>();
+  private void keepFiles(String student, Path work) throws IOException {
+    Path report = Files.createDirectories(grades.resolve(student));
+    Map<Path, List<String>> textsByRoot = new TreeMap<>();
     try (Stream<Path> all = Files.walk(work)) {
-      for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
-        Files.copy(file, report.resolve(file.getFileName()));
-        texts.add(Files.readString(file));
+      for (Path file : all.filter(each -> each.toString().endsWith(".java")).sorted().toList()) {
+        Path root = StagedPart.rootOf(work, file);
+        Path copy = report.resolve(file.getFileName());
+        if (Files.exists(copy) && Files.mismatch(file, copy) >= 0) {
+          // Two parts have different helpers with the same name.
+          copy =
+              Files.createDirectories(report.resolve(root.getFileName()))
+                  .resolve(file.getFileName());
+        }
+        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+        textsByRoot.computeIfAbsent(root, any -> new ArrayList<>()).add(Files.readString(file));
       }
     }
-    return texts;
+    equalCode.add(student, textsByRoot.values());
   }
 
   private void writeTables() throws IOException {
-    Optional<String> key = SeparateExercise.of(lesson).map(SeparateExercise::key);
-    List<String> csv = new ArrayList<>();
-    csv.add(HEAD + key.map(name -> "," + name + "," + name + "_note").orElse(""));
+    List<SeparateExercise> exercises = SeparateExercise.of(lesson);
+    StringBuilder head = new StringBuilder(HEAD);
+    exercises.forEach(exercise -> head.append(",%1$s,%1$s_note".formatted(exercise.key())));
+    List<String> csv = new ArrayList<>(List.of(head.toString()));
     for (Row row : rows) {
       List<Object> cells = new ArrayList<>(row.cells());
       cells.add(equalCode.of(row.submission().name()));
-      if (key.isPresent()) {
-        cells.add(row.separate().<Object>map(SeparateScore::points).orElse(""));
-        cells.add(row.separate().map(SeparateScore::note).orElse(""));
+      for (SeparateExercise exercise : exercises) {
+        Optional<SeparateScore> score = row.scoreOf(exercise);
+        cells.add(score.<Object>map(SeparateScore::points).orElse(""));
+        cells.add(
+            score.map(SeparateScore::note).orElse(row.failed().getOrDefault(exercise.key(), "")));
       }
       csv.add(Csv.line(cells));
     }
@@ -223,18 +270,15 @@ public final class GradeFolder {
 
   /** Writes a row for each submission that has figures, and no file if there is no such row. */
   private void writeLeaderboard() throws IOException {
-    List<Row> ranked =
-        rows.stream()
-            .filter(row -> row.separate().filter(score -> !score.figures().isEmpty()).isPresent())
-            .toList();
+    List<Row> ranked = rows.stream().filter(row -> row.ranked().isPresent()).toList();
     if (ranked.isEmpty()) {
       return;
     }
-    SeparateScore first = ranked.get(0).separate().orElseThrow();
+    SeparateScore first = ranked.get(0).ranked().orElseThrow();
     List<String> csv = new ArrayList<>();
     csv.add("student," + first.key() + "," + String.join(",", first.figures().keySet()));
     for (Row row : ranked) {
-      SeparateScore score = row.separate().orElseThrow();
+      SeparateScore score = row.ranked().orElseThrow();
       List<Object> cells = new ArrayList<>(List.of(row.submission().name(), score.points()));
       first.figures().keySet().forEach(name -> cells.add(score.figure(name)));
       csv.add(Csv.line(cells));

@@ -12,6 +12,7 @@ import io.raftlessons.course.grading.GradedTest;
 import io.raftlessons.course.grading.GradedTests;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.grading.SeparateExercise.Part;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.hunt.Hunt;
@@ -21,14 +22,12 @@ import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Grades submissions of the current lesson, each in a JVM of its own. Nothing that a submission
@@ -38,7 +37,8 @@ import java.util.stream.Stream;
  */
 public final class Grader {
   /**
-   * The limits for each part of a submission: the exercises, the hunt, and the separate exercise.
+   * The limits for each part of a submission: the exercises, the hunt, and each part of a separate
+   * exercise.
    *
    * @param test the time limit for one test
    * @param total the time limit for all tests of a part together
@@ -132,16 +132,8 @@ public final class Grader {
         lesson, sandbox, new Limits(limits.test(), total, limits.heap()), tests, strict);
   }
 
-  /**
-   * Returns the lesson's separate exercise, if the submission contains it.
-   *
-   * @param work the directory into which {@link #grade} has copied the submission
-   */
-  Optional<SeparateExercise> separateExercise(Path work) throws IOException {
-    try (Stream<Path> files = Files.walk(work)) {
-      return SeparateExercise.of(lesson)
-          .filter(exercise -> files.anyMatch(file -> file.endsWith(exercise.file())));
-    }
+  List<SeparateExercise> separateExercises() {
+    return SeparateExercise.of(lesson);
   }
 
   /**
@@ -161,19 +153,26 @@ public final class Grader {
   }
 
   /**
-   * Grades the lesson's {@link SeparateExercise}. Returns an empty value if the submission does not
-   * contain such an exercise.
+   * Grades one part of a {@link SeparateExercise}. A part that is not submitted gets 0 points.
    *
    * @param work the directory into which {@link #grade} has copied the submission
    */
-  public Optional<SeparateScore> gradeSeparately(Path work)
+  SeparateScore gradeSeparately(SeparateExercise exercise, Part part, Path work)
       throws IOException, InterruptedException {
-    Optional<SeparateExercise> exercise = separateExercise(work);
-    if (exercise.isEmpty()) {
-      return Optional.empty();
+    StagedPart staged = new StagedPart(work, part.file());
+    if (!staged.isSubmitted()) {
+      return SeparateScore.missing(exercise, part);
     }
+    Optional<String> refusal = staged.refusal();
+    if (refusal.isPresent()) {
+      return SeparateScore.notGraded(exercise, part, refusal.get());
+    }
+    List<String> settings =
+        List.of(
+            "-Draft.exercises=" + staged.root().toAbsolutePath(),
+            "-D" + SeparateScore.PART + "=" + part.file());
     long deadline = System.nanoTime() + limits.total().toNanos();
-    try (ZooJvm jvm = jvm(sandbox, limits, List.of("-Draft.exercises=" + work.toAbsolutePath()))) {
+    try (ZooJvm jvm = jvm(sandbox, limits, settings)) {
       Outcome outcome =
           jvm.run(Map.of(), List.of(SeparateScore.JOB), limits.total(), deadline).stream()
               .findFirst()
@@ -181,7 +180,7 @@ public final class Grader {
                   new Outcome(
                       SeparateScore.JOB, Colour.RED, 0, "the submission exceeded its time limit"));
       requireVerdict(outcome);
-      return Optional.of(SeparateScore.of(exercise.get(), outcome));
+      return SeparateScore.of(exercise, part, outcome);
     }
   }
 

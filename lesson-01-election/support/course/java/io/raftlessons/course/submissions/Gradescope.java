@@ -37,7 +37,7 @@ public final class Gradescope {
       # The time for a whole submission. Keep it a minute below the autograder's timeout, which is
       # 10 minutes by default. Gradescope gives no points after that timeout.
       seconds=${GRADE_TOTAL_SECONDS:-%d}
-      # The score that is the grade: exercises, or own_raft for the student's own Raft.
+      # The score that is the grade: exercises, own_raft, or in lesson 5 ingress_archive.
       track=%s
       base=${AUTOGRADER:-/autograder}
       course=$base/source/course

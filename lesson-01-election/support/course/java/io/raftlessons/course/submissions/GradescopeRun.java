@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.Json;
 import io.raftlessons.course.grading.Score;
 import io.raftlessons.course.grading.SeparateExercise;
+import io.raftlessons.course.grading.SeparateExercise.Part;
 import io.raftlessons.course.grading.SeparateScore;
 import io.raftlessons.course.hunt.Hunt;
 import java.io.IOException;
@@ -28,15 +29,16 @@ import java.util.concurrent.TimeoutException;
 public final class GradescopeRun {
   private static final String EXERCISES = "the exercises";
   private static final String HUNT = "the bug hunt";
+  private static final String TOO_SLOW = "the submission exceeded its time limit";
 
-  /** The number of parts that can follow the exercises: the hunt and the separate exercise. */
+  /** The number of long parts that can follow the exercises: the hunt and the own Raft. */
   private static final int MAX_LATER_PARTS = 2;
 
   /** How long a part may take after its share of the time to end its JVM and to report. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   /** Grades one part, and returns an empty value if the submission does not contain the part. */
-  private interface Part<T> {
+  private interface Step<T> {
     Optional<T> grade(Grader limited) throws IOException, InterruptedException;
   }
 
@@ -57,7 +59,7 @@ public final class GradescopeRun {
 
   private Optional<Score> score = Optional.empty();
   private Optional<Hunt.Result> hunt = Optional.empty();
-  private Optional<SeparateScore> separate = Optional.empty();
+  private final List<SeparateScore> separate = new ArrayList<>();
 
   /**
    * Prepares the grading of one submission.
@@ -75,7 +77,7 @@ public final class GradescopeRun {
   }
 
   /**
-   * Grades the exercises, the hunt and the separate exercise, in this order.
+   * Grades the exercises, the hunt and the separate exercises, in this order.
    *
    * @param work an empty directory, into which the submission is copied
    * @return whether the results have a score. They have none if the grader has failed in a part
@@ -85,30 +87,64 @@ public final class GradescopeRun {
     // The later parts are unknown until the grading of the exercises has copied the submission.
     expect(EXERCISES);
     score =
-        run(EXERCISES, MAX_LATER_PARTS, limited -> Optional.of(limited.grade(submission, work)));
+        run(
+            EXERCISES,
+            budget.share(MAX_LATER_PARTS, 0),
+            limited -> Optional.of(limited.grade(submission, work)));
     hasGrade = !track.isSeparate() && failed.isEmpty();
     boolean hasHunt = !Hunt.tests(work).isEmpty();
-    Optional<String> separateFile = grader.separateExercise(work).map(SeparateExercise::file);
+    List<Part> waiting = new ArrayList<>();
+    for (SeparateExercise exercise : grader.separateExercises()) {
+      waiting.addAll(StagedPart.submitted(exercise, work));
+    }
     if (hasHunt) {
       expect(HUNT);
     }
-    separateFile.ifPresent(this::expect);
+    waiting.forEach(part -> expect(part.file()));
     if (hasHunt) {
-      hunt = run(HUNT, separateFile.isPresent() ? 1 : 0, limited -> limited.hunt(work));
+      // Only the first separate part can be the own Raft. The others take seconds.
+      int longParts = Math.min(1, waiting.size());
+      Duration share = budget.share(longParts, waiting.size() - longParts);
+      hunt = run(HUNT, share, limited -> limited.hunt(work));
       hasGrade &= failed.isEmpty();
     }
-    if (separateFile.isPresent()) {
-      separate = run(separateFile.get(), 0, limited -> limited.gradeSeparately(work));
-    } else {
-      separate = track.scoreOfMissingFile();
-    }
-    if (track.isSeparate()) {
-      // Grading the exercises copies the submission. If the grader failed there, a file may be
-      // missing although the student has submitted it.
-      hasGrade = !failed.contains(separateFile.orElse(EXERCISES));
+    for (SeparateExercise exercise : grader.separateExercises()) {
+      if (track.isOf(exercise) || exercise.parts().stream().anyMatch(waiting::contains)) {
+        Optional<SeparateScore> result = gradeSeparately(exercise, waiting, work);
+        result.ifPresent(separate::add);
+        hasGrade |= track.isOf(exercise) && result.isPresent();
+      }
     }
     write();
     return hasGrade;
+  }
+
+  /**
+   * Returns the score of a separate exercise, or an empty value if the grader has failed in it.
+   *
+   * @param waiting the submitted parts that are not graded yet. This method removes its own parts
+   */
+  private Optional<SeparateScore> gradeSeparately(
+      SeparateExercise exercise, List<Part> waiting, Path work)
+      throws IOException, InterruptedException {
+    List<SeparateScore> parts = new ArrayList<>();
+    boolean hasFailed = false;
+    for (Part part : exercise.parts()) {
+      if (waiting.remove(part)) {
+        Step<SeparateScore> step =
+            limited -> Optional.of(limited.gradeSeparately(exercise, part, work));
+        parts.add(
+            run(part.file(), budget.share(0, waiting.size()), step)
+                .orElse(SeparateScore.notGraded(exercise, part, TOO_SLOW)));
+        hasFailed |= failed.contains(part.file());
+      } else {
+        parts.add(SeparateScore.missing(exercise, part));
+        // Grading the exercises copies the submission. If the grader failed there, a file may be
+        // missing although the student has submitted it.
+        hasFailed |= failed.contains(EXERCISES);
+      }
+    }
+    return hasFailed ? Optional.empty() : Optional.of(SeparateScore.sum(exercise, parts));
   }
 
   private void expect(String part) {
@@ -119,10 +155,9 @@ public final class GradescopeRun {
    * Saves the results so far, and grades a part. The part has a thread of its own, because the
    * compiler of the hunt runs in this JVM and obeys no time limit.
    */
-  private <T> Optional<T> run(String name, int laterParts, Part<T> part)
+  private <T> Optional<T> run(String name, Duration share, Step<T> part)
       throws IOException, InterruptedException {
     write();
-    Duration share = budget.share(laterParts);
     FutureTask<Optional<T>> task = new FutureTask<>(() -> part.grade(grader.within(share)));
     Thread thread = new Thread(task, "grading");
     thread.setDaemon(true);
@@ -132,7 +167,7 @@ public final class GradescopeRun {
       notGraded.remove(name);
       return result;
     } catch (TimeoutException e) {
-      notGraded.put(name, "the submission exceeded its time limit");
+      notGraded.put(name, TOO_SLOW);
     } catch (ExecutionException e) {
       failed.add(name);
       notGraded.put(name, "the grader failed with " + e.getCause() + ". Tell your instructor");

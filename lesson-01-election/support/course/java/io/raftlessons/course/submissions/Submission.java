@@ -1,6 +1,8 @@
 package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
 import java.io.IOException;
@@ -51,13 +53,15 @@ public record Submission(
   public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
       throws IOException {
     SubmittedFiles submitted = SubmittedFiles.read(lesson.number(), sources);
-    // The own Raft comes first, so that it is graded even if the other files are refused.
+    // The separate exercises come first, so that they are graded even if other files are refused.
+    Set<String> ofStandalone = stageStandalone(submitted, exercises);
     Map<String, String> ownRaft = submitted.ownRaft();
     for (Map.Entry<String, String> file : ownRaft.entrySet()) {
       write(exercises.resolve(file.getKey()), file.getValue());
     }
     Map<String, String> texts = submitted.texts();
     ownRaft.keySet().forEach(path -> texts.remove(path.substring(path.lastIndexOf('/') + 1)));
+    texts.keySet().removeAll(ofStandalone);
     List<String> missing = new ArrayList<>();
     for (StudentPart part : StudentPart.of(lesson)) {
       if (!texts.containsKey(part.name() + ".java")) {
@@ -81,6 +85,29 @@ public record Submission(
       write(exercises.resolve(directory).resolve(file.getKey()), file.getValue());
     }
     return new Submission(exercises, missing, tests, others);
+  }
+
+  /**
+   * Copies each class that needs no Raft into a source root of its own. Returns the names of the
+   * copied files that are not compiled with the exercises.
+   */
+  private static Set<String> stageStandalone(SubmittedFiles submitted, Path exercises) {
+    Set<String> names = new TreeSet<>();
+    for (String main : submitted.standaloneFiles()) {
+      StagedPart part = new StagedPart(exercises, main);
+      try {
+        List<SourceFile> solution = submitted.solution(main);
+        submitted
+            .byPath(solution)
+            .forEach((path, text) -> write(part.ownRoot().resolve(path), text));
+        solution.stream()
+            .filter(file -> !OwnRaftFiles.isInPackageOfExercises(file))
+            .forEach(file -> names.add(file.name()));
+      } catch (IOException twoVersions) {
+        write(part.refusalFile(), String.valueOf(twoVersions.getMessage()));
+      }
+    }
+    return names;
   }
 
   /** Students may hand in their whole repository. */

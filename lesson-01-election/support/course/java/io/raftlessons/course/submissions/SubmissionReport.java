@@ -12,16 +12,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The results of all parts of a submission. A part is empty if it was not graded. */
+/**
+ * The results of all parts of a submission. A part is empty if it was not graded.
+ *
+ * @param separate the scores of the separate exercises that were graded
+ */
 record SubmissionReport(
-    Track track,
-    Optional<Score> score,
-    Optional<Hunt.Result> hunt,
-    Optional<SeparateScore> separate) {
-  /** Returns whether the separate exercise gives the grade, or is the student's only work. */
+    Track track, Optional<Score> score, Optional<Hunt.Result> hunt, List<SeparateScore> separate) {
+  /**
+   * Returns whether a separate exercise gives the grade, or such exercises are the student's only
+   * work.
+   */
   boolean showsOnlySeparateExercise() {
     return track.isSeparate()
-        || (separate.isPresent()
+        || (!separate.isEmpty()
             && hunt.isEmpty()
             && score.filter(SubmissionReport::isNotStarted).isPresent());
   }
@@ -35,10 +39,17 @@ record SubmissionReport(
                         && grade.why().startsWith(Submission.MISSING)));
   }
 
+  /** Returns the separate scores that the student sees: that of the track, or else all. */
+  List<SeparateScore> shown() {
+    return separate.stream()
+        .filter(each -> !track.isSeparate() || each.key().equals(track.name()))
+        .toList();
+  }
+
   /** Returns the points for Gradescope, Moodle and Canvas. */
   int grade() {
     return track.isSeparate()
-        ? separate.map(SeparateScore::points).orElse(0)
+        ? shown().stream().mapToInt(SeparateScore::points).sum()
         : score.map(Score::points).orElse(0) + hunt.map(Hunt.Result::points).orElse(0);
   }
 
@@ -46,13 +57,10 @@ record SubmissionReport(
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     if (showsOnlySeparateExercise()) {
-      separate
-          .map(SeparateScore::report)
-          .ifPresent(
-              report -> {
-                lines.add(report.get(report.size() - 1));
-                lines.addAll(report.subList(0, report.size() - 1));
-              });
+      for (SeparateScore each : shown()) {
+        lines.add(each.summary());
+        lines.addAll(each.report().subList(0, each.report().size() - 1));
+      }
       lines.add(
           track.isSeparate()
               ? "The exercises and the bug hunt do not count for this grade."
@@ -62,7 +70,7 @@ record SubmissionReport(
     }
     score.ifPresent(result -> lines.addAll(new ScoreText(result, true).lines()));
     hunt.ifPresent(result -> lines.addAll(result.lines()));
-    separate.ifPresent(result -> lines.addAll(result.lines()));
+    separate.forEach(result -> lines.addAll(result.lines()));
     return lines;
   }
 
@@ -74,7 +82,7 @@ record SubmissionReport(
     }
     json.put("score", grade());
     json.put("output", String.join("\n", text));
-    separate.ifPresent(result -> json.putAll(result.json()));
+    json.putAll(SeparateScore.json(separate));
     return json;
   }
 }

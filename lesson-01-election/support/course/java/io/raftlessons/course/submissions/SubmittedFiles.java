@@ -77,13 +77,28 @@ final class SubmittedFiles {
    * @throws IOException if there are two versions of a file
    */
   Map<String, String> ownRaft() throws IOException {
+    return byPath(solution(OwnRaftFiles.MY_RAFT));
+  }
+
+  /** Returns the names of the main files that need no Raft, whether or not they are submitted. */
+  List<String> standaloneFiles() {
+    return ownRaft.standaloneFiles();
+  }
+
+  /**
+   * Returns a main file and its helpers, or no file if the main file is not submitted.
+   *
+   * @throws IOException if there are two versions of a file
+   */
+  List<SourceFile> solution(String mainFile) throws IOException {
+    Optional<SourceFile> main = ownRaft.main(mainFile, javaFiles);
+    return main.isPresent() ? ownRaft.usedBy(main.get(), javaFiles) : List.of();
+  }
+
+  /** Returns the texts of a {@link #solution} by their paths below a source root. */
+  Map<String, String> byPath(List<SourceFile> solution) {
     Map<String, String> texts = new TreeMap<>();
-    Optional<SourceFile> myRaft = ownRaft.myRaft(javaFiles);
-    if (myRaft.isPresent()) {
-      for (SourceFile file : ownRaft.usedBy(myRaft.get(), javaFiles)) {
-        texts.put(ownRaft.packagePath() + "/" + file.name(), file.text());
-      }
-    }
+    solution.forEach(file -> texts.put(ownRaft.packagePath() + "/" + file.name(), file.text()));
     return texts;
   }
 
@@ -116,6 +131,7 @@ final class SubmittedFiles {
 
   private boolean isExerciseOrTest(SourceFile file) {
     return file.name().startsWith("My")
+        && !ownRaft.isStandalone(file)
         && (!OwnRaftFiles.isOfAnyLesson(file)
             || (ownRaft.isOfThisLesson(file) && file.name().endsWith("Test.java")));
   }

@@ -11,6 +11,9 @@ public final class TimeBudget {
   /** The time that no earlier part can take from a later part: a fifth of the budget. */
   private final Duration reserve;
 
+  /** The same for a part that takes only seconds: a twentieth of the budget. */
+  private final Duration shortReserve;
+
   private final LongSupplier nanoTime;
 
   /** The value of {@link #nanoTime} at which the budget is used up. */
@@ -19,6 +22,7 @@ public final class TimeBudget {
   TimeBudget(Duration total, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     reserve = total.dividedBy(5);
+    shortReserve = total.dividedBy(20);
     deadline = nanoTime.getAsLong() + total.toNanos();
   }
 
@@ -28,10 +32,12 @@ public final class TimeBudget {
     return new TimeBudget(Duration.ofSeconds(seconds), System::nanoTime);
   }
 
-  /** Returns how long the next part may take, if this number of parts follows it. */
-  Duration share(int laterParts) {
+  /** Returns how long the next part may take, if these numbers of parts follow it. */
+  Duration share(int laterParts, int laterShortParts) {
     Duration share =
-        Duration.ofNanos(deadline - nanoTime.getAsLong()).minus(reserve.multipliedBy(laterParts));
+        Duration.ofNanos(deadline - nanoTime.getAsLong())
+            .minus(reserve.multipliedBy(laterParts))
+            .minus(shortReserve.multipliedBy(laterShortParts));
     return share.isNegative() ? Duration.ZERO : share;
   }
 }

@@ -3,7 +3,8 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.grading.SeparateExercise;
-import io.raftlessons.course.grading.SeparateScore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,14 +29,16 @@ public record Track(Optional<SeparateExercise> separate) {
     if (name.equals(DEFAULT)) {
       return EXERCISES;
     }
-    Optional<SeparateExercise> separate = SeparateExercise.of(lesson);
-    Optional<String> key = separate.map(SeparateExercise::key);
-    if (key.filter(name::equals).isEmpty()) {
-      throw new UsageException(
-          "track %s: lesson %s has no such score. Choose %s%s"
-              .formatted(name, lesson.number(), DEFAULT, key.map(k -> " or " + k).orElse("")));
+    List<String> names = new ArrayList<>(List.of(DEFAULT));
+    for (SeparateExercise exercise : SeparateExercise.of(lesson)) {
+      if (exercise.key().equals(name)) {
+        return new Track(Optional.of(exercise));
+      }
+      names.add(exercise.key());
     }
-    return new Track(separate);
+    throw new UsageException(
+        "track %s: lesson %s has no such score. Choose %s"
+            .formatted(name, lesson.number(), String.join(" or ", names)));
   }
 
   /** Returns the value of {@code grade.track} that chooses this track. */
@@ -48,14 +51,10 @@ public record Track(Optional<SeparateExercise> separate) {
   }
 
   /**
-   * Returns the score of a submission that lacks the separate exercise: 0 points with the reason if
-   * that exercise gives the grade, and otherwise no score.
+   * Returns whether an exercise gives the grade. Such an exercise has a score even if it is not
+   * submitted: 0 points with the reason.
    */
-  Optional<SeparateScore> scoreOfMissingFile() {
-    return separate.map(
-        exercise ->
-            SeparateScore.notGraded(
-                exercise,
-                "the submission has no " + exercise.file() + " with the package of this lesson"));
+  boolean isOf(SeparateExercise exercise) {
+    return exercise.key().equals(name());
   }
 }

@@ -59,7 +59,7 @@ class SubmittedRaftTest {
   @Test
   void lessons2To5HaveASeparateExercise() throws IOException {
     assertThat(Lesson.all())
-        .filteredOn(lesson -> SeparateExercise.of(lesson).isPresent())
+        .filteredOn(lesson -> !SeparateExercise.of(lesson).isEmpty())
         .extracting(Lesson::number)
         .containsExactly("2", "3", "4", "5");
   }
@@ -165,6 +165,6 @@ class SubmittedRaftTest {
     SeparateScore score =
         new SeparateScore("own_raft", 100, List.of(), "", Map.of("trips", "more than 714"));
     assertThat(score.figure("trips")).isEqualTo("more than 714");
-    assertThat(score.json()).containsOnlyKeys("extra_data");
+    assertThat(SeparateScore.json(List.of(score))).containsOnlyKeys("extra_data");
   }
 }

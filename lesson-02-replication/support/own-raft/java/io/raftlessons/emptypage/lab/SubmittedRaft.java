@@ -30,8 +30,12 @@ public final class SubmittedRaft implements SeparateExercise {
   }
 
   @Override
-  public String file() {
-    return "MyRaft.java";
+  public List<Part> parts() {
+    return List.of(partOf(RaftLesson.FIGURE_2));
+  }
+
+  static Part partOf(RaftLesson lesson) {
+    return new Part(lesson.mainClass() + ".java", lesson.title());
   }
 
   /** Returns our solutions of the earlier lessons, which {@code ./lab raft start} hands out. */
@@ -47,10 +51,17 @@ public final class SubmittedRaft implements SeparateExercise {
   }
 
   @Override
-  public SeparateScore grade() throws IOException, InterruptedException {
-    RaftLesson lesson = RaftFiles.currentLesson();
+  public SeparateScore grade(Part part) throws IOException, InterruptedException {
+    return grade(key(), RaftFiles.currentLesson());
+  }
+
+  /** Grades the classes of one chapter, and returns their points as a score with a key. */
+  static SeparateScore grade(String key, RaftLesson lesson)
+      throws IOException, InterruptedException {
     if (!RaftFiles.isStarted(lesson)) {
-      throw new UsageException(file() + " must begin with 'package " + lesson.packageName() + ";'");
+      throw new UsageException(
+          "%s.java must begin with 'package %s;'"
+              .formatted(lesson.mainClass(), lesson.packageName()));
     }
     Map<String, byte[]> classes = RaftFiles.compile(lesson);
     List<String> report = new ArrayList<>(UnrepeatableCalls.in(classes.values()));
@@ -60,6 +71,6 @@ public final class SubmittedRaft implements SeparateExercise {
     }
     Grading grading = new Grading(lesson, lesson.goals(), report::add);
     grading.grade(new LoadedSolution(new RaftClass(lesson, classes), (goal, walks) -> {}));
-    return new SeparateScore(key(), grading.points(), report, "", grading.costs().byId());
+    return new SeparateScore(key, grading.points(), report, "", grading.costs().byId());
   }
 }

@@ -5,7 +5,10 @@ import java.util.Locale;
 /** An option of an {@link InstructorCommand}. Each option sets a system property. */
 enum InstructorOption {
   ROSTER("roster", Value.FILE, "a CSV table that names the student of each submission"),
-  TRACK("grade.track", Value.NAME, "the score that is the grade: exercises (default) or own_raft"),
+  TRACK(
+      "grade.track",
+      Value.NAME,
+      "the score that is the grade: exercises (default), own_raft or ingress_archive"),
   FIRST_SEED("sim.from", Value.SEED, "the seed with which the simulations start"),
   SEEDS("grade.seeds", Value.N, "the number of simulated runs"),
   SECONDS("grade.seconds", Value.N, "the time limit for each part of a submission"),

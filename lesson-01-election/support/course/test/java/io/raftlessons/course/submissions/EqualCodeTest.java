@@ -49,8 +49,8 @@ class EqualCodeTest {
   }
 
   private void add(String alice, String bob) throws IOException {
-    code.add("alice", List.of(alice));
-    code.add("bob", List.of(bob));
+    code.add("alice", List.of(List.of(alice)));
+    code.add("bob", List.of(List.of(bob)));
   }
 
   private void assertFound(String forAlice, String forBob) {
@@ -83,6 +83,13 @@ class EqualCodeTest {
   void partialCopyIsReportedForTheStudentWithFewerMethods() throws IOException {
     add(methods(5), methods(9));
     assertFound("bob", "");
+  }
+
+  @Test
+  void ownWorkInOnePieceDoesNotHideACopyInAnother() throws IOException {
+    code.add("alice", List.of(List.of(methods(5).replace("+ ", "- ")), List.of(methods(5))));
+    code.add("bob", List.of(List.of(solved()), List.of(methods(5))));
+    assertFound("bob", "the reference; alice");
   }
 
   @Test
