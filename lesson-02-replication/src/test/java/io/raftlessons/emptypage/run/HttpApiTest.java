@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpApiTest {
   private final List<Request> commands = new CopyOnWriteArrayList<>();
+  private final List<String> keys = new CopyOnWriteArrayList<>();
   private HttpApi api = start(2);
 
   HttpApiTest() throws IOException {}
@@ -25,8 +27,10 @@ class HttpApiTest {
     HttpApi.Backend backend =
         new HttpApi.Backend() {
           @Override
-          public void submit(Request request, CompletableFuture<Answer> answer) {
+          public void submit(
+              Request request, CallOptions options, CompletableFuture<Answer> answer) {
             commands.add(request);
+            keys.add(options.idempotencyKey());
             if (!request.method().equals("GET")) {
               answer.complete(Answer.OK);
             }
@@ -46,7 +50,7 @@ class HttpApiTest {
   }
 
   private Answer call(String method, String path, byte... body) throws IOException {
-    return HttpCalls.call(method, "http://127.0.0.1:" + api.port() + path, body);
+    return HttpCalls.call(method, "http://127.0.0.1:" + api.port() + path, body, Map.of());
   }
 
   @Test
@@ -68,6 +72,27 @@ class HttpApiTest {
     assertThat(call("PUT", "/kv/color?client=1000000000&number=1", x).status()).isEqualTo(400);
     assertThat(call("POST", "/kv/color?client=7&number=2", x)).isEqualTo(Answer.OK);
     assertThat(commands).containsExactly(new Request(7, 2, "APPEND", "color", "x"));
+  }
+
+  @Test
+  void headersCarryTheIdempotencyKeyAndTheOutcome() throws IOException {
+    api.close();
+    api = start(5);
+    assertThat(send("PUT", "Idempotency-Key: order-17")).contains(" 200 ", "Outcome: done");
+    assertThat(send("GET", "Lose-Answers: 1")).contains(" 503 ", "Outcome: unknown");
+    assertThat(send("PUT", "Idempotency-Key: " + "k".repeat(129))).contains(" 400 ", "1 to 128");
+    assertThat(send("PUT", "Lose-Answers: all")).contains(" 400 ").doesNotContain("Outcome");
+    assertThat(keys).containsExactly("order-17", "");
+  }
+
+  /** Sends a request with a header, and returns the whole response. */
+  private String send(String method, String header) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), api.port())) {
+      String head = " /kv/color HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
+      String request = method + head + header + "\r\nContent-Length: 1\r\n\r\nx";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
   }
 
   @Test

@@ -49,8 +49,14 @@ final class OneThreadCluster {
             sent -> network.add(sent.build()),
             line -> reports.add(Servers.name(me) + " " + line),
             random,
-            () -> ++millis);
+            () -> ++millis,
+            name -> servers.containsKey(Servers.number(name)),
+            () -> 1);
     servers.put(me, new StoreServer(program, classes, me, environment));
+  }
+
+  void kill(int number) {
+    servers.remove(number);
   }
 
   StoreServer server(int number) {
@@ -93,8 +99,12 @@ final class OneThreadCluster {
 
   /** Sends a request, and lets up to two seconds pass until it is answered. */
   CompletableFuture<Answer> request(int server, Request request) {
+    return request(server, request, CallOptions.NONE);
+  }
+
+  CompletableFuture<Answer> request(int server, Request request, CallOptions options) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
-    server(server).submit(request, answer);
+    server(server).submit(request, options, answer);
     for (int i = 0; i < 200 && !answer.isDone(); i++) {
       tick(1);
     }

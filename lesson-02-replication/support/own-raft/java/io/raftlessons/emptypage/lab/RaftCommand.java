@@ -122,7 +122,7 @@ public final class RaftCommand implements LessonCommand {
     }
     if (first.equals("run")) {
       return new RunCommand(lesson.number(), args.subList(1, args.size()))
-          .run(() -> RaftFiles.compile(lesson));
+          .run(() -> WrittenClasses.compile(lesson));
     }
     if (args.equals(List.of("costs")) || args.equals(List.of("tuned"))) {
       Tuning tuning = new Tuning(lesson);

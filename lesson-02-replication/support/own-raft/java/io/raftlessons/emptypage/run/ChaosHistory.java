@@ -9,6 +9,7 @@ import io.raftlessons.replication.history.Operation.Status;
 import io.raftlessons.replication.history.Verdict.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Records the calls of the test clients, and checks that they are linearizable. Thread-safe. */
 final class ChaosHistory {
@@ -36,8 +38,11 @@ final class ChaosHistory {
   private final LongSupplier nanos;
   private final long start;
 
-  /** The answered calls by key, in the order of their answers. */
+  /** The calls by key, in the order of their outcomes. */
   private final Map<String, List<Operation>> calls = new LinkedHashMap<>();
+
+  /** The number of calls through the ingress with each outcome. */
+  private final Map<Status, Integer> outcomes = new EnumMap<>(Status.class);
 
   private int appends;
   private int answers;
@@ -69,8 +74,20 @@ final class ChaosHistory {
     return answers >= MAX_CALLS;
   }
 
+  /** Returns the number of confirmed calls of a kind. */
   synchronized long count(Kind kind) {
-    return calls.values().stream().flatMap(List::stream).filter(c -> c.kind() == kind).count();
+    return calls.values().stream()
+        .flatMap(List::stream)
+        .filter(call -> call.kind() == kind && call.status() == Status.OK)
+        .count();
+  }
+
+  synchronized void countOutcome(Status status) {
+    outcomes.merge(status, 1, Integer::sum);
+  }
+
+  synchronized int outcomes(Status status) {
+    return outcomes.getOrDefault(status, 0);
   }
 
   /**
@@ -94,8 +111,8 @@ final class ChaosHistory {
   }
 
   /**
-   * Returns the first contradiction with its likely cause; empty if there is none. Every append
-   * must have its answer, and the last call of each key must be a read.
+   * Returns the first contradiction with its likely cause; empty if there is none. The last call of
+   * each key must be a read.
    */
   synchronized Optional<String> check() {
     for (List<Operation> ofKey : calls.values()) {
@@ -105,7 +122,7 @@ final class ChaosHistory {
       }
       if (outcome == Outcome.VIOLATION) {
         List<Operation> few = shorten(ofKey);
-        return Optional.of(describe(few) + cause(ofKey, few));
+        return Optional.of(explain(ofKey, few));
       }
     }
     return Optional.empty();
@@ -123,28 +140,38 @@ final class ChaosHistory {
   private static List<Operation> shorten(List<Operation> ofKey) {
     List<Operation> weaker = new ArrayList<>(ofKey);
     for (int i = weaker.size() - 1; i >= 0; i--) {
-      Operation call = weaker.set(i, withoutAnswer(weaker.get(i)));
+      Operation call = weaker.set(i, withStatus(weaker.get(i), Status.UNKNOWN));
       if (outcome(weaker) != Outcome.VIOLATION) {
         weaker.set(i, call);
       }
     }
     return weaker.stream()
-        .filter(call -> call.status() == Status.OK)
+        .filter(call -> call.status() != Status.UNKNOWN)
         .sorted(Comparator.comparingLong(Operation::callNanos))
         .toList();
   }
 
-  private static Operation withoutAnswer(Operation call) {
+  /** Returns a call without its answer, and with another outcome. */
+  static Operation withStatus(Operation call, Status status) {
+    return copy(call, "", call.callNanos(), status);
+  }
+
+  /** Returns a call with an earlier start. */
+  static Operation since(long began, Operation call) {
+    return copy(call, call.output(), began, call.status());
+  }
+
+  private static Operation copy(Operation call, String output, long began, Status status) {
     return new Operation(
         call.client(),
         call.kind(),
         call.key(),
         call.expect(),
         call.value(),
-        "",
-        call.callNanos(),
+        output,
+        began,
         call.returnNanos(),
-        Status.UNKNOWN);
+        status);
   }
 
   /** Lists calls of one key that contradict each other, each on a line. */
@@ -156,31 +183,51 @@ final class ChaosHistory {
       text.append(
           String.format(
               Locale.ROOT,
-              "  %.4f s to %.4f s: client %s %s and gets \"%s\"\n",
+              "  %.4f s to %.4f s: client %s %s and %s\n",
               call.callNanos() / 1e9,
               call.returnNanos() / 1e9,
               call.client(),
               call.kind() == Kind.GET ? "reads" : "appends " + call.value(),
-              call.output()));
+              switch (call.status()) {
+                case OK -> "gets \"" + call.output() + "\"";
+                case FAIL -> "is told \"not done\"";
+                case UNKNOWN -> "has an unknown outcome";
+              }));
     }
     return text.toString();
   }
 
-  private static String cause(List<Operation> ofKey, List<Operation> few) {
+  private static String explain(List<Operation> ofKey, List<Operation> few) {
     for (Operation call : few) {
       List<String> words = WORD.matcher(call.output()).results().map(MatchResult::group).toList();
-      for (String word : words) {
+      for (Operation write : ofKey) {
+        String word = write.value();
+        List<Operation> both = Stream.of(write, call).distinct().toList();
+        if (write.status() == Status.FAIL && words.contains(word)) {
+          return describe(both)
+              + word
+              + " has taken effect. The ingress may report \"not done\" only if every attempt was"
+              + " refused (./lab raft 7).";
+        }
         if (words.indexOf(word) != words.lastIndexOf(word)) {
-          return word + " was applied more than once. Check the sessions, also in snapshots.";
+          return describe(both)
+              + word
+              + " was applied more than once. Check the sessions, also in snapshots, and that the"
+              + " ingress repeats a request with the same client and number (./lab raft 7).";
         }
       }
     }
+    return describe(few) + cause(ofKey);
+  }
+
+  private static String cause(List<Operation> ofKey) {
     List<Operation> writesAndResult = new ArrayList<>(ofKey);
     writesAndResult.subList(0, ofKey.size() - 1).removeIf(call -> call.kind() == Kind.GET);
     return outcome(writesAndResult) == Outcome.OK
         ? "The writes are right, but a read is stale or wrong. A leader may answer a read only after"
             + " a commit in its own term, and after a majority has confirmed that it still leads."
         : "A confirmed write is missing or out of place. Check that a write is answered only when"
-            + " it is applied, that a snapshot has all values, and how entries are committed.";
+            + " it is applied, that a snapshot has all values, how entries are committed,"
+            + " and that the ingress uses a session for one call at a time.";
   }
 }

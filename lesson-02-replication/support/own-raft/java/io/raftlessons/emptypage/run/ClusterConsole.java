@@ -104,7 +104,7 @@ final class ClusterConsole {
     out.printf("  curl -X PUT %1$s/kv/color -d blue%n  curl %1$s/kv/color%n", url);
     if (program.hasStore()) {
       out.println("This append counts once, even if you repeat it at another server:");
-      out.printf("  curl \"%s/kv/color?client=7&number=1\" -d ish%n", url);
+      out.printf("  curl %s/kv/color -H \"Idempotency-Key: order-17\" -d ish%n", url);
     }
     out.println();
   }

@@ -24,6 +24,9 @@ import java.util.TreeSet;
 final class ClusterData {
   private static final String FILE = "cluster-1.txt";
 
+  /** A file that only the directories of version 0.8 have. No server reads it. */
+  private static final String CLIENTS_FILE = "clients-1.txt";
+
   private final Program program;
   private final Path directory;
 
@@ -149,7 +152,7 @@ final class ClusterData {
   synchronized void delete() throws IOException {
     for (String name : program.serverNames()) {
       Path own = directory.resolve(name);
-      for (String file : List.of(Journal.FILE, ClientPool.FILE)) {
+      for (String file : List.of(Journal.FILE, CLIENTS_FILE)) {
         Files.deleteIfExists(own.resolve(file));
         Files.deleteIfExists(own.resolve(file + TextFiles.NEW));
       }

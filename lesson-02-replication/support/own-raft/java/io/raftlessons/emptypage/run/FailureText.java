@@ -21,16 +21,28 @@ final class FailureText {
           + cause.getMessage()
           + ".\nCheck that the disk has room. --fresh deletes the data of all servers.";
     }
-    return cause + lines(failure.getStackTrace(), raft) + ADVICE;
+    return cause
+        + lines(failure.getStackTrace(), raft.getPackageName())
+        + advice(failure.getStackTrace());
   }
 
   static String stuck(int seconds, StackTraceElement[] stack, Class<?> raft) {
-    return "a call has not returned for " + seconds + " seconds" + lines(stack, raft) + ADVICE;
+    return "a call has not returned for "
+        + seconds
+        + " seconds"
+        + lines(stack, raft.getPackageName())
+        + advice(stack);
   }
 
-  /** Returns the frames in the package of the class, or the first frames if there are none. */
-  private static String lines(StackTraceElement[] stack, Class<?> raft) {
-    String own = raft.getPackageName().replace(".", "\\.") + "\\.[^.]+";
+  private static String advice(StackTraceElement[] stack) {
+    return Stream.of(stack).anyMatch(frame -> frame.getClassName().contains(".MyIngress"))
+        ? "\nThe mistake is in MyIngress. Run ./lab raft 7 to find it."
+        : ADVICE;
+  }
+
+  /** Returns the frames in a package, or the first frames if there are none. */
+  static String lines(StackTraceElement[] stack, String packageName) {
+    String own = packageName.replace(".", "\\.") + "\\.[^.]+";
     List<StackTraceElement> frames =
         Stream.of(stack).filter(frame -> frame.getClassName().matches(own)).toList();
     StringBuilder text = new StringBuilder();

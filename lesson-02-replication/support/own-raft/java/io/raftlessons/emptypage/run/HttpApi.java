@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Turns HTTP requests for {@code /kv/KEY} into requests to the store, and waits for answers. */
 final class HttpApi implements AutoCloseable {
@@ -39,7 +39,7 @@ final class HttpApi implements AutoCloseable {
 
   /** The server behind the API. Its methods return at once, and complete the answer later. */
   interface Backend {
-    void submit(Request request, CompletableFuture<Answer> answer);
+    void submit(Request request, CallOptions options, CompletableFuture<Answer> answer);
 
     /** Answers with the saved snapshot. If {@code take} is true, takes a new one first. */
     void snapshot(boolean take, CompletableFuture<Answer> answer);
@@ -129,13 +129,14 @@ final class HttpApi implements AutoCloseable {
       return new Answer(400, "a value must be text in UTF-8");
     }
     if (program.hasStore()) {
-      return askStore(method, key, value.toStringUtf8(), exchange.getRequestURI().getRawQuery());
+      return askStore(method, key, value.toStringUtf8(), exchange);
     }
-    return submit(new Request(NO_CLIENT, 0, method, key, value.toStringUtf8()));
+    return submit(new Request(NO_CLIENT, 0, method, key, value.toStringUtf8()), CallOptions.NONE);
   }
 
   /** Passes on only requests that the student's store may expect. */
-  private Answer askStore(String method, String key, String body, @Nullable String query) {
+  private Answer askStore(String method, String key, String body, HttpExchange exchange) {
+    String query = exchange.getRequestURI().getRawQuery();
     boolean reads = method.equals("GET");
     if (!reads && !body.matches("[a-zA-Z0-9]+")) {
       return new Answer(400, "a value has 1 to " + MAX_VALUE_BYTES + " letters or digits");
@@ -150,12 +151,28 @@ final class HttpApi implements AutoCloseable {
       client = Integer.parseInt(sender.group(1));
       number = Integer.parseInt(sender.group(2));
     }
+    String idempotencyKey = exchange.getRequestHeaders().getFirst(CallOptions.KEY_HEADER);
+    // The client and the number already identify a request, so such a request needs no key.
+    if (idempotencyKey == null || query != null) {
+      idempotencyKey = "";
+    } else if (!idempotencyKey.matches("[ -~]{1,128}")) {
+      return new Answer(400, "an Idempotency-Key has 1 to 128 printable ASCII characters");
+    }
+    String losses = exchange.getRequestHeaders().getFirst(CallOptions.LOSS_HEADER);
+    if (losses != null && !losses.matches("\\d{1,3}")) {
+      return new Answer(400, "Lose-Answers takes a number from 0 to 999");
+    }
+    OptionalInt lost =
+        losses == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(losses));
     String operation = method.equals("POST") ? "APPEND" : method;
-    return submit(new Request(client, number, operation, key, reads ? "" : body));
+    Request request = new Request(client, number, operation, key, reads ? "" : body);
+    Answer answer = submit(request, new CallOptions(idempotencyKey, lost));
+    answer.outcome().ifPresent(outcome -> exchange.getResponseHeaders().set("Outcome", outcome));
+    return answer;
   }
 
-  private Answer submit(Request request) {
-    return await(answer -> backend.submit(request, answer));
+  private Answer submit(Request request, CallOptions options) {
+    return await(answer -> backend.submit(request, options, answer));
   }
 
   private Answer await(Consumer<CompletableFuture<Answer>> call) {

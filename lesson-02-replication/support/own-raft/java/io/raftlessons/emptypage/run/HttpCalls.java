@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.util.Map;
 
 /** Sends HTTP requests to the servers. */
 final class HttpCalls {
@@ -20,19 +21,25 @@ final class HttpCalls {
 
   /** Sends a request. If that fails, returns {@link #NO_ANSWER} with the reason. */
   static Answer attempt(String method, String url, String body) {
+    return attempt(method, url, body, CallOptions.NONE);
+  }
+
+  static Answer attempt(String method, String url, String body, CallOptions options) {
     try {
-      return call(method, url, body.getBytes(UTF_8));
+      return call(method, url, body.getBytes(UTF_8), options.headers());
     } catch (IOException e) {
       return new Answer(NO_ANSWER, String.valueOf(e.getMessage()));
     }
   }
 
   /** Sends a request, and returns the answer without its last line break. */
-  static Answer call(String method, String url, byte[] body) throws IOException {
+  static Answer call(String method, String url, byte[] body, Map<String, String> headers)
+      throws IOException {
     HttpURLConnection connection =
         (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
     try {
       connection.setRequestMethod(method);
+      headers.forEach(connection::setRequestProperty);
       connection.setConnectTimeout(TIMEOUT_MILLIS);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       if (body.length > 0) {

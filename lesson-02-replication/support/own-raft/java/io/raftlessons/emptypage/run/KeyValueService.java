@@ -54,7 +54,7 @@ final class KeyValueService implements Service {
   }
 
   @Override
-  public void submit(Request request, CompletableFuture<Answer> answer) {
+  public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
     if (!hasSnapshots && host.lastIndex() >= MAX_ENTRIES) {
       answer.complete(LOG_FULL);
       return;

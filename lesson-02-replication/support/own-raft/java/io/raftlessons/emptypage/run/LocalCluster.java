@@ -155,7 +155,7 @@ final class LocalCluster implements AutoCloseable {
     command.addAll(JVM_OPTIONS);
     command.add(ServerProcess.class.getName());
     command.add(Integer.toString(program.lesson()));
-    command.add(Boolean.toString(program.reference()));
+    command.add(program.mine().isEmpty() ? "none" : String.join(",", program.mine()));
     command.add(Integer.toString(Servers.number(name)));
     command.add(data.directory().resolve(name).toString());
     command.add(Integer.toString(httpPort(name)));

@@ -53,6 +53,11 @@ final class Pings {
     connectedAt.remove(server);
   }
 
+  /** Returns true if another server has started, and is not known to have stopped. */
+  boolean runs(String server) {
+    return peers.contains(server);
+  }
+
   /** Returns true if other servers run, and all of them have answered. */
   boolean isConnected() {
     return !peers.isEmpty() && connectedAt.size() == peers.size();

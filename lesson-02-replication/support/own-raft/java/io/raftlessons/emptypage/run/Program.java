@@ -4,7 +4,11 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Outside;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.archive.Archive;
+import io.raftlessons.emptypage.archive.Bucket;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
@@ -14,18 +18,40 @@ import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
  * The classes that the servers run, and the features of their lesson.
  *
- * @param reference true for our solution, false for the student's
+ * @param mine the kinds of classes, such as "Raft", for which the student's class runs. Our
+ *     solution runs for the other kinds
  */
-record Program(int lesson, boolean reference) {
+record Program(int lesson, List<String> mine) {
+  private static final List<String> KINDS = List.of("Raft", "Store", "Ingress", "Archive");
+
+  /** Creates a program with only our classes, or with only the student's. */
+  Program(int lesson, boolean reference) {
+    this(lesson, reference ? List.of() : KINDS);
+  }
+
+  /** Returns this program with our solution for each class of lesson 5 that is not among these. */
+  Program withOnly(Set<String> classNames) {
+    List<String> written =
+        mine.stream().filter(kind -> classNames.contains(fullName(kind))).toList();
+    return hasStore() ? new Program(lesson, written) : this;
+  }
+
+  boolean isMine(String kind) {
+    return mine.contains(kind);
+  }
+
   /** Returns whether the class may be that of chapter 1.9, which has no log. */
   boolean mayOnlyElect() {
-    return lesson == 2 && !reference;
+    return lesson == 2 && isMine("Raft");
   }
 
   boolean hasMembers() {
@@ -48,7 +74,21 @@ record Program(int lesson, boolean reference) {
 
   /** Returns the simple names of the classes, for messages. */
   String title() {
-    return simpleName("Raft") + (hasStore() ? " and " + simpleName("Store") : "");
+    return listed(hasStore() ? KINDS : List.of("Raft"));
+  }
+
+  /** Returns a line that says which classes of lesson 5 are the student's, and which are ours. */
+  String owners() {
+    List<String> ours = KINDS.stream().filter(kind -> !isMine(kind)).toList();
+    return ours.isEmpty()
+        ? "All four classes are yours."
+        : "Yours: %s. Ours, in place of classes that you have not written: %s."
+            .formatted(mine.isEmpty() ? "none" : listed(mine), listed(ours));
+  }
+
+  private String listed(List<String> kinds) {
+    String names = String.join(", ", kinds.stream().map(this::simpleName).toList());
+    return names.replaceFirst(", (\\w+)$", " and $1");
   }
 
   Class<?> raftClass() throws ClassNotFoundException {
@@ -75,16 +115,54 @@ record Program(int lesson, boolean reference) {
     @SuppressWarnings("unchecked") // a class literal has no type arguments
     Function<StoreOutside, Store> store =
         constructor(load("Store"), Function.class, List.of(StoreOutside.class));
-    return raft.withStore(store);
+    return new Implementation(
+        raft.raft(), Optional.of(store), Optional.of(ingress()), Optional.empty(), raft.guard());
   }
 
-  private String simpleName(String kind) {
-    return (reference ? "Plain" : "My") + kind;
+  Ingress.Factory ingress() {
+    List<Class<?>> arguments = List.of(int.class, int.class, IngressOutside.class);
+    try {
+      return constructor(load("Ingress"), Ingress.Factory.class, arguments);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Loads the archive into this process. Prefers the given class files to the class path. */
+  @SuppressWarnings("unchecked") // a class literal has no type arguments
+  Function<Bucket, Archive> archive(Map<String, byte[]> classes) {
+    ClassLoader loader =
+        new ClassLoader(Program.class.getClassLoader()) {
+          @Override
+          protected synchronized Class<?> loadClass(String name, boolean resolve)
+              throws ClassNotFoundException {
+            byte[] file = classes.get(name);
+            if (file == null) {
+              return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            return loaded != null ? loaded : defineClass(name, file, 0, file.length);
+          }
+        };
+    try {
+      Class<?> type = loader.loadClass(fullName("Archive"));
+      return constructor(type, Function.class, List.of(Bucket.class));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  String simpleName(String kind) {
+    return (isMine(kind) ? "My" : "Plain") + kind;
+  }
+
+  private String fullName(String kind) {
+    String prefix = RaftServer.class.getPackageName() + (hasMembers() ? ".lesson" + lesson : "");
+    return prefix + "." + simpleName(kind);
   }
 
   private Class<?> load(String kind) throws ClassNotFoundException {
-    String prefix = RaftServer.class.getPackageName() + (hasMembers() ? ".lesson" + lesson : "");
-    return Class.forName(prefix + "." + simpleName(kind), false, Program.class.getClassLoader());
+    return Class.forName(fullName(kind), false, Program.class.getClassLoader());
   }
 
   /** Returns the constructor that accepts these arguments, as an instance of an interface. */

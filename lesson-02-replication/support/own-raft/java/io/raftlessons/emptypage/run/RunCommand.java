@@ -29,7 +29,7 @@ public final class RunCommand {
       Usage: ./lab raft run [--reference] [--fresh] [--port N]%s
 
       Runs %s in three processes, as a key-value store over HTTP.
-        --reference   runs our solution PlainRaft instead
+        --reference   runs only our solution
         --fresh       deletes the data of earlier runs
         --port N      uses the ports N to N+2 instead of 8001 to 8003. 0 chooses free ports
       """;
@@ -115,16 +115,17 @@ public final class RunCommand {
       out.print("\n" + RunManual.of(program));
       return true;
     }
-    Path directory = root.resolve(reference ? "reference" : "mine");
+    Map<String, byte[]> classes = reference ? Map.of() : compiler.compile();
+    program = program.withOnly(classes.keySet());
+    // Each store has its own format of commands and snapshots, so it needs its own data.
+    boolean borrowsStore = program.hasStore() && !program.isMine("Store");
+    Path directory = root.resolve(reference ? "reference" : borrowsStore ? "our-store" : "mine");
     Closeable lock = lock(directory);
     try (lock) {
       String classPath = System.getProperty("java.class.path");
       if (!reference) {
         // The fresh classes come first, because an editor may have compiled an older MyRaft.
-        classPath =
-            write(compiler.compile(), directory.resolve("classes"))
-                + File.pathSeparator
-                + classPath;
+        classPath = write(classes, directory.resolve("classes")) + File.pathSeparator + classPath;
       }
       ClusterData data = new ClusterData(program, directory);
       try (LocalCluster cluster = new LocalCluster(program, classPath, data, port, out)) {
@@ -137,6 +138,9 @@ public final class RunCommand {
         out.println(
             "Starting %s in %s processes ..."
                 .formatted(program.title(), COUNTS.get(data.wanted().size())));
+        if (program.hasStore() && !reference) {
+          out.println(program.owners());
+        }
         out.println(prepare(data));
         if (!program.hasStore()) {
           return runServers(data, cluster, Optional.empty(), in, out);

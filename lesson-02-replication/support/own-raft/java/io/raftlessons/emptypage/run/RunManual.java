@@ -11,7 +11,11 @@ final class RunManual {
       """
       Each server listens on 127.0.0.1, and accepts PUT, GET and POST of /kv/KEY. POST appends. A key
       has at most 64 letters or digits, and a value at most 1,024. A request with ?client=7&number=1
-      takes effect once, whichever servers receive it.
+      takes effect once, whichever servers receive it. Any other request goes through the ingress of
+      its server, and may have these headers:
+        Idempotency-Key: order-17   Writes with this key count once. It has up to 128 characters.
+        Lose-Answers: 2             The store's first 2 answers are lost, and the timeout is 1 second.
+      The header Outcome of the response is done, not-done or unknown. curl -i shows it.
       """;
   private static final String STATUSES =
       """
@@ -21,6 +25,12 @@ final class RunManual {
       """;
   private static final String OLD_NUMBER =
       "  409        The client has already used a higher number.\n";
+  private static final String STORE_FAILURES =
+      """
+        422        The Idempotency-Key belongs to another request.
+        503        The request was not done within about 5 seconds. If the outcome is unknown, it may
+                   still be applied later. If it is not-done, this request is never applied.
+      """;
   private static final String LATE =
       "  503        The request was not done within 5 seconds. It may still be applied later.\n";
   private static final String LOG_FULL =
@@ -44,6 +54,8 @@ final class RunManual {
           .formatted(StoreServer.SNAPSHOT_ENTRIES);
   private static final String BUCKET =
       """
+      Our solution takes the place of each class that you have not written. With our store, the
+      servers keep separate data.
       This command also runs an S3 server. Every second, it fetches a new snapshot from a server's
       /snapshot and uploads it. If all directories are missing, the cluster restarts from that
       snapshot, without any later write.
@@ -54,7 +66,7 @@ final class RunManual {
   /** Returns the text for the features of the program's lesson. */
   static String of(Program program) {
     return (program.hasStore() ? STORE_REQUESTS + STATUSES + OLD_NUMBER : REQUESTS + STATUSES)
-        + LATE
+        + (program.hasStore() ? STORE_FAILURES : LATE)
         + (program.hasSnapshots() ? STATE_FULL : LOG_FULL)
         + DATA
         + (program.hasMembers() ? MEMBERS : "")

@@ -18,6 +18,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -30,8 +31,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The main class of one server. Its arguments are the lesson, whether it runs our solution, the
- * number of the server, its directory and its HTTP port. Only the main thread calls the solution.
+ * The main class of one server. Its arguments are the lesson, the kinds of the student's classes,
+ * the number of the server, its directory and its HTTP port. Only the main thread calls the
+ * solution.
  *
  * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code connected}, {@code leads TERM},
  * {@code roundtrip MILLIS} and the reports of its {@link StoreServer} on its standard output. It
@@ -53,6 +55,9 @@ public final class ServerProcess {
   private static final int STUCK_SECONDS = 5;
   private static final int MAX_MESSAGE_BYTES = 8 << 20;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The limit of a request in lesson 5. The ingress answers earlier, unless its ticks are late. */
+  private static final Duration INGRESS_TIMEOUT = Duration.ofSeconds(8);
 
   /** The longest time for which Raft's first tick waits for a peer that does not answer. */
   private static final long CONNECT_NANOS = SECONDS.toNanos(10);
@@ -85,7 +90,7 @@ public final class ServerProcess {
   }
 
   public static void main(String[] args) throws ClassNotFoundException {
-    Program program = new Program(Integer.parseInt(args[0]), Boolean.parseBoolean(args[1]));
+    Program program = new Program(Integer.parseInt(args[0]), List.of(args[1].split(",", -1)));
     Class<?> raft = program.raftClass();
     ServerProcess process = new ServerProcess(program, raft, System.out);
     System.setOut(System.err); // keeps the student's prints apart from the reports
@@ -115,7 +120,8 @@ public final class ServerProcess {
     transport.whenBroken(cause -> stop("its network has failed: " + cause));
     transport.start();
     new Thread(() -> readInput(transport, pings), "input").start();
-    HttpApi http = new HttpApi(program, httpPort, REQUEST_TIMEOUT, new InboxBackend());
+    Duration timeout = program.hasStore() ? INGRESS_TIMEOUT : REQUEST_TIMEOUT;
+    HttpApi http = new HttpApi(program, httpPort, timeout, new InboxBackend());
     Implementation classes = program.implementation();
     watch(Thread.currentThread());
     StoreServer.Environment environment =
@@ -128,7 +134,9 @@ public final class ServerProcess {
             },
             reports::println,
             new SplittableRandom(),
-            System::currentTimeMillis);
+            System::currentTimeMillis,
+            pings::runs,
+            () -> slowdown);
     StoreServer server = new StoreServer(program, classes, me, environment);
     reports.println("ready " + http.port() + " " + transport.port());
     serve(server, pings);
@@ -144,8 +152,8 @@ public final class ServerProcess {
 
   private final class InboxBackend implements HttpApi.Backend {
     @Override
-    public void submit(Request request, CompletableFuture<Answer> answer) {
-      inbox.offer(server -> server.submit(request, answer));
+    public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
+      inbox.offer(server -> server.submit(request, options, answer));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.run;
 
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.wire.Envelope;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** The state machine of one server, and its waiting clients. One thread calls all methods. */
@@ -18,7 +19,10 @@ interface Service {
               + " store, quit and run the command again with --fresh");
 
   /** Completes the answer when the request is done. Retries until the answer is complete. */
-  void submit(Request request, CompletableFuture<Answer> answer);
+  void submit(Request request, CallOptions options, CompletableFuture<Answer> answer);
+
+  /** Lets one of Raft's ticks pass, even while Raft gets none. */
+  default void tick() {}
 
   /** Repeats the open requests. The server calls this method every 100 ms. */
   void retry();
@@ -37,6 +41,20 @@ interface Service {
 
   /** The server around a service. */
   interface Host {
+    int me();
+
+    /** Returns the length of a tick, as a multiple of 10 ms. */
+    int slowdown();
+
+    /** Returns the sender of the last AppendEntries; empty if that message is old. */
+    OptionalInt leaderHint();
+
+    /**
+     * Sends a message at most once. A message to this server arrives after the current call has
+     * returned. Returns false, and sends nothing, if the server is known not to run.
+     */
+    boolean send(int server, Envelope.Builder envelope);
+
     /** Returns the term in which this server leads, or 0 if it does not lead. */
     int leaderTerm();
 

@@ -6,6 +6,7 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
@@ -20,11 +21,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,9 @@ final class StoreServer {
 
   private static final int RETRY_TICKS = 10;
 
+  /** The age of a message in Raft's ticks at which its sender no longer counts as the leader. */
+  private static final int HINT_TICKS = 60;
+
   /** The delay of {@code compact}. Without it, a follower one entry behind needs the snapshot. */
   private static final int COMPACT_TICKS = 20;
 
@@ -47,13 +54,17 @@ final class StoreServer {
    * @param reports takes {@code voters INDEX NAMES} for an applied configuration, {@code snapshot
    *     INDEX} for a saved snapshot, and {@code installed INDEX} for a leader's snapshot
    * @param millis the time of day, which orders the ids of commands
+   * @param runs tells whether the other server with a name may be running
+   * @param slowdown the length of Raft's ticks, as a multiple of 10 ms
    */
   record Environment(
       Disk disk,
       Consumer<Envelope.Builder> network,
       Consumer<String> reports,
       RandomGenerator random,
-      LongSupplier millis) {}
+      LongSupplier millis,
+      Predicate<String> runs,
+      IntSupplier slowdown) {}
 
   /** The state after an index, which Raft receives at a later tick. */
   private record Compaction(int index, String state, long tick) {}
@@ -78,6 +89,14 @@ final class StoreServer {
   /** The term of the last message that this server has sent; 0 before the first one. */
   private int term;
 
+  /** The sender of the last AppendEntries, and the value of {@link #ticks} at its arrival. */
+  private int lastLeader = RaftServer.NOBODY;
+
+  private long lastLeaderTick;
+
+  /** The start of the commands with which this process confirms reads if Raft has no ReadIndex. */
+  private final String readPrefix;
+
   private int lastApplied;
   private long ticks;
 
@@ -87,6 +106,7 @@ final class StoreServer {
     this.me = me;
     this.environment = environment;
     names = program.serverNames();
+    readPrefix = program.hasStore() ? "read " + newId(environment) + " " : "";
     journal = new Journal(environment.disk());
     RealOutside outside = new RealOutside();
     Snapshot snapshot = journal.snapshot();
@@ -96,8 +116,15 @@ final class StoreServer {
     }
     raft = classes.raft().start(me, Servers.FIRST.size(), journal.saved(), snapshot, outside);
     if (classes.store().isPresent()) {
-      ClientPool pool = new ClientPool(environment.disk(), environment.random());
-      service = new StoreService(new RealHost(), pool, classes.store().get());
+      RealHost host = new RealHost();
+      Ingress.Factory ours = new Program(program.lesson(), true).ingress();
+      Ingress.Factory ingress = classes.ingress().orElse(ours);
+      service =
+          new StoreService(
+              host,
+              classes.store().get(),
+              new IngressDriver(host, environment.random(), ingress),
+              new IngressDriver(host, environment.random(), ours));
     } else {
       service =
           new KeyValueService(new RealHost(), program.hasSnapshots(), () -> newId(environment));
@@ -130,6 +157,10 @@ final class StoreServer {
       service.retry();
       runCalls();
     }
+    if (ticks % environment.slowdown().getAsInt() == 0) {
+      service.tick();
+      runCalls();
+    }
     if (compaction != null) {
       if (ticks >= compaction.tick()) {
         compact(compaction.index(), compaction.state());
@@ -157,6 +188,10 @@ final class StoreServer {
   void receive(Envelope envelope) {
     int from = Servers.number(envelope.getFrom());
     int appliedBefore = lastApplied;
+    if (envelope.hasAppendEntries() && envelope.getTerm() >= journal.saved().currentTerm()) {
+      lastLeader = from;
+      lastLeaderTick = ticks;
+    }
     if (envelope.hasForward() || envelope.hasForwardReply()) {
       service.receive(envelope);
     } else if (Envelopes.isProbe(envelope)) {
@@ -173,8 +208,8 @@ final class StoreServer {
   }
 
   /** Completes the answer when the request is done. Retries until the answer is complete. */
-  void submit(Request request, CompletableFuture<Answer> answer) {
-    service.submit(request, answer);
+  void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
+    service.submit(request, options, answer);
     runCalls();
   }
 
@@ -212,6 +247,38 @@ final class StoreServer {
 
   private final class RealHost implements Service.Host {
     @Override
+    public int me() {
+      return me;
+    }
+
+    @Override
+    public int slowdown() {
+      return environment.slowdown().getAsInt();
+    }
+
+    @Override
+    public OptionalInt leaderHint() {
+      // A removed server hears of no later leader, and would name the old one forever.
+      boolean isRecent = ticks - lastLeaderTick < (long) HINT_TICKS * slowdown();
+      return isRecent && lastLeader != RaftServer.NOBODY
+          ? OptionalInt.of(lastLeader)
+          : OptionalInt.empty();
+    }
+
+    @Override
+    public boolean send(int server, Envelope.Builder envelope) {
+      if (server == me) {
+        calls.add(() -> service.receive(envelope.setFrom(names.get(me)).build()));
+        return true;
+      }
+      boolean runs = environment.runs().test(names.get(server));
+      if (runs) {
+        sendEnvelope(names.get(server), envelope);
+      }
+      return runs;
+    }
+
+    @Override
     public int leaderTerm() {
       return StoreServer.this.leaderTerm();
     }
@@ -228,7 +295,11 @@ final class StoreServer {
 
     @Override
     public void read(int id) {
-      ifLeader(() -> raftAs(ReadServer.class).read(id));
+      if (raft instanceof ReadServer || program.isMine("Store")) {
+        ifLeader(() -> raftAs(ReadServer.class).read(id));
+      } else { // our store needs reads, and ReadIndex is optional in the student's Raft
+        propose(readPrefix + id);
+      }
     }
 
     private void ifLeader(Runnable call) {
@@ -301,7 +372,12 @@ final class StoreServer {
       }
       lastApplied = index;
       reportVoters(Voters.in(Entries.command(entry)));
-      calls.add(() -> service.apply(Entries.command(entry)));
+      String command = Entries.command(entry);
+      if (program.hasStore() && command.startsWith(readPrefix)) {
+        readable(Integer.parseInt(command.substring(readPrefix.length())));
+      } else {
+        calls.add(() -> service.apply(command));
+      }
     }
 
     @Override

@@ -1,25 +1,24 @@
 package io.raftlessons.emptypage.run;
 
-import com.google.protobuf.ByteString;
+import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.run.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.wire.Envelope;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The service of lesson 5, around the student's {@link Store}. A follower forwards a request to all
- * servers. The leader passes it to its store, and sends the store's answer to all servers.
+ * The service of lesson 5, around the student's {@link Store}. An ingress sends attempts to the
+ * servers. The leader passes them to its store, and the other servers refuse them.
  *
  * <p>This class remembers no answers. A retry reaches the store again, which must recognize it.
  */
@@ -27,25 +26,35 @@ final class StoreService implements Service {
   /** Marks the store's commands, so that none looks like a no-op or a configuration. */
   private static final String PREFIX = "store ";
 
-  /** The rounds of {@link #retry} after which the leader repeats an unanswered request. */
+  /** Marks the commands that add a name to the {@link SessionTable}. */
+  private static final String REGISTER = "session ";
+
+  /** The rounds of {@link #retry} after which the leader passes a repeated request on again. */
   private static final int REPEAT_ROUNDS = 5;
+
+  /** The rounds after which the leader forgets a request that nobody repeats. */
+  private static final int FORGET_ROUNDS = 100;
 
   private static final int MAX_KNOWN_CLIENTS = 10_000;
 
-  private record Call(Request request, CompletableFuture<Answer> answer) {}
+  /** The length of a queue of attempts. The oldest attempt of a full queue gets no reply. */
+  private static final int MAX_WAITING = 256;
 
   /** A request that this server has passed to its store, in a term and a round of retries. */
-  private record Asked(int number, int term, long round) {}
+  private record Asked(int number, int term, long round, Queue<Forwarded> attempts) {}
 
   private final Host host;
-  private final ClientPool pool;
   private final Store store;
+  private final SessionTable sessions = new SessionTable();
 
-  /** The calls that name no client, and wait for a client of the pool. */
-  private final Queue<Call> unassigned = new ArrayDeque<>();
+  /** Handles the calls that name no client. */
+  private final IngressDriver ingress;
 
-  /** The open request of each client of this server. */
-  private final Map<Integer, Call> open = new LinkedHashMap<>();
+  /** Handles the calls that name a client. Its ingress is always ours. */
+  private final IngressDriver clientIngress;
+
+  /** The attempts that wait until their sessions are in the table. */
+  private final Queue<Forwarded> unregistered = new ArrayDeque<>();
 
   /** The request of each client that waits for an answer of this server's store. */
   private final Map<Integer, Asked> asked = new HashMap<>();
@@ -55,107 +64,124 @@ final class StoreService implements Service {
 
   private long round;
 
-  /** The length of the store's snapshot when it was last measured. */
+  /** The length of the snapshot when it was last measured. */
   private int size;
 
-  /** Whether the store has changed after {@link #size} was measured. */
+  /** Whether the state has changed after {@link #size} was measured. */
   private boolean changed;
 
-  StoreService(Host host, ClientPool pool, Function<StoreOutside, Store> constructor) {
+  StoreService(
+      Host host,
+      Function<StoreOutside, Store> constructor,
+      IngressDriver ingress,
+      IngressDriver clientIngress) {
     this.host = host;
-    this.pool = pool;
-    for (Request request : pool.lastRequests()) {
-      open.put(request.client(), new Call(request, new CompletableFuture<>()));
-    }
+    this.ingress = ingress;
+    this.clientIngress = clientIngress;
     store = constructor.apply(new RealOutside());
   }
 
   @Override
-  public void submit(Request request, CompletableFuture<Answer> answer) {
+  public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
+    boolean writes = !request.method().equals("GET");
+    // A read needs no key. An ingress may assume that equal keys mean equal requests.
+    String key =
+        writes && !options.idempotencyKey().isEmpty()
+            ? SessionTable.withDigest(options.idempotencyKey(), request)
+            : "";
+    String session = SessionTable.nameOfKey(key);
     // A retry passes the limit, because its first copy may have been applied.
-    boolean isRetry = highest.getOrDefault(request.client(), -1) == request.number();
-    if (size > MAX_STATE_CHARS && !request.method().equals("GET") && !isRetry) {
+    boolean isRetry =
+        key.isEmpty()
+            ? highest.getOrDefault(request.client(), -1) == request.number()
+            : sessions.id(session).isPresent();
+    if (size > MAX_STATE_CHARS && writes && !isRetry) {
       answer.complete(STATE_FULL);
+    } else if (!key.isEmpty() && sessions.conflicts(session)) {
+      answer.complete(Answer.KEY_IN_USE);
     } else if (request.client() == HttpApi.NO_CLIENT) {
-      unassigned.add(new Call(request, answer));
-      assign();
+      ingress.call(request, new CallOptions(key, options.lostAnswers()), answer);
     } else if (isCurrent(request.client(), request.number())) {
-      Call earlier = open.put(request.client(), new Call(request, answer));
-      if (earlier != null) {
-        var unused = answer.thenAccept(earlier.answer()::complete);
-      }
-      offer(request);
+      clientIngress.call(request, options, answer);
     } else {
-      answer.complete(outdated(request));
+      answer.complete(Answer.outdated(request));
     }
   }
 
-  /** Gives waiting calls to the idle clients of the pool. */
-  private void assign() {
-    unassigned.removeIf(call -> call.answer().isDone());
-    try {
-      while (!unassigned.isEmpty()) {
-        Optional<Request> next = pool.assign(unassigned.element().request(), open::containsKey);
-        if (next.isEmpty()) {
-          return;
-        }
-        open.put(next.get().client(), new Call(next.get(), unassigned.remove().answer()));
-        offer(next.get());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  @Override
+  public void tick() {
+    ingress.tick();
+    clientIngress.tick();
   }
 
   @Override
   public void retry() {
     round++;
     if (changed) {
-      size = store.snapshot().length();
+      size = snapshot().length();
       changed = false;
     }
-    asked.values().removeIf(old -> old.term() != host.leaderTerm());
-    // A client of the pool repeats its request even after the HTTP request has timed out.
-    open.values()
-        .removeIf(call -> call.answer().isDone() && call.request().client() < ClientPool.FIRST_ID);
-    List.copyOf(open.values()).forEach(call -> offer(call.request()));
-    assign();
-  }
-
-  private void offer(Request request) {
-    if (host.leaderTerm() != 0) {
-      ask(request);
-    } else {
-      Envelope.Builder envelope = Envelope.newBuilder();
-      envelope.getForwardBuilder().setCommand(ByteString.copyFromUtf8(ClientPool.format(request)));
-      host.broadcast(envelope);
+    asked.values().removeIf(old -> round - old.round() > FORGET_ROUNDS);
+    if (host.leaderTerm() == 0) {
+      while (!unregistered.isEmpty()) {
+        handle(unregistered.remove());
+      }
     }
   }
 
   @Override
   public void receive(Envelope envelope) {
     if (envelope.hasForward()) {
-      ask(ClientPool.parse(envelope.getForward().getCommand().toStringUtf8()));
+      handle(Forwarded.unwrap(envelope));
     } else {
-      String[] words = envelope.getForwardReply().getResult().toStringUtf8().split(" ", 3);
-      finish(Integer.parseInt(words[0]), Integer.parseInt(words[1]), words[2]);
-      assign();
+      ingress.receive(envelope.getForwardReply());
+      clientIngress.receive(envelope.getForwardReply());
+    }
+  }
+
+  /** Refuses an attempt only before the store has seen it, so a refused one never takes effect. */
+  private void handle(Forwarded attempt) {
+    String session = attempt.session();
+    OptionalInt client =
+        session.isEmpty() ? OptionalInt.of(attempt.request().client()) : sessions.id(session);
+    if (host.leaderTerm() == 0) {
+      reply(attempt, Reply.REFUSED, Integer.toString(host.leaderHint().orElse(Ingress.NOBODY)));
+    } else if (client.isEmpty()) {
+      enqueue(unregistered, attempt);
+      host.propose(REGISTER + session);
+    } else if (sessions.conflicts(session)) {
+      reply(attempt, Reply.KEY_IN_USE, "");
+    } else {
+      ask(client.getAsInt(), attempt);
     }
   }
 
   /** Passes a request to the store of a leader, unless the store has just received it. */
-  private void ask(Request request) {
-    if (!isCurrent(request.client(), request.number()) || host.leaderTerm() == 0) {
+  private void ask(int client, Forwarded attempt) {
+    Request request = attempt.request();
+    if (!isCurrent(client, request.number())) {
+      reply(attempt, Reply.OUTDATED, "");
       return;
     }
-    Asked last = asked.get(request.client());
-    if (last == null
-        || last.number() != request.number()
-        || last.term() != host.leaderTerm()
-        || round - last.round() >= REPEAT_ROUNDS) {
-      asked.put(request.client(), new Asked(request.number(), host.leaderTerm(), round));
-      store.request(request);
+    Asked last = asked.get(client);
+    Queue<Forwarded> attempts = last == null ? new ArrayDeque<>() : last.attempts();
+    enqueue(attempts, attempt);
+    if (last == null || last.term() != host.leaderTerm() || round - last.round() >= REPEAT_ROUNDS) {
+      asked.put(client, new Asked(request.number(), host.leaderTerm(), round, attempts));
+      store.request(
+          new Request(client, request.number(), request.method(), request.key(), request.value()));
     }
+  }
+
+  private static void enqueue(Queue<Forwarded> queue, Forwarded attempt) {
+    queue.add(attempt);
+    if (queue.size() > MAX_WAITING) {
+      queue.remove();
+    }
+  }
+
+  private void reply(Forwarded attempt, Reply kind, String text) {
+    host.send(attempt.from(), attempt.reply(kind, text));
   }
 
   /**
@@ -167,34 +193,12 @@ final class StoreService implements Service {
     if (highest.size() > MAX_KNOWN_CLIENTS) {
       highest.remove(highest.keySet().iterator().next());
     }
-    Call call = open.get(client);
-    if (call != null && call.request().number() < number) {
-      open.remove(client);
-      call.answer().complete(outdated(call.request()));
+    Asked last = asked.get(client);
+    if (last != null && last.number() < number) {
+      asked.remove(client);
+      last.attempts().forEach(attempt -> reply(attempt, Reply.OUTDATED, ""));
     }
     return current;
-  }
-
-  private static Answer outdated(Request request) {
-    return new Answer(
-        409,
-        "client %d has already used a higher number than %d. Use its next number, or another client"
-            .formatted(request.client(), request.number()));
-  }
-
-  private void finish(int client, int number, String value) {
-    Call call = isCurrent(client, number) ? open.get(client) : null;
-    if (call == null || call.request().number() != number) {
-      return;
-    }
-    open.remove(client);
-    if (call.request().method().equals("PUT")) {
-      call.answer().complete(Answer.OK);
-    } else {
-      call.answer()
-          .complete(
-              value.isEmpty() ? Answer.noValue(call.request().key()) : new Answer(200, value));
-    }
   }
 
   @Override
@@ -202,25 +206,30 @@ final class StoreService implements Service {
     if (command.startsWith(PREFIX)) {
       changed = true;
       store.apply(command.substring(PREFIX.length()));
-      assign();
+    } else if (command.startsWith(REGISTER)) {
+      changed = true;
+      sessions.register(command.substring(REGISTER.length()));
+      List<Forwarded> ready =
+          unregistered.stream().filter(each -> sessions.id(each.session()).isPresent()).toList();
+      unregistered.removeAll(ready);
+      ready.forEach(this::handle);
     }
   }
 
   @Override
   public void readable(int id) {
     store.readable(id);
-    assign();
   }
 
   @Override
   public String snapshot() {
-    return store.snapshot();
+    return sessions.snapshot(store.snapshot());
   }
 
   @Override
   public void restore(String snapshot) {
     size = snapshot.length();
-    store.restore(snapshot);
+    store.restore(sessions.restore(snapshot));
   }
 
   /** No method calls the store, so that calls to the store never overlap. */
@@ -245,11 +254,7 @@ final class StoreService implements Service {
       Asked last = asked.get(client);
       if (isCurrent(client, number) && last != null && last.number() == number) {
         asked.remove(client);
-        Envelope.Builder envelope = Envelope.newBuilder();
-        String reply = client + " " + number + " " + value;
-        envelope.getForwardReplyBuilder().setResult(ByteString.copyFromUtf8(reply));
-        host.broadcast(envelope);
-        finish(client, number, value);
+        last.attempts().forEach(attempt -> reply(attempt, Reply.ANSWERED, value));
       }
     }
   }

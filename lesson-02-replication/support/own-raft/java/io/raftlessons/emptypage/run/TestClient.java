@@ -91,13 +91,18 @@ final class TestClient {
     String path = HttpApi.PATH + key + "?client=" + id + "&number=" + number;
     long began = history.now();
     Answer answer = untilAnswered(() -> connection.send(method, path, word), () -> retries++);
+    return history.answered(name, key, word, began, value(method + " " + path, answer));
+  }
+
+  /** Returns the value in the answer to a request that has not timed out. */
+  static String value(String request, Answer answer) throws RequestFailed {
     if (answer.status() == Service.STATE_FULL.status()) {
       throw new UsageException("There is no verdict: " + answer.text()); // a right store fills, too
     }
     if (answer.status() != 200 && answer.status() != 404) {
-      throw new RequestFailed(method + " " + path + " failed: " + answer.text());
+      throw new RequestFailed(request + " failed: " + answer.text());
     }
-    return history.answered(name, key, word, began, answer.status() == 200 ? answer.text() : "");
+    return answer.status() == 200 ? answer.text() : "";
   }
 
   /** Repeats an attempt while its outcome is unknown. */

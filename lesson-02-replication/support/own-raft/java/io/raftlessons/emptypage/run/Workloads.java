@@ -4,12 +4,15 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.run.TestClient.RequestFailed;
 import io.raftlessons.replication.history.Operation;
 import io.raftlessons.replication.history.Operation.Kind;
+import io.raftlessons.replication.history.Operation.Status;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,7 +27,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Workloads {
   static final int CHAOS_SECONDS = 20;
 
-  private static final int CLIENTS = 4;
+  private static final int CLIENTS = 5;
+
+  /** The clients of chaos that name their sessions. The other clients call through the ingress. */
+  private static final int NAMED_CLIENTS = 2;
+
+  /** The pause between a caller's writes with a key. The store keeps a session for each key. */
+  private static final long KEY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The pause after a call that is not done, so that a killed server gets few calls. */
+  private static final int PAUSE_MILLIS = 50;
 
   /** A test client repeats one of this many writes. */
   private static final int LOST_ANSWERS = 5;
@@ -97,10 +109,10 @@ final class Workloads {
   boolean chaos(int seconds) throws IOException, InterruptedException {
     out.printf(
         "Clients append and read for %d seconds, while servers are killed or cut off.%n", seconds);
-    int firstId = ThreadLocalRandom.current().nextInt(1_000_000, ClientPool.FIRST_ID / 2);
+    int firstId = ThreadLocalRandom.current().nextInt(1_000_000, 500_000_000);
     ChaosHistory history = new ChaosHistory("chaos" + firstId + "part", System::nanoTime);
     List<TestClient> clients = new ArrayList<>();
-    for (int i = 0; i <= CLIENTS; i++) {
+    for (int i = 0; i <= NAMED_CLIENTS; i++) {
       clients.add(new TestClient((char) ('a' + i), firstId + i, this::send, history));
     }
     TestClient witness =
@@ -109,6 +121,10 @@ final class Workloads {
     AtomicBoolean ended = new AtomicBoolean();
     Writer writer =
         number -> {
+          if (number >= NAMED_CLIENTS) {
+            callIngress(new Caller((char) ('k' + number), history), history, ended);
+            return;
+          }
           TestClient client = clients.get(number);
           while (!ended.get() && !history.isFull()) {
             Operation write = client.write();
@@ -121,8 +137,11 @@ final class Workloads {
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS + 1);
     try {
       // This client retries only at the end, when its session has to come from a snapshot.
-      TestClient late = clients.get(CLIENTS);
+      TestClient late = clients.get(NAMED_CLIENTS);
       Operation early = late.write();
+      // Faults seldom last for a whole timeout, so two calls meet these cases on purpose.
+      Caller unlucky = new Caller('u', history);
+      unlucky.write(anyNode(), OptionalInt.of(Caller.ALL_ANSWERS));
       List<Future<?>> writers = start(threads, writer);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       int faults = 0;
@@ -132,8 +151,12 @@ final class Workloads {
       ended.set(true);
       await(writers);
       List<String> all = cluster.readyVoters();
-      all.forEach(cluster::kill);
-      out.println("All servers were killed at once");
+      String leader = cluster.awaitLeader(ELECTION_TIMEOUT).orElse("");
+      List<String> last = all.stream().filter(name -> !name.equals(leader)).limit(1).toList();
+      all.stream().filter(name -> !last.contains(name)).forEach(cluster::kill);
+      unlucky.write(anyOf(last), OptionalInt.of(0));
+      last.forEach(cluster::kill);
+      out.println("All servers were killed");
       cluster.start(all);
       late.repeat(early);
       for (String key : history.keys()) {
@@ -145,6 +168,28 @@ final class Workloads {
     } finally {
       ended.set(true);
       threads.shutdownNow();
+    }
+  }
+
+  /** Sends calls to random nodes. Some calls lose an answer, and some are repeated with a key. */
+  private void callIngress(Caller caller, ChaosHistory history, AtomicBoolean ended)
+      throws RequestFailed, InterruptedException {
+    long nextKey = 0;
+    while (!ended.get() && !history.isFull()) {
+      if (history.now() >= nextKey) {
+        List<String> nodes = new ArrayList<>(cluster.readyVoters());
+        Collections.shuffle(nodes);
+        if (!nodes.isEmpty()) {
+          caller.writeWithKey(nodes.stream().limit(2).map(name -> anyOf(List.of(name))).toList());
+        }
+        caller.write(anyNode(), OptionalInt.of(1));
+        nextKey = history.now() + KEY_PAUSE_NANOS;
+      }
+      Operation write = caller.write(anyNode(), OptionalInt.empty());
+      if (write.status() != Status.OK) {
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      }
+      caller.read(anyNode(), write.key());
     }
   }
 
@@ -208,11 +253,20 @@ final class Workloads {
         history.count(Kind.GET),
         clients.stream().mapToInt(TestClient::retries).sum(),
         faults);
+    out.printf(
+        "Calls through the ingress: %d done, %d not done, %d unknown.%n",
+        history.outcomes(Status.OK),
+        history.outcomes(Status.FAIL),
+        history.outcomes(Status.UNKNOWN));
     Optional<String> contradiction = history.check();
     if (contradiction.isPresent()) {
       return failed(contradiction.get());
     }
+    if (history.outcomes(Status.OK) == 0) {
+      return failed("No call through the ingress was done. Run ./lab raft 7.");
+    }
     out.println("PASSED: every confirmed write is there exactly once, and no read was stale.");
+    out.println("No write that was \"not done\" is there, and no \"unknown\" one is there twice.");
     return true;
   }
 
@@ -222,7 +276,15 @@ final class Workloads {
   }
 
   private Answer send(String method, String path, String body) {
-    return sendToAny(cluster.readyVoters(), method, path, body);
+    return anyNode().send(method, path, body, CallOptions.NONE);
+  }
+
+  private Caller.Node anyNode() {
+    return anyOf(cluster.readyVoters());
+  }
+
+  private Caller.Node anyOf(List<String> voters) {
+    return (method, path, body, options) -> sendToAny(voters, method, path, body, options);
   }
 
   /** Sends a read to the old leader, and a write to another voter. */
@@ -230,11 +292,12 @@ final class Workloads {
     boolean reads = method.equals("GET");
     List<String> voters =
         cluster.readyVoters().stream().filter(name -> name.equals(oldLeader) == reads).toList();
-    return sendToAny(voters, method, path, body);
+    return sendToAny(voters, method, path, body, CallOptions.NONE);
   }
 
   /** Sends a request to a random one of the voters. Fails if the solution has crashed a server. */
-  private Answer sendToAny(List<String> voters, String method, String path, String body) {
+  private Answer sendToAny(
+      List<String> voters, String method, String path, String body, CallOptions options) {
     if (cluster.failures() != failuresBefore) {
       return new Answer(500, "a server has stopped by itself. Its message is above.");
     }
@@ -242,7 +305,7 @@ final class Workloads {
         .skip(ThreadLocalRandom.current().nextInt(Math.max(1, voters.size())))
         .findFirst()
         .flatMap(cluster::url)
-        .map(url -> HttpCalls.attempt(method, url + path, body))
+        .map(url -> HttpCalls.attempt(method, url + path, body, options))
         .orElse(new Answer(HttpCalls.NO_ANSWER, "no server runs"));
   }
 

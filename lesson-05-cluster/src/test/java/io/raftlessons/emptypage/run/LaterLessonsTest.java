@@ -13,6 +13,7 @@ import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.replication.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -94,27 +95,108 @@ class LaterLessonsTest {
     assertThat(answer(cluster.request(2, "GET", "other", "")).status()).isEqualTo(404);
   }
 
+  private static Answer append(OneThreadCluster cluster, int server, String word, String key) {
+    Request request = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", word);
+    return answer(cluster.request(server, request, new CallOptions(key, OptionalInt.empty())));
+  }
+
+  private static Answer appendAndLose(OneThreadCluster cluster, int server, int answers) {
+    Request request = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", "a");
+    return answer(cluster.request(server, request, new CallOptions("", OptionalInt.of(answers))));
+  }
+
   @Test
-  void ordinaryRequestsKeepTheirClientAndItsNumbersAcrossRestarts() throws Exception {
-    List<Request> seen = new ArrayList<>();
-    OneThreadCluster cluster =
-        startWith(
-            request -> {
-              seen.add(request);
-              return request;
-            });
+  void restartedNodeUsesANewSession() throws Exception {
+    OneThreadCluster cluster = start(5);
     int server = cluster.follower();
-    cluster.isolated = server;
-    assertThat(cluster.request(server, "APPEND", "k", "a")).isNotDone();
-    cluster.isolated = -1;
-    for (String value : List.of("b", "c")) {
+    for (String word : List.of("a", "b", "c")) {
       cluster.start(server);
-      cluster.tick(200);
-      cluster.request(server, "APPEND", "k", value);
+      append(cluster, server, word, "");
     }
-    assertThat(seen.stream().distinct().map(Request::number)).containsExactly(1, 2, 3);
-    assertThat(seen.stream().map(Request::client).distinct()).hasSize(1);
     assertThat(answer(cluster.request(server, "GET", "k", "")).text()).isEqualTo("abc");
+  }
+
+  /** "Aa" and "BB" have the same hash code. */
+  @Test
+  void eachKeyCountsOnceThroughAllNodesAndAfterASnapshot() throws Exception {
+    OneThreadCluster cluster = start(5);
+    assertThat(append(cluster, 0, "a", "Aa").text()).isEqualTo("a");
+    assertThat(append(cluster, 1, "a", "BB").text()).isEqualTo("aa");
+    assertThat(append(cluster, 1, "a", "Aa/ b").text()).isEqualTo("aaa");
+    cluster.tick(20);
+    for (int server = 0; server < 3; server++) {
+      assertThat(cluster.server(server).compact()).isTrue();
+      cluster.start(server);
+    }
+    assertThat(append(cluster, 2, "a", "Aa").text()).as("in an election").isEqualTo("a");
+    assertThat(append(cluster, 0, "a", "BB").text()).isEqualTo("aa");
+    assertThat(append(cluster, 0, "b", "").text()).isEqualTo("aaab");
+  }
+
+  @Test
+  void keyOfAnotherRequestIsRejectedEvenByANodeThatHasNoLog() throws Exception {
+    OneThreadCluster cluster = start(5);
+    append(cluster, 0, "a", "order-17");
+    cluster.start(3);
+    assertThat(append(cluster, 0, "b", "order-17")).isEqualTo(Answer.KEY_IN_USE);
+    assertThat(append(cluster, 3, "b", "order-17")).isEqualTo(Answer.KEY_IN_USE);
+    assertThat(append(cluster, 3, "a", "order-17").text()).isEqualTo("a");
+  }
+
+  @Test
+  void lostAnswersEndInDoneOrUnknownAndCountOnce() throws Exception {
+    OneThreadCluster cluster = start(5);
+    assertThat(appendAndLose(cluster, cluster.follower(), 1).text()).isEqualTo("a");
+    assertThat(appendAndLose(cluster, 0, Caller.ALL_ANSWERS)).isEqualTo(Answer.UNKNOWN);
+    assertThat(answer(cluster.request(0, "GET", "k", "")).text()).isEqualTo("aa");
+  }
+
+  @Test
+  void callAtTheOnlyRunningFollowerIsNotDone() throws Exception {
+    OneThreadCluster cluster = start(5);
+    int last = cluster.follower();
+    cluster.kill((last + 1) % 3);
+    cluster.kill((last + 2) % 3);
+    assertThat(appendAndLose(cluster, last, 0)).isEqualTo(Answer.NOT_DONE);
+    cluster.start((last + 1) % 3);
+    assertThat(answer(cluster.request(last, "GET", "k", "")).status()).isEqualTo(404);
+  }
+
+  @Test
+  void ourStoreReadsThroughTheLogOfARaftWithoutReadIndex() throws Exception {
+    Program program = new Program(5, true);
+    Implementation classes = new Program(4, true).implementation().withStore(PlainStore::new);
+    OneThreadCluster cluster = new OneThreadCluster(program, classes);
+    append(cluster, 0, "a", "");
+    assertThat(answer(cluster.request(1, "GET", "k", "")).text()).isEqualTo("a");
+  }
+
+  @Test
+  void callerReportsAKeyThatCountsTwice() {
+    List<Caller.Node> nodes =
+        List.of(
+            (method, path, body, options) -> new Answer(200, body),
+            (method, path, body, options) -> new Answer(200, body + body));
+    assertThatThrownBy(() -> new Caller('m', history()).writeWithKey(nodes))
+        .hasMessageContainingAll("gets \"m1\"", "gets \"m1m1\"", "same Idempotency-Key");
+  }
+
+  @Test
+  void callerAllowsAnUnknownWriteOnceAndANotDoneWriteNever() throws Exception {
+    assertThat(verdict(Answer.UNKNOWN, "")).isEmpty();
+    assertThat(verdict(Answer.UNKNOWN, "m1")).isEmpty();
+    assertThat(verdict(Answer.UNKNOWN, "m1m1")).contains("unknown outcome", "more than once");
+    assertThat(verdict(Answer.NOT_DONE, "")).isEmpty();
+    assertThat(verdict(Answer.NOT_DONE, "m1")).contains("is told \"not done\"", "./lab raft 7");
+  }
+
+  /** Lets a caller append m1 with an outcome, and read a value. Returns the contradiction. */
+  private static String verdict(Answer outcome, String value) throws Exception {
+    ChaosHistory history = history();
+    Caller caller = new Caller('m', history);
+    Operation write = caller.write((method, path, body, options) -> outcome, OptionalInt.empty());
+    caller.read((method, path, body, options) -> new Answer(200, value), write.key());
+    return history.check().orElse("");
   }
 
   @Test

@@ -1,0 +1,41 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Compiles the student's classes for {@code ./lab raft run}. */
+final class WrittenClasses {
+  /** A line of the store's starter. No store works with that line. */
+  private static final String EMPTY_REQUEST = "public void request(Request request) {}";
+
+  private WrittenClasses() {}
+
+  /** Returns the class files by name. In lesson 5, leaves out each class that is not written. */
+  static Map<String, byte[]> compile(RaftLesson lesson) throws IOException {
+    if (!lesson.hasStore()) {
+      return RaftFiles.compile(lesson);
+    }
+    Path store = RaftFiles.directory(lesson).resolve("MyStore.java");
+    boolean hasStore =
+        Files.isRegularFile(store) && !TextFile.readString(store).contains(EMPTY_REQUEST);
+    Map<String, byte[]> classes = new TreeMap<>();
+    for (RaftLesson part : lesson.parts()) {
+      if (RaftFiles.isWritten(part) || (part == lesson && hasStore)) {
+        classes.putAll(RaftFiles.compile(part));
+      }
+    }
+    for (RaftLesson part : lesson.parts()) {
+      if (!RaftFiles.isWritten(part)) {
+        classes.remove(lesson.packageName() + "." + part.mainClass());
+      }
+    }
+    if (!hasStore) {
+      classes.remove(lesson.packageName() + ".MyStore");
+    }
+    return classes;
+  }
+}
