@@ -25,11 +25,13 @@ public interface Archive {
    * Returns an undamaged snapshot that is at least as new as each confirmed one. The result is
    * empty if the bucket has no undamaged snapshot, and the cluster then starts without data.
    *
-   * <p>If one object has rotted, an older snapshot suffices. The archive must have one after it has
-   * confirmed two snapshots with rising indexes since the last damaged write.
+   * <p>If one object has rotted, an older snapshot suffices. The archive must have one as soon as,
+   * since the last damaged write, it has confirmed two snapshots that were each the newest at their
+   * time.
    *
    * @throws IOException only if this call has met a timeout or another server, or if the bucket has
-   *     only damaged snapshots. The server tries again later
+   *     only damaged snapshots. An unfinished upload is no such reason. The server tries again
+   *     later
    */
   Optional<Snapshot> restore() throws IOException;
 

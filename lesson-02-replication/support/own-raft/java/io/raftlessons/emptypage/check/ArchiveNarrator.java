@@ -111,7 +111,7 @@ final class ArchiveNarrator {
     Operation operation = running.remove(running.size() - 1);
     last = operation;
     if (outcome.hasCrashed()) {
-      operation.end = "is not confirmed";
+      operation.end = "ends with the crash";
     } else if (!outcome.hasReturned()) {
       operation.end = "throws " + outcome.failure();
     } else if (operation.isPublish) {

@@ -33,7 +33,7 @@ final class ArchiveReferee {
   /** The highest confirmed index; 0 at first. */
   private int confirmed;
 
-  /** How often {@link #confirmed} has risen since the last damaged write. */
+  /** How often {@link #confirmed} has risen to {@link #newest} since the last damaged write. */
   private int cleanConfirmations;
 
   /** The value of {@link #newest} at the last damaged write; 0 if no write was damaged. */
@@ -71,7 +71,8 @@ final class ArchiveReferee {
   /** Judges a publish. It is disturbed if it has met a fault, or a request of another server. */
   void publishEnds(String server, int index, Outcome outcome, boolean isDisturbed) {
     if (outcome.hasReturned()) {
-      cleanConfirmations += index > confirmed ? 1 : 0;
+      // An archive need not store a snapshot if a newer one is on its way.
+      cleanConfirmations += index > confirmed && index == newest ? 1 : 0;
       confirmed = Math.max(confirmed, index);
     } else if (!isDisturbed && index == newest && index > Math.max(confirmed, newestAtDamage)) {
       throw Rule.ARCHIVE_WORKS.broken(

@@ -150,7 +150,7 @@ final class ArchiveRun {
     if (narrator != null) {
       narrator.ends(outcome);
     }
-    // Another server may find the unfinished work of s0, which is a race as well.
+    // Another server runs only inside a disturbed operation of s0, so it has met a race as well.
     referee.publishEnds(server.name, index, outcome, isDisturbed);
     loseAllDisks();
     if (plan.rots()) {

@@ -34,7 +34,7 @@ record ArchiveScript(
           List.of(999_999_995, 999_999_999, 1_000_000_000), List.of(256, 600, 255), 256, 3, false);
 
   /** The script of the runs that count objects. All of its states have the same length. */
-  static final ArchiveScript STEADY = new ArchiveScript(List.of(101), List.of(230), 200, 6, false);
+  static final ArchiveScript STEADY = new ArchiveScript(List.of(101), List.of(450), 200, 2, false);
 
   private static final List<String> SEPARATORS = List.of(" ", "\n", ";", ",", ":", "|", "/", "\t");
 

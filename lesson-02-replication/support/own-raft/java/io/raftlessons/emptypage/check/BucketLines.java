@@ -22,12 +22,25 @@ final class BucketLines {
   /** How many requests the last line stands for. */
   private int count;
 
+  /** The words for the first request of the last line. */
+  private String first = "";
+
   BucketLines(BucketWords words) {
     this.words = words;
   }
 
+  /** Returns the lines, with equal ones in a row as a single line. */
   List<String> toList() {
-    return lines;
+    List<String> told = new ArrayList<>();
+    int times = 0;
+    for (int i = 0; i < lines.size(); i++) {
+      times++;
+      if (i + 1 == lines.size() || !lines.get(i + 1).equals(lines.get(i))) {
+        told.add(lines.get(i) + (times == 1 ? "" : " (" + times + " times)"));
+        times = 0;
+      }
+    }
+    return told;
   }
 
   /** Returns the words to append to a summary of the operation; "" if it has deleted nothing. */
@@ -55,18 +68,18 @@ final class BucketLines {
     } else {
       names.clear();
       count = 1;
+      first = words.request(request);
     }
     if (reply instanceof List<?> page) {
       page.forEach(name -> names.add(String.valueOf(name)));
       String pages = count == 1 ? "" : " in " + count + " pages";
-      String after = count == 1 ? words.request(request) : "list \"" + request.name() + "\"";
-      lines.add(after + pages + " -> " + BucketWords.names(names));
+      lines.add(first + pages + " -> " + BucketWords.names(names));
     } else if (request.method() == Method.DELETE) {
       names.add(request.name());
       deleted.add(request.name());
       lines.add("delete " + BucketWords.names(names));
     } else {
-      lines.add(words.request(request) + words.reply(reply));
+      lines.add(first + words.reply(reply));
     }
     open = request;
   }

@@ -77,7 +77,8 @@ final class BucketWords {
 
   String content(String content) {
     if (damaged.contains(content)) {
-      return quoted(content) + " (damaged)";
+      boolean isLong = content.length() > MAX_QUOTE;
+      return (isLong ? content.length() + " characters" : quoted(content)) + " (damaged)";
     }
     for (Snapshot snapshot : snapshots) {
       int from = content.length() < MIN_PART ? -1 : snapshot.state().indexOf(content);
