@@ -1,0 +1,124 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.archive.Archive;
+import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Rule;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.Verdict;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the checker of stage 8 with the variants of {@code archive.txt}. */
+@Tag("slow")
+class ArchiveVariantsTest extends TrialVariantsContract {
+  ArchiveVariantsTest() throws IOException {
+    super(RaftLesson.ARCHIVE, EnumSet.range(Rule.RESTORE_IS_UNDAMAGED, Rule.BUCKET_STAYS_SMALL));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "alwaysThrows, 0, 0",
+    "deletesBeforePublishing, 0, 5",
+    "keepsOneSnapshot, 12, 25",
+    "restoreIgnoresRace, 18, 25",
+    "leavesFailedUploads, 26, 37"
+  })
+  void pointsFollowTheSizeOfTheMistake(String name, int least, int most) {
+    assertThat(grade(load(name)).points()).isBetween(least, most);
+  }
+
+  @Test
+  void emptyArchiveGetsNoPoints() {
+    Archive empty =
+        new Archive() {
+          @Override
+          public void publish(Snapshot snapshot) {}
+
+          @Override
+          public Optional<Snapshot> restore() {
+            return Optional.empty();
+          }
+        };
+
+    Verdict verdict = grade(Implementation.ofArchive(bucket -> empty));
+
+    assertThat(verdict.points()).isZero();
+    assertThat(verdict.story().orElseThrow().seen())
+        .isEqualTo("Snapshot 5 is confirmed, but the cluster starts without data.");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "retriesWithoutLimit | the bucket is down until this call ends (1500 times)",
+        "retriesWithoutLimit | Limit the retries",
+        "asksForTheSamePage | Pass the last name of a page to the next list",
+        "nameHasABlank | passes the name \"0000000005/the manifest\" to put",
+        "partIsTooLong | but maxLength() is 200",
+        "noReadBack | 0000000005/0 = 200 characters (damaged)",
+        "deletesUploadsInProgress | snapshot 3: the call is confirmed, and has deleted 0000000005/0"
+      })
+  void storyShowsTheMistake(String name, String words) {
+    Story story = grade(load(name)).story().orElseThrow();
+
+    assertThat(String.join("\n", story.lines())).contains(words);
+  }
+
+  @Test
+  void deepSearchFindsNamesWithTooFewLeadingZeros() throws IOException {
+    String block =
+        "nineDigits\n- digits.length() - 10\n+ index < 1_000_000_000 ? digits.length() - 9 : 9\n";
+    Variant variant = Variant.parse(RaftLesson.ARCHIVE, block, Map.of());
+    Implementation wrong = variant.load(Variant.compile(List.of(variant)));
+
+    Story story = Checker.check(wrong, Goal.ARCHIVE, Goal.ARCHIVE.walks()).story().orElseThrow();
+
+    assertThat(story.seen()).startsWith("Snapshot 100000000");
+    assertThat(story.moves()).as("the shrunk story").noneMatch(move -> move.contains("  ! "));
+  }
+
+  /** The page interprets the student's class, so each request takes much longer there. */
+  @Test
+  void gradingOfOurArchiveSendsFewEnoughRequestsForThePage() {
+    Implementation ours = load("plain");
+    AtomicInteger requests = new AtomicInteger();
+    Implementation counting =
+        Implementation.ofArchive(
+                bucket -> ours.archive().orElseThrow().apply(counting(bucket, requests)))
+            .guardedBy(ours.guard());
+
+    assertThat(grade(counting).story()).isEmpty();
+    assertThat(requests).hasValueBetween(Goal.ARCHIVE.walks(), 400_000);
+  }
+
+  private static Bucket counting(Bucket bucket, AtomicInteger requests) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          requests.addAndGet(method.getName().equals("maxLength") ? 0 : 1);
+          try {
+            return method.invoke(bucket, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    Class<?>[] types = {Bucket.class};
+    return (Bucket) Proxy.newProxyInstance(Bucket.class.getClassLoader(), types, handler);
+  }
+}
