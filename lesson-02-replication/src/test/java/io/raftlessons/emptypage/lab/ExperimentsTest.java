@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks the folded answers under "Break it" in the chapters of "your own Raft". A comment in each
  * answer names the wrong variant that makes the experiment's change. The answer must quote the rule
  * that this variant breaks, and everything else that it quotes must be in the variant's story. The
- * quotes after "So what?" must be in the story of the harm.
+ * quotes after "So what?" must be in the story of the harm. An answer has no such part if its story
+ * already ends in the harm.
  */
 @Tag("slow")
 class ExperimentsTest {
@@ -31,10 +32,17 @@ class ExperimentsTest {
   private static final Pattern QUOTE = Pattern.compile("\"([^\"]+)\"");
 
   @ParameterizedTest
-  @CsvSource({"1, election", "2, replication", "3, membership", "4, snapshots", "5, cluster"})
-  void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject) throws IOException {
-    String chapter =
-        "../lesson-0%1$d-%2$s/chapters/%1$d.9-your-own-raft.md".formatted(step, subject);
+  @CsvSource({
+    "1, election, 1.9-your-own-raft",
+    "2, replication, 2.9-your-own-raft",
+    "3, membership, 3.9-your-own-raft",
+    "4, snapshots, 4.9-your-own-raft",
+    "5, cluster, 5.7-ingress",
+    "5, cluster, 5.9-your-own-raft"
+  })
+  void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject, String name)
+      throws IOException {
+    String chapter = "../lesson-0%d-%s/chapters/%s.md".formatted(step, subject, name);
     String page = TextFile.readString(Path.of(chapter)).replaceAll("\\s+", " ");
     String section = page.substring(page.indexOf("## Break it"));
     Map<String, String> answers =
@@ -53,7 +61,9 @@ class ExperimentsTest {
       String variant = mark.id();
       Story story = experiments.story(mark);
       String[] parts = answers.get(variant).split("So what\\?", -1);
-      assertThat(parts).as("the mistake and the harm of %s", variant).hasSize(2);
+      assertThat(parts)
+          .as("the mistake and the harm of %s", variant)
+          .hasSize(experiments.storyEndsInHarm(mark) ? 1 : 2);
       String answer = parts[0];
       assertThat(found(RULE, answer))
           .as("the rule of %s", variant)
@@ -62,6 +72,9 @@ class ExperimentsTest {
       assertThat(String.join("\n", story.lines()))
           .as("the story of %s", variant)
           .contains(found(QUOTE, answer));
+      if (experiments.storyEndsInHarm(mark)) {
+        continue;
+      }
       HarmStory harm = experiments.harm(mark).orElseThrow();
       assertThat(String.join("\n", harm.lines()))
           .as("the harm of %s", variant)

@@ -14,7 +14,7 @@ public enum Goal {
   MEMBERS("the voters change", 70, 1_000, 1_000),
   SNAPSHOTS("the log stays short", 60, 1_000, 1_100),
   STORE("clients see one store", 50, 800, 600),
-  INGRESS("a call counts once", 50, 600, 0),
+  INGRESS("a call counts once", 50, 800, 0),
   ARCHIVE("a backup restores", 50, 2_000, 0);
 
   private final String title;

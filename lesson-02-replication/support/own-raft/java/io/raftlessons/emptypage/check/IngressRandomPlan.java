@@ -49,6 +49,8 @@ final class IngressRandomPlan {
       plan.addCalmPhases();
     } else if (seed % 2 == 0) {
       plan.addMixedFaults();
+    } else if (seed % 8 == 1) {
+      plan.addStragglers();
     } else {
       plan.addInterruptedCalls();
     }
@@ -116,6 +118,23 @@ final class IngressRandomPlan {
       }
       steps.add(new AwaitOutcomes());
     }
+    addRecovery();
+  }
+
+  /** Lets a late message of a finished call arrive while the next call of the node is in doubt. */
+  private void addStragglers() {
+    steps.add(newLeader());
+    for (int i = random.nextInt(2); i >= 0; i--) {
+      Fate fate = oneIn(3) ? Fate.LATE : Fate.REPLY_LATE;
+      steps.add(new Fault(fate, 40 + random.nextInt(60), false));
+    }
+    steps.add(call());
+    steps.add(new AwaitOutcomes());
+    steps.add(new Fault(oneIn(3) ? Fate.LOST : Fate.REPLY_LOST, 0, true));
+    steps.add(call());
+    steps.add(new Wait(IngressScenes.SLOW));
+    steps.add(outage());
+    steps.add(new AwaitOutcomes());
     addRecovery();
   }
 

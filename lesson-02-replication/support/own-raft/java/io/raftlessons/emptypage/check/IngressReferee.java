@@ -145,7 +145,7 @@ final class IngressReferee {
     if (call == null || !call.matches(request)) {
       if (keysOfCallers.contains(request.key())) {
         throw Rule.AT_MOST_ONCE.broken(
-            "The store executes %s, but its attempt names no call that has asked for this write.",
+            "The store executes %s, but the call with the id in this attempt has not asked for that write.",
             IngressStory.command(request));
       }
       return;

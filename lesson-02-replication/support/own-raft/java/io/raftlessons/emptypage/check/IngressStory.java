@@ -20,7 +20,7 @@ final class IngressStory {
   private static final int FIRST_MOVES = 9;
 
   /** The most routine events in a row that a story tells one by one. */
-  private static final int MAX_ROUTINE = 4;
+  private static final int MAX_ROUTINE = 5;
 
   private enum Kind {
     NOTABLE,
@@ -66,7 +66,8 @@ final class IngressStory {
 
   void changes(Change change) {
     String leader = change.leader() == NOBODY ? "No server" : Words.server(change.leader());
-    String text = leader + " leads.";
+    String text =
+        leader + (change.losesAnswers() ? " leads, but its answers get lost." : " leads.");
     if (change.dead() != 0) {
       boolean isOne = (change.dead() & (change.dead() - 1)) == 0;
       text +=
@@ -175,7 +176,8 @@ final class IngressStory {
       if (end - start > MAX_ROUTINE) {
         moves.add(move(events.get(start)));
         moves.add(move(events.get(start + 1)));
-        moves.add(summary(events.subList(start + 2, end)));
+        moves.add(summary(events.subList(start + 2, end - 1)));
+        moves.add(move(events.get(end - 1)));
         start = end;
       } else {
         moves.add(move(events.get(start++)));

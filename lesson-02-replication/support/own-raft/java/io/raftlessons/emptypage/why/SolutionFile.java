@@ -47,7 +47,8 @@ public record SolutionFile(String path, List<String> lines) {
     List<String> methods = new ArrayList<>();
     String current = "fields";
     for (String line : lines) {
-      if (line.startsWith("  p") && line.endsWith(") {")) {
+      boolean isNestedConstructor = line.matches("    [A-Z]\\w*\\(.*");
+      if ((line.startsWith("  p") || isNestedConstructor) && line.endsWith(") {")) {
         String head = line.substring(0, line.indexOf('('));
         current = head.substring(head.lastIndexOf(' ') + 1);
       }
