@@ -8,71 +8,71 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies the newest snapshot of the servers to S3 every second, and rebuilds a cluster from there.
- * It runs in the console's process, so Raft never waits for S3, and no upload of a killed server
- * can arrive after a restore. Thread-safe.
+ * Publishes the newest snapshot of the servers every second, and rebuilds a cluster from S3. It
+ * runs in the console's process, so Raft never waits for S3. One thread does all work on the
+ * bucket, so no snapshot of the old servers is published after a restore.
  */
 final class Backup implements Closeable {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+  private static final int CLOSE_SECONDS = 10;
 
-  private final SnapshotBucket bucket;
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  private final ArchiveFolders archive;
   private final ClusterData data;
   private final LocalCluster cluster;
   private final PrintStream out;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
-  /** The index of the snapshot in the bucket; 0 if there is none. */
-  private volatile int uploaded;
-
   /** Whether the last upload in the background has failed. Only the first failure is printed. */
   private boolean failing;
 
-  Backup(SnapshotBucket bucket, ClusterData data, LocalCluster cluster, PrintStream out) {
+  Backup(ArchiveFolders archive, ClusterData data, LocalCluster cluster, PrintStream out) {
     this.data = data;
-    this.bucket = bucket;
+    this.archive = archive;
     this.cluster = cluster;
     this.out = out;
   }
 
-  /** Starts the uploads. Refuses a damaged snapshot only if the servers need it to start. */
-  void start() throws IOException {
-    try {
-      download();
-    } catch (UsageException damaged) {
-      if (data.isEmpty()) {
-        throw damaged;
-      }
-      out.println(damaged.getMessage());
-    }
+  /** Starts the uploads. */
+  void start() {
     Future<?> unused = thread.scheduleWithFixedDelay(this::uploadNewest, 1, 1, TimeUnit.SECONDS);
   }
 
-  /** Returns the snapshot in the bucket, or that of a new server if the bucket is empty. */
-  private synchronized Snapshot download() throws IOException {
-    Optional<String> text = bucket.newest();
-    try {
-      Snapshot snapshot = text.isEmpty() ? Journal.NO_SNAPSHOT : Journal.parseSnapshot(text.get());
-      uploaded = snapshot.index();
-      return snapshot;
-    } catch (IOException e) {
-      String advice =
-          data.isEmpty()
-              ? "No server has data. To begin with an empty store, add --fresh"
-              : "The servers keep their data, and a later snapshot replaces the damaged one";
-      throw new UsageException(
-          "cannot use %s: %s. %s".formatted(bucket.location(), e.getMessage(), advice));
-    }
+  /** Gives new directories to the voters of the snapshot in S3. No server may have a directory. */
+  void restore() throws IOException, InterruptedException {
+    onThread(this::createDirectories);
   }
 
-  /** Gives new directories to the voters of the snapshot in S3. No server may have a directory. */
-  synchronized void restore() throws IOException {
-    Snapshot snapshot = download();
+  private void createDirectories() throws IOException {
+    Snapshot snapshot;
+    try {
+      snapshot = archive.restore();
+      if (snapshot.index() < archive.confirmedIndex()) {
+        out.printf(
+            "FAILED: %s has confirmed the snapshot up to index %d, but restores the one up to index"
+                + " %d.%nThe writes between them are lost. %s.%n",
+            archive.confirmedBy(),
+            archive.confirmedIndex(),
+            snapshot.index(),
+            ArchiveDriver.ADVICE);
+        archive.publishInNewFolder(snapshot);
+      }
+    } catch (IOException e) {
+      throw new UsageException(
+          "cannot restore from %s: %s.\nNo server has data, so none starts. To begin with an empty"
+                  .formatted(archive.location(), e.getMessage())
+              + " store, run the command again with --fresh");
+    }
     data.create(snapshot);
     out.println(
         snapshot.index() == 0
@@ -90,63 +90,57 @@ final class Backup implements Closeable {
     if (cluster.awaitLeader(ELECTION_TIMEOUT).filter(cluster::read).isEmpty()) {
       throw new UsageException("No leader answers, so nothing was deleted. Type status.");
     }
-    replaceDirectories();
+    onThread(this::replaceDirectories);
     cluster.start(data.wanted());
     if (cluster.awaitLeader(ELECTION_TIMEOUT).isEmpty()) {
       out.println("No leader was elected. Run ./lab raft to find the reason.");
     }
   }
 
-  /** Holds the lock, so that no snapshot of the old servers is uploaded after the restore. */
-  private synchronized void replaceDirectories() throws IOException {
+  private void replaceDirectories() throws IOException {
     List<String> running = cluster.running();
-    for (String name : running) {
-      Answer answer =
-          cluster
-              .url(name)
-              .map(url -> HttpCalls.attempt("PUT", url + HttpApi.SNAPSHOT_PATH, ""))
-              .orElse(new Answer(HttpCalls.NO_ANSWER, "the server has stopped"));
-      try {
+    Snapshot newest = Journal.NO_SNAPSHOT;
+    try {
+      for (String name : running) {
+        Answer answer = requestSnapshot("PUT", name);
         if (answer.status() != 200) {
-          throw new IOException(answer.text());
+          throw new IOException(name + " has no snapshot: " + answer.text());
         }
-        upload(answer.text());
-      } catch (IOException e) {
-        throw new UsageException(
-            "The snapshot of %s did not reach S3: %s. Nothing was deleted."
-                .formatted(name, e.getMessage()));
+        Snapshot snapshot = Journal.parseSnapshot(answer.text());
+        newest = snapshot.index() > newest.index() ? snapshot : newest;
       }
-    }
-    if (download().index() == 0) {
-      throw new UsageException("S3 has no snapshot, so nothing was deleted. Put a value first.");
+      if (newest.index() == 0) {
+        throw new UsageException("S3 has no snapshot, so nothing was deleted. Put a value first.");
+      }
+      archive.publish(newest);
+    } catch (IOException e) {
+      throw new UsageException(
+          "The snapshot did not reach S3: " + e.getMessage() + ". Nothing was deleted.");
     }
     out.println(describe());
     running.forEach(cluster::kill);
     data.delete();
     out.println("All servers were killed, and their directories were deleted.");
-    restore();
+    createDirectories();
   }
 
-  /** Uploads a snapshot, unless the bucket has a newer one. */
-  private void upload(String snapshot) throws IOException {
-    int index = Journal.parseSnapshot(snapshot).index();
-    if (index > uploaded) {
-      bucket.put(index, snapshot);
-      uploaded = index;
-    }
+  private Answer requestSnapshot(String method, String server) {
+    return cluster
+        .url(server)
+        .map(url -> HttpCalls.attempt(method, url + HttpApi.SNAPSHOT_PATH, ""))
+        .orElse(new Answer(HttpCalls.NO_ANSWER, "the server has stopped"));
   }
 
-  private synchronized void uploadNewest() {
+  private void uploadNewest() {
     Optional<String> snapshot =
         cluster
-            .withSnapshotAfter(uploaded)
-            .flatMap(cluster::url)
-            .map(url -> HttpCalls.attempt("GET", url + HttpApi.SNAPSHOT_PATH, ""))
+            .withSnapshotAfter(archive.publishedIndex())
+            .map(server -> requestSnapshot("GET", server))
             .filter(answer -> answer.status() == 200) // the server may have been killed
             .map(Answer::text);
     try {
       if (snapshot.isPresent()) {
-        upload(snapshot.get());
+        archive.publish(Journal.parseSnapshot(snapshot.get()));
         failing = false;
       }
     } catch (IOException e) {
@@ -157,16 +151,39 @@ final class Backup implements Closeable {
     }
   }
 
+  private void onThread(Work work) throws IOException, InterruptedException {
+    Future<?> done =
+        thread.submit(
+            () -> {
+              work.run();
+              return work;
+            });
+    try {
+      done.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException io) {
+        throw io;
+      }
+      throw e.getCause() instanceof UsageException usage ? usage : new IllegalStateException(e);
+    }
+  }
+
   /** Returns a line about the snapshot in the bucket. */
   String describe() {
-    int index = uploaded;
-    return bucket.location()
+    int index = archive.confirmedIndex();
+    return archive.location()
         + (index == 0 ? " has no snapshot yet" : " has a snapshot up to index " + index);
   }
 
-  /** Waits for a running upload, and stops. */
+  /** Gives a running upload some time to finish, and stops. An archive survives a cut upload. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    thread.shutdown();
+    try {
+      thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     thread.shutdownNow();
   }
 }

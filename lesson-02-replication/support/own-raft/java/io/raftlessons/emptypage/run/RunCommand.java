@@ -146,16 +146,26 @@ public final class RunCommand {
           return runServers(data, cluster, Optional.empty(), in, out);
         }
         try (SnapshotBucket bucket = startBucket(directory);
-            Backup backup = new Backup(bucket, data, cluster, out)) {
-          if (fresh) {
-            bucket.clear();
-          }
+            Backup backup = new Backup(archive(bucket, program, classes), data, cluster, out)) {
           backup.start();
           out.println(backup.describe());
           return runServers(data, cluster, Optional.of(backup), in, out);
         }
       }
     }
+  }
+
+  /** Empties the bucket if the student has asked for it, and opens the program's archive. */
+  private ArchiveFolders archive(
+      SnapshotBucket bucket, Program program, Map<String, byte[]> classes) throws IOException {
+    for (String object : fresh ? bucket.list("", "") : List.<String>of()) {
+      bucket.delete(object);
+    }
+    return new ArchiveFolders(
+        bucket,
+        program.simpleName("Archive"),
+        program.archive(classes),
+        new Program(lesson, true).archive(Map.of()));
   }
 
   /** Starts S3 beside the directory of the servers, so that the student can delete all of that. */

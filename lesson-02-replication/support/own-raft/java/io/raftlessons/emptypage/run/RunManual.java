@@ -57,8 +57,9 @@ final class RunManual {
       Our solution takes the place of each class that you have not written. With our store, the
       servers keep separate data.
       This command also runs an S3 server. Every second, it fetches a new snapshot from a server's
-      /snapshot and uploads it. If all directories are missing, the cluster restarts from that
-      snapshot, without any later write.
+      /snapshot, and the archive publishes it. If all directories are missing, the cluster restarts
+      from the snapshot that the archive restores, without any later write. An archive sees only
+      its own objects, each of at most 4,096 characters.
       """;
 
   private RunManual() {}

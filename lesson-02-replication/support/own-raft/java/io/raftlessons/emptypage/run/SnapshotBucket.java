@@ -1,12 +1,15 @@
 package io.raftlessons.emptypage.run;
 
+import io.raftlessons.emptypage.archive.Bucket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 
-/** A bucket in S3 that keeps the newest snapshot of a cluster. Its methods block. */
-public interface SnapshotBucket extends Closeable {
+/**
+ * A whole bucket in S3. Its names and objects may be longer than those of a {@link Bucket}, and the
+ * first page of a list has all names.
+ */
+public interface SnapshotBucket extends Bucket, Closeable {
   /** Starts an S3 server. Lesson 5 provides this service, because it has the server and client. */
   interface Provider {
     SnapshotBucket start(Path directory) throws IOException;
@@ -14,12 +17,4 @@ public interface SnapshotBucket extends Closeable {
 
   /** Returns the address of the bucket, for messages. */
   String location();
-
-  /** Stores a snapshot durably, and then deletes all but the one with the highest index. */
-  void put(int index, String snapshot) throws IOException;
-
-  /** Returns the snapshot with the highest index; empty if the bucket is empty. */
-  Optional<String> newest() throws IOException;
-
-  void clear() throws IOException;
 }
