@@ -13,13 +13,13 @@ import io.raftlessons.emptypage.check.IngressPlan.Step;
 import io.raftlessons.emptypage.check.IngressPlan.Wait;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 
 /** Draws a plan for the ingress from a seed. */
 final class IngressRandomPlan {
   private static final List<String> METHODS = List.of("APPEND", "APPEND", "APPEND", "PUT", "GET");
 
-  private final Random random;
+  private final SplittableRandom random;
   private final int servers;
 
   /** The node that gets most calls. Mistakes with sessions need several calls at one node. */
@@ -34,8 +34,7 @@ final class IngressRandomPlan {
   private int lastLeader;
 
   private IngressRandomPlan(long seed) {
-    // The first numbers of Random are alike for seeds that are close to each other.
-    random = new Random(seed * 0x9E3779B97F4A7C15L);
+    random = new SplittableRandom(seed);
     servers = oneIn(3) ? 5 : 3;
     busyNode = random.nextInt(servers);
     callsPerKey = oneIn(3) ? 2 : 10;

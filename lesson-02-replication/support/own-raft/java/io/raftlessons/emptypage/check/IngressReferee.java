@@ -206,7 +206,7 @@ final class IngressReferee {
     Operation operation = call.operation;
     if (call.isRead()) {
       List<String> history = group.history(call.call.key());
-      if (history.lastIndexOf(value) < operation.firstVersion) {
+      if (!history.subList(operation.firstVersion, history.size()).contains(value)) {
         throw Rule.DONE_IS_TRUE.broken(
             "The caller of %s reads \"%s\", but %s has not had this value since the call began. Its value is \"%s\".",
             call.name(), value, call.call.key(), history.get(history.size() - 1));

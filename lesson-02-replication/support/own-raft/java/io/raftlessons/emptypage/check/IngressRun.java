@@ -248,8 +248,8 @@ final class IngressRun {
         ticks,
         () -> {
           if (nodes[message.sender().id] == message.sender()) {
-            if (ticks > 0) {
-              tell(story -> story.replyArrives(message, noun));
+            if (message.fate() == Fate.REPLY_LATE) {
+              tell(story -> story.lateReplyArrives(message, noun));
             }
             if (call != null) {
               call.unanswered--;

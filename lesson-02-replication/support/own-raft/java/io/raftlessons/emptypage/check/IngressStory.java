@@ -27,7 +27,7 @@ final class IngressStory {
     REFUSED,
     UNANSWERED,
 
-    /** An attempt or a reply that takes some ticks, as it may in a healthy network. */
+    /** An attempt that takes some ticks, as it may in a healthy network. */
     ON_THE_WAY
   }
 
@@ -149,10 +149,9 @@ final class IngressStory {
     }
   }
 
-  void replyArrives(Message message, String noun) {
-    boolean isLate = message.fate() == Fate.REPLY_LATE;
-    String reply = (isLate ? "The delayed " : "The ") + noun + " of " + server(message);
-    add(isLate ? Kind.NOTABLE : Kind.ON_THE_WAY, reply + " for " + name(message) + " arrives.");
+  void lateReplyArrives(Message message, String noun) {
+    String reply = "The delayed " + noun + " of " + server(message);
+    add(Kind.NOTABLE, reply + " for " + name(message) + " arrives.");
   }
 
   void reports(IngressCall call, Outcome outcome, String value) {
@@ -212,7 +211,7 @@ final class IngressStory {
     return "until tick "
         + routine.get(routine.size() - 1).tick()
         + ": "
-        + (sentences.isEmpty() ? "More messages are on their way." : String.join(" ", sentences));
+        + (sentences.isEmpty() ? "More attempts are on their way." : String.join(" ", sentences));
   }
 
   private static String faultOfReply(Message message, String noun) {
