@@ -48,7 +48,8 @@ public record SolutionFile(String path, List<String> lines) {
     String current = "fields";
     for (String line : lines) {
       boolean isNestedConstructor = line.matches("    [A-Z]\\w*\\(.*");
-      if ((line.startsWith("  p") || isNestedConstructor) && line.endsWith(") {")) {
+      boolean opensBody = line.matches(".*\\)( throws \\w+)? \\{");
+      if ((line.startsWith("  p") || isNestedConstructor) && opensBody) {
         String head = line.substring(0, line.indexOf('('));
         current = head.substring(head.lastIndexOf(' ') + 1);
       }
