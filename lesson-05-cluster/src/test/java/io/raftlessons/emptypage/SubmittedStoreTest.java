@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.CommandFailedException;
+import io.raftlessons.course.GradeSubmission;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
@@ -113,13 +114,45 @@ class SubmittedStoreTest {
   }
 
   @Test
+  @Tag("slow")
+  void archiveWithAChecksumOfTheJdkIsTheGradeInItsTrack() throws Exception {
+    Path archive = submit("ann", RaftLesson.ARCHIVE, "Archive");
+    Files.writeString(
+        archive, Files.readString(archive).replace("state.hashCode()", "Sum.of(state)"));
+    write(
+        "ann/lesson-05-cluster/Sum.java",
+        PACKAGE
+            + """
+            class Sum {
+              static long of(String text) {
+                java.util.zip.Checksum sum = new java.util.zip.CRC32();
+                sum.update(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+                return sum.getValue();
+              }
+            }
+            """);
+    write("ann/ingress/MyIngress.java", PACKAGE + "class MyIngress { Sum sum; }");
+    write("ann/ingress/Sum.java", PACKAGE + "class Sum { Undefined field; }");
+    System.setProperty("grade.track", "ingress_archive");
+    Path results = root.resolve("results.json");
+    GradeSubmission.main(new String[] {root.resolve("in/ann").toString(), results.toString()});
+
+    assertThat(Files.readString(results).replaceAll("\\s", ""))
+        .startsWith("{\"score\":50,")
+        .contains("cannotfindsymbol", "Yourownarchive:50of50points");
+  }
+
+  @Test
   void failureOfTheGraderLeavesTheScoreEmptyAndFailsTheCommand() throws Exception {
     submit("ann", RaftLesson.INGRESS, "Ingress");
     System.setProperty("grade.heap", "512MB");
     assertThatThrownBy(this::grade)
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("ann, only ingress_archive");
-    assertThat(root.resolve("out/grades.csv")).content().contains(",\"\",\"not graded: ");
+    assertThat(root.resolve("out/grades.csv"))
+        .content()
+        .containsSubsequence(
+            ",\"\",\"Your own ingress: not graded: ", "Your own archive: 0 points");
   }
 
   @Test

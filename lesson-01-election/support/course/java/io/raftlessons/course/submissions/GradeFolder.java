@@ -133,10 +133,9 @@ public final class GradeFolder {
       keepFiles(name, work);
       SubmissionReport parts = new SubmissionReport(track, Optional.of(score), hunt, separate);
       List<String> text = new ArrayList<>(parts.lines());
-      failed.forEach(
-          (key, why) ->
-              text.add(
-                  "Not graded: " + key + ", because the grader failed. Tell your instructor."));
+      failed
+          .values()
+          .forEach(why -> text.add("The grader has failed. Tell your instructor. " + why));
       ScoreFiles.write(grades.resolve(name), score, text, SeparateScore.json(separate));
       if (track.isSeparate()) {
         ScoreFiles.writeResults(grades.resolve(name), parts.gradescope(text));
@@ -173,7 +172,8 @@ public final class GradeFolder {
    * Grades the separate exercises. If the grader fails in an exercise that does not give the grade,
    * that exercise has no score, and the student keeps the grade.
    *
-   * @param failed receives the reason for each such failure, by the key of the exercise
+   * @param failed receives the reason for each such failure and the points of the other parts, by
+   *     the key of the exercise
    */
   private List<SeparateScore> gradeSeparately(Grader grader, Path work, Map<String, String> failed)
       throws IOException, InterruptedException {
@@ -182,17 +182,23 @@ public final class GradeFolder {
       if (!track.isOf(exercise) && StagedPart.submitted(exercise, work).isEmpty()) {
         continue;
       }
-      try {
-        List<SeparateScore> parts = new ArrayList<>();
-        for (Part part : exercise.parts()) {
-          parts.add(grader.gradeSeparately(exercise, part, work));
+      List<SeparateScore> parts = new ArrayList<>();
+      List<String> results = new ArrayList<>();
+      for (Part part : exercise.parts()) {
+        try {
+          SeparateScore score = grader.gradeSeparately(exercise, part, work);
+          parts.add(score);
+          results.add(score.summary());
+        } catch (IOException e) {
+          results.add(part.title() + ": not graded: " + e);
         }
+      }
+      if (parts.size() == exercise.parts().size()) {
         scores.add(SeparateScore.sum(exercise, parts));
-      } catch (IOException e) {
-        if (track.isOf(exercise)) {
-          throw e;
-        }
-        failed.put(exercise.key(), "not graded: " + e);
+      } else if (track.isOf(exercise)) {
+        throw new IOException(String.join("; ", results));
+      } else {
+        failed.put(exercise.key(), String.join("; ", results));
       }
     }
     return scores;

@@ -61,6 +61,9 @@ public final class GradescopeRun {
   private Optional<Hunt.Result> hunt = Optional.empty();
   private final List<SeparateScore> separate = new ArrayList<>();
 
+  /** The scores of the graded parts whose separate exercise has no score. */
+  private final List<SeparateScore> unsummed = new ArrayList<>();
+
   /**
    * Prepares the grading of one submission.
    *
@@ -133,9 +136,9 @@ public final class GradescopeRun {
       if (waiting.remove(part)) {
         Step<SeparateScore> step =
             limited -> Optional.of(limited.gradeSeparately(exercise, part, work));
-        parts.add(
-            run(part.file(), budget.share(0, waiting.size()), step)
-                .orElse(SeparateScore.notGraded(exercise, part, TOO_SLOW)));
+        Optional<SeparateScore> result = run(part.file(), budget.share(0, waiting.size()), step);
+        result.ifPresent(unsummed::add);
+        parts.add(result.orElse(SeparateScore.notGraded(exercise, part, TOO_SLOW)));
         hasFailed |= failed.contains(part.file());
       } else {
         parts.add(SeparateScore.missing(exercise, part));
@@ -144,7 +147,11 @@ public final class GradescopeRun {
         hasFailed |= failed.contains(EXERCISES);
       }
     }
-    return hasFailed ? Optional.empty() : Optional.of(SeparateScore.sum(exercise, parts));
+    if (hasFailed) {
+      return Optional.empty();
+    }
+    unsummed.removeAll(parts);
+    return Optional.of(SeparateScore.sum(exercise, parts));
   }
 
   private void expect(String part) {
@@ -183,6 +190,7 @@ public final class GradescopeRun {
     text.add(heading);
     SubmissionReport report = new SubmissionReport(track, score, hunt, separate);
     text.addAll(report.lines());
+    unsummed.forEach(part -> text.add(part.summary()));
 
     Map<String, Object> json = report.gradescope(text);
     if (!hasGrade) {
