@@ -38,6 +38,7 @@ class ExperimentsTest {
     "3, membership, 3.9-your-own-raft",
     "4, snapshots, 4.9-your-own-raft",
     "5, cluster, 5.7-ingress",
+    "5, cluster, 5.8-archive",
     "5, cluster, 5.9-your-own-raft"
   })
   void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject, String name)

@@ -12,82 +12,22 @@ import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.ingress.Ingress;
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests that stage 7 passes every right design, and tells a short story for every bug. With {@code
- * -Demptypage.gradings=N}, a right design gets N times the seeds of one grading.
- */
+/** Tests the checker of stage 7 with the variants of {@code ingress.txt}. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class IngressVariantsTest {
-  private final List<Variant> variants;
-  private final Map<String, byte[]> classes;
-
+class IngressVariantsTest extends TrialVariantsContract {
   IngressVariantsTest() throws IOException {
-    variants = Variant.of(RaftLesson.INGRESS);
-    classes = Variant.compile(variants);
-  }
-
-  Stream<Variant> right() {
-    return variants.stream().filter(variant -> variant.failedStage() == 0);
-  }
-
-  Stream<Variant> wrong() {
-    return variants.stream().filter(variant -> variant.failedStage() > 0);
-  }
-
-  private Implementation load(String name) {
-    return variants.stream()
-        .filter(variant -> variant.name().equals(name))
-        .findAny()
-        .orElseThrow()
-        .load(classes);
-  }
-
-  private static Verdict grade(Implementation implementation) {
-    return Checker.grade(implementation, Goal.INGRESS, runs -> {});
-  }
-
-  private static Rule expectedRule(Variant variant) {
-    return Rule.valueOf(variant.comment().replaceFirst("Breaks (\\w+)\\..*", "$1"));
-  }
-
-  @ParameterizedTest
-  @MethodSource("right")
-  void rightVariantGetsFullPoints(Variant variant) {
-    LaterVariantsTest.assertPasses(variant.load(classes), Goal.INGRESS, LaterVariantsTest.GRADINGS);
+    super(RaftLesson.INGRESS, EnumSet.range(Rule.ONE_OUTCOME, Rule.FEW_SESSIONS));
   }
 
   @Test
   void ingressWithOneSessionThatServesCallsInTurnGetsFullPoints() {
     LaterVariantsTest.assertPasses(
         Implementation.ofIngress(SerialIngress::new), Goal.INGRESS, LaterVariantsTest.GRADINGS);
-  }
-
-  @ParameterizedTest
-  @MethodSource("wrong")
-  void knownBugBreaksItsRuleInAShortStory(Variant variant) {
-    Verdict verdict = grade(variant.load(classes));
-
-    Story story = verdict.story().orElseThrow();
-    assertThat(story.rule()).as(String.join("\n", story.lines())).isEqualTo(expectedRule(variant));
-    assertThat(verdict.passed()).isEqualTo(variant.onlyCostsTime());
-    assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
-  }
-
-  @Test
-  void eachRuleOfTheIngressIsBrokenByAVariant() {
-    assertThat(wrong().map(IngressVariantsTest::expectedRule))
-        .containsAll(EnumSet.range(Rule.ONE_OUTCOME, Rule.FEW_SESSIONS));
   }
 
   @ParameterizedTest

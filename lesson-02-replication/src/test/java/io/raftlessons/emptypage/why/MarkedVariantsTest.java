@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,11 +25,13 @@ class MarkedVariantsTest {
   private final Experiments experiments;
 
   MarkedVariantsTest() throws IOException {
-    // VariantsTest and LaterVariantsTest find the stories of these variants.
+    // The tests of the variants in the package lab find the stories of these variants.
     Set<Variant> checked = new HashSet<>(Variant.all());
     for (int step = 3; step <= 5; step++) {
       checked.addAll(Variant.of(Variant.lessonOf(step)));
     }
+    checked.addAll(Variant.of(RaftLesson.INGRESS));
+    checked.addAll(Variant.of(RaftLesson.ARCHIVE));
     for (Mark mark : Walkthrough.read().ownMarks()) {
       if (mark.variant().filter(checked::add).isPresent() || mark.kind() == Mark.Kind.SPEED) {
         marks.add(mark);
