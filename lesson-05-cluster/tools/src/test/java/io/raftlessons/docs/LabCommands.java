@@ -23,7 +23,7 @@ final class LabCommands {
 
   private static final Pattern RAFT =
       Pattern.compile(
-          "raft(( [1-6])?( --deep( \\d+)?)?| harm( [1-6])?| replay| carry| diff| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
+          "raft(( [1-8])?( --deep( \\d+)?)?| harm( [1-6])?| replay| carry| diff| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
 
   private final Sources sources;
   private final Set<String> exercises = new TreeSet<>();
@@ -67,7 +67,7 @@ final class LabCommands {
       case "bug" -> bugs.contains(name) ? "" : "no bug " + name;
       case "grade", "gradescope", "zoo", "matrix" -> forInstructors(words);
       case "hint" ->
-          String.join(" ", words).matches("hint raft [1-6]")
+          String.join(" ", words).matches("hint raft [1-8]")
               ? ""
               : exercise(words.subList(1, words.size()));
       case "start", "solution" -> exercise(words.subList(1, words.size()));
