@@ -70,7 +70,7 @@ class ArchiveVariantsTest extends TrialVariantsContract {
         "retriesWithoutLimit | the bucket is down until this call ends (1500 times)",
         "retriesWithoutLimit | Limit the retries",
         "asksForTheSamePage | Pass the last name of a page to the next list",
-        "nameHasABlank | passes the name \"0000000005/the manifest\" to put",
+        "nameHasABlank | /the manifest\" to put. A name has 1 to 100",
         "partIsTooLong | but maxLength() is 200",
         "noReadBack | 0000000005/0 = 200 characters (damaged)",
         "deletesUploadsInProgress | snapshot 3: the call is confirmed, and has deleted 0000000005/0"
