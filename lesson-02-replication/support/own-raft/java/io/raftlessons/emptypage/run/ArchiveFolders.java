@@ -90,12 +90,18 @@ final class ArchiveFolders {
     return confirmedBy().equals(name) ? confirmedIndex() : Math.max(0, confirmedIndex() - 1);
   }
 
+  /**
+   * Publishes a snapshot. An archive may refuse one that it has confirmed, except in a new folder.
+   */
   void publish(Snapshot snapshot) throws IOException {
-    Archive archive = publisher != null ? publisher : open(confirmedBy().equals(name));
-    publish(archive, snapshot);
+    if (snapshot.index() <= publishedIndex()) {
+      publishInNewFolder(snapshot);
+    } else {
+      publish(publisher != null ? publisher : open(confirmedBy().equals(name)), snapshot);
+    }
   }
 
-  /** Publishes the first snapshot of a cluster that has lost entries. */
+  /** Publishes a snapshot that replaces all earlier ones, even those with a higher index. */
   void publishInNewFolder(Snapshot snapshot) throws IOException {
     publish(open(false), snapshot);
   }

@@ -139,8 +139,10 @@ final class Backup implements Closeable {
             .filter(answer -> answer.status() == 200) // the server may have been killed
             .map(Answer::text);
     try {
-      if (snapshot.isPresent()) {
-        archive.publish(Journal.parseSnapshot(snapshot.get()));
+      Snapshot newest =
+          snapshot.isEmpty() ? Journal.NO_SNAPSHOT : Journal.parseSnapshot(snapshot.get());
+      if (newest.index() > archive.publishedIndex()) {
+        archive.publish(newest);
         failing = false;
       }
     } catch (IOException e) {

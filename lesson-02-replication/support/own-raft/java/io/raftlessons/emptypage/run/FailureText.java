@@ -35,7 +35,7 @@ final class FailureText {
   }
 
   private static String advice(StackTraceElement[] stack) {
-    return Stream.of(stack).anyMatch(frame -> frame.getClassName().contains(".MyIngress"))
+    return Stream.of(stack).anyMatch(frame -> frame.getClassName().contains("MyIngress"))
         ? "\nThe mistake is in MyIngress. Run ./lab raft 7 to find it."
         : ADVICE;
   }

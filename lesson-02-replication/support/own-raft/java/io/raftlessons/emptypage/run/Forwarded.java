@@ -5,7 +5,8 @@ import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.wire.Envelope;
 
 /**
- * An attempt of an ingress on its way to a store.
+ * An attempt of an ingress on its way to a store. The gRPC transport never sends a message again,
+ * so an attempt that was refused has no copy that could take effect.
  *
  * @param from the number of the node that gets the reply
  * @param id a random number that the reply repeats

@@ -110,6 +110,15 @@ class BackupTest {
   }
 
   @Test
+  void snapshotThatIsPublishedAgainReplacesARottenCopy() throws Exception {
+    ArchiveFolders archive = mine();
+    archive.publish(snapshot(3, "same"));
+    bucket.put("archive-1-only", "rotten");
+    archive.publish(snapshot(3, "same"));
+    assertThat(mine().restore()).isEqualTo(snapshot(3, "same"));
+  }
+
+  @Test
   void bucketWithoutAUsableSnapshotIsNotTakenForAnEmptyOne() throws Exception {
     bucket.put("archive-1-part", "of a cut upload");
     assertRefused("no confirmed snapshot");

@@ -2,9 +2,11 @@ package io.raftlessons.emptypage.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.run.TestClient.RequestFailed;
 import io.raftlessons.emptypage.store.Store;
@@ -13,6 +15,7 @@ import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.replication.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -169,6 +172,40 @@ class LaterLessonsTest {
     OneThreadCluster cluster = new OneThreadCluster(program, classes);
     append(cluster, 0, "a", "");
     assertThat(answer(cluster.request(1, "GET", "k", "")).text()).isEqualTo("a");
+  }
+
+  /** An ingress that reports no outcome, and throws an exception for the key "boom". */
+  private static final class MyIngress implements Ingress {
+    @Override
+    public void call(Call call) {
+      if (call.key().equals("boom")) {
+        throw new IllegalStateException("boom");
+      }
+    }
+
+    @Override
+    public void tick() {}
+
+    @Override
+    public void answered(Attempt attempt, String value) {}
+
+    @Override
+    public void refused(Attempt attempt, int leader) {}
+  }
+
+  @Test
+  void ingressThatThrowsOrNeverReportsIsNamedWithItsStage() throws Exception {
+    Program program = new Program(5, true);
+    Implementation ours = program.implementation();
+    Ingress.Factory ingress = (me, servers, outside) -> new MyIngress();
+    Implementation classes =
+        new Implementation(
+            ours.raft(), ours.store(), Optional.of(ingress), ours.archive(), ours.guard());
+    OneThreadCluster cluster = new OneThreadCluster(program, classes);
+    assertThat(appendAndLose(cluster, 0, 0).text()).contains("MyIngress", "./lab raft 7");
+    assertThat(answer(cluster.request(0, new Request(7, 1, "PUT", "k", "v")))).isEqualTo(Answer.OK);
+    Throwable failure = catchThrowable(() -> cluster.request(0, "GET", "boom", ""));
+    assertThat(FailureText.thrown(failure, PlainStore.class)).contains("MyIngress", "./lab raft 7");
   }
 
   @Test
