@@ -17,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,44 @@ class LaterLessonsTest {
           .hasMessageContainingAll("lesson-0" + (lesson - 1), "./lab raft start --reference");
       assertThat(file(lesson, "MyRaft.java")).doesNotExist();
     }
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"7, Ingress, 5.7", "8, Archive, 5.8"})
+  void stageWithoutRaftStartsEmptyAndHasItsOwnScore(String stage, String kind, String chapter)
+      throws IOException {
+    String score = "Your own " + kind.toLowerCase(Locale.ROOT) + ": ";
+
+    assertThat(lab(5, stage))
+        .containsSubsequence("created", chapter, "FAILED", "Broken rule:", score + "0 of 50")
+        .contains("./lab hint raft " + stage)
+        .doesNotContain("./lab play", "./lab raft harm");
+    assertThat(passed).isFalse();
+
+    Files.writeString(file(5, "My" + kind + ".java"), solution(5, kind));
+    assertThat(lab(5)).contains(score + "50 of 50").doesNotContain("created", "Your own Raft");
+    assertThat(passed).isTrue();
+    assertThat(lab(5, "diff", stage)).contains("class Plain" + kind).doesNotContain("PlainRaft");
+  }
+
+  @Test
+  @Tag("slow")
+  void brokenClassOfOneChapterDoesNotHideTheScoreOfAnother() throws IOException {
+    Files.writeString(file(5, "MyIngress.java"), "package io.raftlessons.emptypage.lesson5; clas");
+    Files.writeString(file(5, "MyArchive.java"), solution(5, "Archive"));
+
+    assertThat(lab(5)).containsSubsequence("MyIngress.java", "Your own archive: 50 of 50");
+    assertThat(passed).isFalse();
+  }
+
+  @Test
+  void fourSolutionsOfLesson5HaveFewerThan800Lines() throws IOException {
+    long lines = 0;
+    for (String kind : List.of("Raft", "Store", "Ingress", "Archive")) {
+      lines += solution(5, kind).lines().count();
+    }
+    assertThat(lines).isLessThan(800);
   }
 
   @Test
@@ -201,7 +240,7 @@ class LaterLessonsTest {
 
   @Test
   void lastLessonHasTheHintsOfAllStages() throws IOException {
-    for (Goal goal : RaftLesson.STORE.goals()) {
+    for (Goal goal : Goal.values()) {
       assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
           .contains(goal.title(), "Hint 1 of 3");
     }

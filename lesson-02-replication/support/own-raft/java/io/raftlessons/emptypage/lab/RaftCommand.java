@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.lab.LessonCommand;
@@ -148,15 +149,21 @@ public final class RaftCommand implements LessonCommand {
       List<Goal> goals = goals(args.subList(0, deep));
       return search(goals, seconds(args.subList(deep + 1, args.size())), out);
     }
-    if (!args.isEmpty()) {
-      return grade(goals(args), out);
-    }
+    return args.isEmpty() && begunParts().size() > 1 ? gradeEachPart(out) : grade(goals(args), out);
+  }
+
+  /** Grades several chapters. An error in the files of one does not hide the other scores. */
+  private boolean gradeEachPart(PrintStream out) throws IOException, InterruptedException {
     boolean passed = true;
     for (RaftLesson part : begunParts()) {
-      if (part != begunParts().get(0)) {
-        out.println();
+      out.println("== " + part.title());
+      try {
+        passed &= grade(part.goals(), out);
+      } catch (CompilerErrors | UsageException notGraded) {
+        out.println(notGraded.getMessage());
+        passed = false;
       }
-      passed &= grade(part.goals(), out);
+      out.println();
     }
     return passed;
   }

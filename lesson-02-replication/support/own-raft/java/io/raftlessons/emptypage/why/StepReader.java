@@ -70,7 +70,7 @@ final class StepReader {
     return new Step(number, List.copyOf(files), marks.values().stream().sorted(order).toList());
   }
 
-  String marksFile() {
+  private String marksFile() {
     return "why/"
         + (part.hasRaft() ? "step" + number : part.name().toLowerCase(Locale.ROOT))
         + ".txt";

@@ -3,7 +3,6 @@ package io.raftlessons.emptypage.why;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,9 +34,6 @@ public record Walkthrough(List<Step> steps) {
       for (RaftLesson part : Variant.lessonOf(number).parts()) {
         StepReader reader =
             new StepReader(number, part, part.hasRaft() ? List.copyOf(steps) : List.of());
-        if (!Files.exists(Variant.DIRECTORY.resolve(reader.marksFile()))) {
-          continue;
-        }
         Step chapter = reader.read();
         files.addAll(chapter.files());
         marks.addAll(chapter.marks());

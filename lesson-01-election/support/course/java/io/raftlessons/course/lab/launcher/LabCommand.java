@@ -162,13 +162,16 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
 
   /**
    * Returns this lesson if it has the student's own Raft and the stage that the arguments name, or
-   * else the first lesson that has both. From stage 4 on, stage N begins in lesson N - 1.
+   * else the first lesson that has both. From stage 4 on, stage N begins in lesson N - 1, or else
+   * in the last lesson.
    */
   private Path ofRaft() throws IOException {
     String stage = word(words.indexOf(RAFT) + 1);
-    int earliest = stage.matches("[4-9]") ? Integer.parseInt(stage) - 1 : 0;
+    List<Path> lessons = allLessons(lesson);
+    int earliest =
+        stage.matches("[4-8]") ? Math.min(Integer.parseInt(stage) - 1, lessons.size()) : 0;
     Path withRaft = withFile(EMPTY_PAGE);
-    return allLessons(lesson).stream()
+    return lessons.stream()
         .filter(each -> number(each).equals("" + earliest) && each.compareTo(withRaft) > 0)
         .findFirst()
         .orElse(withRaft);

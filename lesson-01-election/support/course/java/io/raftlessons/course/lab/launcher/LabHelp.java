@@ -29,7 +29,7 @@ final class LabHelp {
         ./lab play figure8     plays a scenario, and you continue it. A number plays random steps
         ./lab play my.script   plays a script file in the lesson's directory or in your working directory
         ./lab play --mine      plays with your servers, and --bug E10 with servers that have this bug
-        ./lab raft             grades your own Raft (chapters 1.9 to 5.9). ./lab raft --help says more
+        ./lab raft             grades your own Raft, ingress and archive. ./lab raft --help says more
         ./lab reference VotingTest
                                runs a test on the reference
         ./lab help             prints this text. ./lab COMMAND --help explains one command

@@ -48,6 +48,8 @@ class LabCommandTest {
     "raft 9, 2",
     "hint raft 5, 4",
     "watch raft 6, 5",
+    "raft 7, 5",
+    "hint raft 8, 5",
     "watch raft, 2",
     "play raft, 2",
     "play, 1",
