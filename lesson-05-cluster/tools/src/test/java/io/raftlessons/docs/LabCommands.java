@@ -23,7 +23,7 @@ final class LabCommands {
 
   private static final Pattern RAFT =
       Pattern.compile(
-          "raft(( [1-8])?( --deep( \\d+)?)?| harm( [1-6])?| replay| carry| diff| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
+          "raft(( [1-8])?( --deep( \\d+)?)?| harm( [1-6])?| replay| carry| diff( [78])?| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
 
   private final Sources sources;
   private final Set<String> exercises = new TreeSet<>();
