@@ -7,7 +7,7 @@ import io.raftlessons.emptypage.check.ArchiveServer.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,7 +159,7 @@ final class ArchiveNarrator {
   }
 
   /** Returns the lines that show the objects of a bucket. */
-  List<String> bucket(TreeMap<String, String> objects) {
+  List<String> bucket(SortedMap<String, String> objects) {
     List<String> lines = new ArrayList<>();
     objects.forEach((name, content) -> lines.add(INDENT + name + " = " + words.content(content)));
     List<String> told = new ArrayList<>(shortened(lines, MAX_LINES, "objects"));

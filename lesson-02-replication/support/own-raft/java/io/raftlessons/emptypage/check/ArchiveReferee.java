@@ -6,6 +6,7 @@ import io.raftlessons.emptypage.check.ArchiveRestores.Result;
 import io.raftlessons.emptypage.check.ArchiveServer.Outcome;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ final class ArchiveReferee {
    *
    * @param rotted the name of the object that has rotted, or ""
    */
-  record Disaster(TreeMap<String, String> objects, String rotted) {}
+  record Disaster(SortedMap<String, String> objects, String rotted) {}
 
   /** The indexes of all snapshots whose publication has begun. */
   final Set<Integer> published = new TreeSet<>();
@@ -121,7 +122,7 @@ final class ArchiveReferee {
   }
 
   /** Judges what a new server would restore if all disks were lost now. */
-  void loseAllDisks(TreeMap<String, String> objects) {
+  void loseAllDisks(SortedMap<String, String> objects) {
     disaster = new Disaster(objects, "");
     restoreEnds(ArchiveRestores.SERVER, confirmed, outcomeOf(objects), false);
     disaster = null;
@@ -131,13 +132,13 @@ final class ArchiveReferee {
    * Judges a restore after the rot of each object in turn. The archive must survive only one
    * damaged object, and a damaged write counts as that object until two more snapshots follow.
    */
-  void letObjectsRot(TreeMap<String, String> objects) {
+  void letObjectsRot(SortedMap<String, String> objects) {
     if (cleanConfirmations < 2) {
       return;
     }
     for (String name : restores.from(objects).read()) {
       for (Kind rot : ROT) {
-        TreeMap<String, String> rotted = new TreeMap<>(objects);
+        SortedMap<String, String> rotted = new TreeMap<>(objects);
         rotted.put(name, rot.damage(objects.getOrDefault(name, "")));
         disaster = new Disaster(rotted, name);
         Outcome outcome = outcomeOf(rotted);
@@ -152,7 +153,7 @@ final class ArchiveReferee {
     disaster = null;
   }
 
-  private Outcome outcomeOf(TreeMap<String, String> objects) {
+  private Outcome outcomeOf(SortedMap<String, String> objects) {
     Result result = restores.from(objects);
     if (result.broken() != null) {
       throw result.broken();

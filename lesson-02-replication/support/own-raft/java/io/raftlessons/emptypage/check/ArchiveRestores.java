@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -43,15 +44,15 @@ final class ArchiveRestores {
     return snapshots.computeIfAbsent(index, script::snapshot);
   }
 
-  Result from(TreeMap<String, String> objects) {
+  Result from(SortedMap<String, String> objects) {
     List<String> key = new ArrayList<>(objects.keySet());
     key.addAll(objects.values());
     return results.computeIfAbsent(key, unused -> restore(objects, (request, reply) -> {}));
   }
 
   /** Restores from a copy of the objects, and shows each request and its reply to a listener. */
-  Result restore(TreeMap<String, String> objects, BiConsumer<BucketRequest, Object> listener) {
-    TreeMap<String, String> copy = new TreeMap<>(objects);
+  Result restore(SortedMap<String, String> objects, BiConsumer<BucketRequest, Object> listener) {
+    SortedMap<String, String> copy = new TreeMap<>(objects);
     Set<String> read = new TreeSet<>();
     ArchiveServer server =
         new ArchiveServer(

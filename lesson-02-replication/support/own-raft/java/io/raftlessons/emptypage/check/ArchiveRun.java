@@ -5,6 +5,7 @@ import io.raftlessons.emptypage.check.ArchiveServer.Outcome;
 import io.raftlessons.emptypage.check.BucketRequest.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class ArchiveRun {
   /** A request that has timed out and will take effect; {@code sent} is its number. */
   private record Pending(BucketRequest request, Kind kind, int sent) {}
 
-  final TreeMap<String, String> objects = new TreeMap<>();
+  final SortedMap<String, String> objects = new TreeMap<>();
   final ArchiveReferee referee;
 
   /** The steps so far. In a run that counts objects, only those of the last round. */

@@ -3,7 +3,7 @@ package io.raftlessons.emptypage.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SortedMap;
 
 /**
  * A request to the checker's bucket.
@@ -48,11 +48,11 @@ record BucketRequest(Method method, String name, String condition, String conten
   }
 
   /** Returns whether this request would give an object a content that it does not have yet. */
-  boolean changesContent(TreeMap<String, String> objects) {
+  boolean changesContent(SortedMap<String, String> objects) {
     return hasContent() && isAllowed(objects) && !content.equals(objects.get(name));
   }
 
-  private boolean isAllowed(TreeMap<String, String> objects) {
+  private boolean isAllowed(SortedMap<String, String> objects) {
     return switch (method) {
       case PUT_IF_ABSENT -> !objects.containsKey(name);
       case REPLACE -> condition.equals(objects.get(name));
@@ -61,7 +61,7 @@ record BucketRequest(Method method, String name, String condition, String conten
   }
 
   /** Executes this request, and returns the result of its method, or {@link Reply#DONE}. */
-  Object apply(TreeMap<String, String> objects, int pageSize) {
+  Object apply(SortedMap<String, String> objects, int pageSize) {
     return switch (method) {
       case GET -> Optional.ofNullable(objects.get(name));
         // Later pages are shorter, so that a short page is no sign of the end.
@@ -80,7 +80,7 @@ record BucketRequest(Method method, String name, String condition, String conten
     };
   }
 
-  private List<String> page(TreeMap<String, String> objects, int size) {
+  private List<String> page(SortedMap<String, String> objects, int size) {
     List<String> page = new ArrayList<>();
     for (String other : objects.keySet()) {
       if (other.compareTo(condition) > 0 && other.startsWith(name)) {
