@@ -161,6 +161,17 @@ class SubmittedRaftTest {
   }
 
   @Test
+  void adviceForAnIngressOrAnArchiveNamesOnlyWhatThatClassHas() {
+    String random = "java.util.UUID.randomUUID()";
+    assertThat(SolutionRules.insteadOf("MyIngress.java", random).orElseThrow())
+        .contains("outside.newClient()");
+    for (String used : List.of(random, "java.lang.System.nanoTime()", "java.lang.Thread")) {
+      assertThat(SolutionRules.insteadOf("MyArchive.java", used).orElseThrow())
+          .doesNotContain("outside", "tick");
+    }
+  }
+
+  @Test
   void lowerBoundKeepsItsTextAndHasNoRankOnGradescope() {
     SeparateScore score =
         new SeparateScore("own_raft", 100, List.of(), "", Map.of("trips", "more than 714"));

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code ./lab raft} and the browser both demand of the student's classes. */
@@ -45,16 +46,27 @@ public final class SolutionRules {
   private SolutionRules() {}
 
   /**
-   * Returns what a server uses in the place of the JDK's random numbers, clocks and threads; empty
-   * for all other code.
+   * Returns what a solution uses in the place of the JDK's random numbers, clocks and threads;
+   * empty for all other code.
    *
+   * @param file the name or the path of the student's file
    * @param used a text that begins with the full name of a class or a member, such as {@code
    *     java.lang.Thread} or {@code java.util.Random.<init>()}
    */
-  public static Optional<String> insteadOf(String used) {
+  public static Optional<String> insteadOf(String file, String used) {
+    if (file.endsWith("MyArchive.java")) {
+      return Stream.of(RANDOM, CLOCK, THREAD)
+          .filter(kind -> kind.matcher(used).lookingAt())
+          .findAny()
+          .map(
+              kind ->
+                  "An archive has no random numbers, clock or threads, so that the checker can repeat a run.");
+    }
     if (RANDOM.matcher(used).lookingAt()) {
       return Optional.of(
-          "Take random numbers from outside.random(bound), so that the checker can repeat a run.");
+          file.endsWith("MyIngress.java")
+              ? "An ingress has no random numbers, so that the checker can repeat a run. Take new ids from outside.newClient()."
+              : "Take random numbers from outside.random(bound), so that the checker can repeat a run.");
     }
     if (CLOCK.matcher(used).lookingAt()) {
       return Optional.of("A server has no clock. Count the calls of tick: each one means 10 ms.");

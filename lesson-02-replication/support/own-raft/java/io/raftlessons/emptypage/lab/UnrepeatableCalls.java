@@ -101,7 +101,7 @@ final class UnrepeatableCalls extends ClassVisitor {
       String type = owner.substring(owner.lastIndexOf('/') + 1);
       String call = name.equals("<init>") ? "new " + type : type + "." + name;
       startsThread |= owner.startsWith("java/") && THREAD_START.matcher(call).matches();
-      SolutionRules.insteadOf(owner.replace('/', '.') + "." + name + parameters)
+      SolutionRules.insteadOf(file, owner.replace('/', '.') + "." + name + parameters)
           .ifPresent(advice -> calls.putIfAbsent(advice, file + ":" + line + " uses " + call));
     }
   }

@@ -71,7 +71,7 @@ final class ErrorMessages {
   /** Returns a blank and what the student's own Raft uses instead of a class or member, or "". */
   private String adviceForRaft(String used) {
     return file.startsWith(EMPTY_PAGE)
-        ? SolutionRules.insteadOf(used).map(advice -> " " + advice).orElse("")
+        ? SolutionRules.insteadOf(file, used).map(advice -> " " + advice).orElse("")
         : "";
   }
 
