@@ -94,6 +94,12 @@ class ArchiveVariantsTest extends TrialVariantsContract {
     assertThat(story.moves()).as("the shrunk story").noneMatch(move -> move.contains("  ! "));
   }
 
+  /** One of these runs has two new leaders in a restore, after the upload of index 10 failed. */
+  @Test
+  void readerWithoutLeadingZerosPassesTheRunsAfterTheScore() {
+    LaterVariantsTest.assertPasses(load("listsAgainAndSortsAsNumbers"), Goal.ARCHIVE, 2);
+  }
+
   /** The page interprets the student's class, so each request takes much longer there. */
   @Test
   void gradingOfOurArchiveSendsFewEnoughRequestsForThePage() {

@@ -36,6 +36,10 @@ record ArchiveEvent(Kind kind, int at) {
       return this == FIRST_CHANGED || this == LAST_CHANGED || this == TRUNCATED;
     }
 
+    boolean isNewLeader() {
+      return this == NEW_LEADER || this == TWO_NEW_LEADERS;
+    }
+
     /** Returns whether the event can happen at a request, and differs there from other events. */
     boolean fits(BucketRequest request, boolean isPublishing) {
       return switch (this) {
