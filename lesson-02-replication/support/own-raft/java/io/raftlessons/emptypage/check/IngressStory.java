@@ -49,7 +49,7 @@ final class IngressStory {
       return Story.notRepeatable(Goal.INGRESS);
     }
     List<String> moves = story.moves();
-    String legend = plan.servers() + " servers start without a leader.";
+    String legend = "There are " + plan.servers() + " servers.";
     if (moves.stream().anyMatch(move -> move.contains("#"))) {
       legend += " \"c1 #2 (call A)\" is an attempt for call A, with client 1 and request number 2.";
     }
@@ -151,7 +151,9 @@ final class IngressStory {
 
   void lateReplyArrives(Message message, String noun) {
     String reply = "The delayed " + noun + " of " + server(message);
-    add(Kind.NOTABLE, reply + " for " + name(message) + " arrives.");
+    IngressCall call = message.call();
+    String ended = call != null && call.outcome != null ? " That call already has its outcome." : "";
+    add(Kind.NOTABLE, reply + " for " + name(message) + " arrives." + ended);
   }
 
   void reports(IngressCall call, Outcome outcome, String value) {

@@ -282,7 +282,7 @@ public enum Rule {
   FEW_ATTEMPTS(Kind.SPEED, "An ingress waits between the attempts of a call."),
 
   /** The store keeps each session for ever, in memory and in each snapshot. */
-  FEW_SESSIONS(Kind.SPEED, "An ingress uses a session again after its call is done."),
+  FEW_SESSIONS(Kind.SPEED, "An ingress needs only a few sessions, because later calls reuse them."),
 
   // The rules of the archive
 

@@ -71,7 +71,7 @@ public record LessonStep(RaftLesson lesson) {
       Path after = ours(lesson, name);
       Path before = ours(lesson.previous(), name);
       String old = Files.exists(before) ? TextFile.readString(before) : "";
-      lines.add("--- " + (old.isEmpty() ? "no " : "") + title(lesson.previous(), name));
+      lines.add("--- " + (old.isEmpty() ? "no earlier " + name : title(lesson.previous(), name)));
       lines.add("+++ " + title(lesson, name));
       lines.addAll(LineDiff.changes(old, TextFile.readString(after)));
     }
