@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,58 @@ class LaterLessonsTest {
 
     assertThat(lab(5)).containsSubsequence("MyIngress.java", "Your own archive: 50 of 50");
     assertThat(passed).isFalse();
+  }
+
+  /** Writes the starter of a chapter without Raft, with more code at the end of its file. */
+  private void writeStarter(RaftLesson chapter, String body, String more) throws IOException {
+    String name = chapter.mainClass() + ".java";
+    String empty = StartingFiles.emptyMethod(chapter);
+    String starter = StartingFiles.of(chapter, Map.of()).get(name);
+    Files.writeString(
+        file(5, name), starter.replace(empty, empty.replace("{}", "{" + body + "}")) + more);
+  }
+
+  @Test
+  void runRefusesTwoDifferentClassesWithOneName() throws IOException {
+    writeStarter(RaftLesson.INGRESS, "new Part();", "class Part { int client; }");
+    writeStarter(RaftLesson.ARCHIVE, "new Part();", "class Part { String text; }");
+
+    assertThatThrownBy(() -> inRoot(() -> WrittenClasses.compile(RaftLesson.STORE)))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("MyArchive", "Part", "Rename");
+  }
+
+  @Test
+  void runAcceptsAHelperThatTwoChaptersShare() throws IOException {
+    writeStarter(RaftLesson.INGRESS, "new Part();", "");
+    writeStarter(RaftLesson.ARCHIVE, "new Part();", "");
+    String name = RaftLesson.STORE.packageName();
+    Files.writeString(file(5, "Part.java"), "package " + name + "; class Part {}");
+
+    assertThat(inRoot(() -> WrittenClasses.compile(RaftLesson.STORE))).containsKey(name + ".Part");
+  }
+
+  @Test
+  @Tag("slow")
+  void helperOfAnIngressGetsTheAdviceForAnIngress() throws IOException {
+    writeStarter(RaftLesson.INGRESS, "new Dice();", "");
+    Files.writeString(
+        file(5, "Dice.java"),
+        "package io.raftlessons.emptypage.lesson5; class Dice { double roll = Math.random(); }");
+
+    assertThat(lab(5, "7"))
+        .contains("Dice.java:1 uses Math.random. An ingress has no random numbers");
+  }
+
+  @Test
+  @Tag("slow")
+  void commandsWithoutAStageSpeakOfTheChaptersThatAreBegun() throws IOException {
+    writeStarter(RaftLesson.INGRESS, "", "");
+    assertThat(lab(5, "harm")).contains("stage 7 already ends in the harm");
+    assertThatThrownBy(() -> lab(5, "replay")).hasMessageContaining("stages 7 and 8");
+
+    writeStarter(RaftLesson.ARCHIVE, "", "");
+    assertThat(lab(5, "--deep", "0")).contains("./lab raft 8 --deep");
   }
 
   @Test

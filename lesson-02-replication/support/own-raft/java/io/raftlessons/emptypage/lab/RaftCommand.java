@@ -147,9 +147,18 @@ public final class RaftCommand implements LessonCommand {
     int deep = args.indexOf("--deep");
     if (deep >= 0) {
       List<Goal> goals = goals(args.subList(0, deep));
-      return search(goals, seconds(args.subList(deep + 1, args.size())), out);
+      long seconds = seconds(args.subList(deep + 1, args.size()));
+      if (deep == 0) {
+        begunParts().stream().skip(1).map(RaftCommand::notSearched).forEach(out::println);
+      }
+      return search(goals, seconds, out);
     }
     return args.isEmpty() && begunParts().size() > 1 ? gradeEachPart(out) : grade(goals(args), out);
+  }
+
+  private static String notSearched(RaftLesson part) {
+    return "This search leaves out %s. ./lab raft %d --deep searches that class."
+        .formatted(part.mainClass(), part.goals().get(0).number());
   }
 
   /** Grades several chapters. An error in the files of one does not hide the other scores. */
@@ -265,7 +274,7 @@ public final class RaftCommand implements LessonCommand {
     Grading grading = new Grading(part, goals, progress::println);
     Optional<String> refusal = SubmittedParts.refusal(classes);
     refusal.ifPresent(grading::refuse);
-    if (refusal.isPresent() && UnrepeatableCalls.startThread(classes.values())) {
+    if (refusal.isPresent() && UnrepeatableCalls.startThread(part, classes.values())) {
       // The walks create thousands of servers, and nothing would end their threads.
       grading.printScore();
       return false;
@@ -286,7 +295,7 @@ public final class RaftCommand implements LessonCommand {
     }
     Map<String, byte[]> classes = RaftFiles.compile(part);
     classes.values().forEach(RaftCommand::refuseOurSolution);
-    UnrepeatableCalls.in(classes.values()).forEach(out::println);
+    UnrepeatableCalls.in(part, classes.values()).forEach(out::println);
     return classes;
   }
 
@@ -326,7 +335,10 @@ public final class RaftCommand implements LessonCommand {
   private boolean searchHarm(List<String> stage, PrintStream out)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(HARM_SECONDS);
-    Optional<Goal> named = stage.isEmpty() ? lastStory.goal() : Optional.of(goals(stage).get(0));
+    Goal first = goals(stage).get(0);
+    // The stages without a Raft save no story.
+    Optional<Goal> named =
+        stage.isEmpty() && first.hasRaft() ? lastStory.goal() : Optional.of(first);
     Goal goal =
         named.orElseThrow(
             () ->
@@ -354,8 +366,8 @@ public final class RaftCommand implements LessonCommand {
     Optional<Goal> goal = story.goal();
     if (goal.isEmpty()) {
       throw new UsageException(
-          "there is no story in %s. ./lab raft saves one when a stage fails"
-              .formatted(story.name()));
+          "there is no story in %s. ./lab raft saves one when a stage fails%s"
+              .formatted(story.name(), lesson.hasStore() ? ", except in the stages 7 and 8" : ""));
     }
     return new StoryReplay(storyPlay(story.name(), goal.get()), out).run(story.lines());
   }

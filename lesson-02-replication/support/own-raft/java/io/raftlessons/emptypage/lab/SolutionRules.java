@@ -49,7 +49,7 @@ public final class SolutionRules {
    * Returns what a solution uses in the place of the JDK's random numbers, clocks and threads;
    * empty for all other code.
    *
-   * @param file the name or the path of the student's file
+   * @param file the name or the path of the solution's main file
    * @param used a text that begins with the full name of a class or a member, such as {@code
    *     java.lang.Thread} or {@code java.util.Random.<init>()}
    */

@@ -64,7 +64,7 @@ public final class SubmittedRaft implements SeparateExercise {
               .formatted(lesson.mainClass(), lesson.packageName()));
     }
     Map<String, byte[]> classes = RaftFiles.compile(lesson);
-    List<String> report = new ArrayList<>(UnrepeatableCalls.in(classes.values()));
+    List<String> report = new ArrayList<>(UnrepeatableCalls.in(lesson, classes.values()));
     Optional<String> refusal = SubmittedParts.refusal(classes);
     if (refusal.isPresent()) {
       throw new UsageException((refusal.get() + ". " + String.join(" ", report)).strip());

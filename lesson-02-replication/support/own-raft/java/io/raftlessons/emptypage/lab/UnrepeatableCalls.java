@@ -29,27 +29,29 @@ final class UnrepeatableCalls extends ClassVisitor {
   /** The first call for each advice, such as "MyRaft.java:7 uses new Random". */
   private final Map<String, String> calls = new LinkedHashMap<>();
 
+  private final RaftLesson lesson;
   private String file = "";
   private boolean startsThread;
 
-  private UnrepeatableCalls() {
+  private UnrepeatableCalls(RaftLesson lesson) {
     super(Opcodes.ASM9);
+    this.lesson = lesson;
   }
 
   /** Returns a line for each kind of call, with the place and with what to use instead. */
-  static List<String> in(Collection<byte[]> classFiles) {
-    return read(classFiles).calls.entrySet().stream()
+  static List<String> in(RaftLesson lesson, Collection<byte[]> classFiles) {
+    return read(lesson, classFiles).calls.entrySet().stream()
         .map(call -> call.getValue() + ". " + call.getKey())
         .toList();
   }
 
   /** Returns whether any of the classes has a call that starts a thread. */
-  static boolean startThread(Collection<byte[]> classFiles) {
-    return read(classFiles).startsThread;
+  static boolean startThread(RaftLesson lesson, Collection<byte[]> classFiles) {
+    return read(lesson, classFiles).startsThread;
   }
 
-  private static UnrepeatableCalls read(Collection<byte[]> classFiles) {
-    UnrepeatableCalls found = new UnrepeatableCalls();
+  private static UnrepeatableCalls read(RaftLesson lesson, Collection<byte[]> classFiles) {
+    UnrepeatableCalls found = new UnrepeatableCalls(lesson);
     classFiles.forEach(bytes -> new ClassReader(bytes).accept(found, 0));
     return found;
   }
@@ -101,7 +103,8 @@ final class UnrepeatableCalls extends ClassVisitor {
       String type = owner.substring(owner.lastIndexOf('/') + 1);
       String call = name.equals("<init>") ? "new " + type : type + "." + name;
       startsThread |= owner.startsWith("java/") && THREAD_START.matcher(call).matches();
-      SolutionRules.insteadOf(file, owner.replace('/', '.') + "." + name + parameters)
+      String used = owner.replace('/', '.') + "." + name + parameters;
+      SolutionRules.insteadOf(lesson.mainClass() + ".java", used)
           .ifPresent(advice -> calls.putIfAbsent(advice, file + ":" + line + " uses " + call));
     }
   }

@@ -1,9 +1,11 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,7 +27,7 @@ final class WrittenClasses {
     Map<String, byte[]> classes = new TreeMap<>();
     for (RaftLesson part : lesson.parts()) {
       if (RaftFiles.isWritten(part) || (part == lesson && hasStore)) {
-        classes.putAll(RaftFiles.compile(part));
+        addClasses(part, classes);
       }
     }
     for (RaftLesson part : lesson.parts()) {
@@ -37,5 +39,17 @@ final class WrittenClasses {
       classes.remove(lesson.packageName() + ".MyStore");
     }
     return classes;
+  }
+
+  /** Compiles a chapter. Refuses a class that would replace a different one of another chapter. */
+  private static void addClasses(RaftLesson part, Map<String, byte[]> classes) throws IOException {
+    for (Map.Entry<String, byte[]> file : RaftFiles.compile(part).entrySet()) {
+      byte[] other = classes.put(file.getKey(), file.getValue());
+      if (other != null && !Arrays.equals(other, file.getValue())) {
+        throw new UsageException(
+            "%s and your solution of another chapter have different classes with the name %s. Rename one of these classes"
+                .formatted(part.mainClass(), file.getKey()));
+      }
+    }
   }
 }
