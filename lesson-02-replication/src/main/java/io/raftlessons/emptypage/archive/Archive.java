@@ -11,27 +11,27 @@ import java.util.Optional;
 public interface Archive {
   /**
    * Stores a snapshot, and deletes objects so that the bucket does not grow: at most ten snapshots
-   * stay, and no remains of old uploads. A normal return confirms the snapshot: from then on,
-   * {@link #restore} never returns an older one. The bucket may already have a newer snapshot, or
-   * all or some of this one.
+   * stay, and later successful calls delete the remains of failed uploads. A normal return confirms
+   * the snapshot: from then on, {@link #restore} never returns an older one. The bucket may already
+   * have a newer snapshot, or all or some of this one.
    *
-   * @throws IOException only if this call has met a fault or another server, if a write of this
-   *     snapshot was damaged, or if this snapshot was confirmed before or is not the newest. The
-   *     server tries again later, with the same snapshot or a newer one
+   * @throws IOException only if a request timed out or another server used the bucket during this
+   *     call, if a write of this snapshot was damaged, or if this snapshot was confirmed before or
+   *     is not the newest. The server tries again later, with the same snapshot or a newer one
    */
   void publish(Snapshot snapshot) throws IOException;
 
   /**
-   * Returns an undamaged snapshot that is at least as new as each confirmed one. The result is
-   * empty if the bucket has no undamaged snapshot, and the cluster then starts without data.
+   * Returns an undamaged snapshot that is at least as new as each confirmed one. If none is
+   * confirmed, the result may be empty, and the cluster then starts without data.
    *
-   * <p>If one object has rotted, an older snapshot suffices. The archive must have one as soon as,
-   * since the last damaged write, it has confirmed two snapshots that were each the newest at their
-   * time.
+   * <p>There is one exception: if one object has rotted, the result may be an older undamaged
+   * snapshot. The archive must have such a spare once two snapshots are confirmed, each the newest
+   * at its time. After a damaged write, the count starts again.
    *
-   * @throws IOException only if this call has met a timeout or another server, or if the bucket has
-   *     only damaged snapshots. An unfinished upload is no such reason. The server tries again
-   *     later
+   * @throws IOException only if a request timed out or another server used the bucket during this
+   *     call. If all snapshots in the bucket are damaged, this method may either throw or return an
+   *     empty result. An unfinished upload does not count as damaged. The server tries again later
    */
   Optional<Snapshot> restore() throws IOException;
 

@@ -11,9 +11,10 @@ import java.util.Optional;
  * <p>An {@link IOException} is a timeout: the request has no effect, has taken effect, or takes
  * effect later. An outage can last for any time.
  *
- * <p>A write can store damaged content and report success, unless the object already has the right
- * content. An object can also rot: its content is damaged long after the write. Damage can be any
- * change of the content, but always changes its {@link String#hashCode}, and never a name.
+ * <p>A write can store damaged content and report success, but writing the same content again never
+ * damages an object. An object can also rot: its content is damaged long after the write. Damage
+ * can be any change of the content, but always changes its {@link String#hashCode}, and never a
+ * name.
  */
 public interface Bucket {
   /** Returns how many characters an object may have. The number is at least 200, and constant. */
@@ -33,7 +34,8 @@ public interface Bucket {
 
   /**
    * Returns one page: the first few names that begin with a prefix and come after a name, sorted as
-   * text. Only an empty page shows that no further name exists.
+   * text. A short page need not be the last: only an empty page shows that no further name exists.
+   * A list of several pages is not atomic, because other servers can write between two pages.
    *
    * @param after the last name of the page before, or "" for the first page
    */

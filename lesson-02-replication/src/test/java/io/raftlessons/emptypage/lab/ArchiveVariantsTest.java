@@ -19,16 +19,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests the checker of stage 8 with the variants of {@code archive.txt}. */
 @Tag("slow")
 class ArchiveVariantsTest extends TrialVariantsContract {
+  /** The designs that get full points, although three faults in one run defeat them. */
+  private static final List<String> TRUSTING_MANIFESTS =
+      List.of("countsManifests", "listsAgainAndCountsManifests", "manifestsInOwnFolder");
+
   ArchiveVariantsTest() throws IOException {
     super(RaftLesson.ARCHIVE, EnumSet.range(Rule.RESTORE_IS_UNDAMAGED, Rule.BUCKET_STAYS_SMALL));
+  }
+
+  @Override
+  Stream<Variant> right() {
+    return super.right().filter(variant -> !TRUSTING_MANIFESTS.contains(variant.name()));
+  }
+
+  @ParameterizedTest
+  @FieldSource("TRUSTING_MANIFESTS")
+  void onlyDeepSearchFindsCleanUpThatTrustsDamagedManifests(String name) {
+    LaterVariantsTest.assertPasses(load(name), Goal.ARCHIVE, 1);
+
+    Story story =
+        Checker.check(load(name), Goal.ARCHIVE, Goal.ARCHIVE.walks()).story().orElseThrow();
+
+    assertThat(story.rule()).isIn(Rule.CONFIRMED_IS_RESTORED, Rule.ARCHIVE_WORKS);
+    assertThat(story.moves()).filteredOn(move -> move.contains("reports success, but")).hasSize(2);
   }
 
   @ParameterizedTest
@@ -70,13 +93,17 @@ class ArchiveVariantsTest extends TrialVariantsContract {
         "retriesWithoutLimit | the bucket is down until this call ends (1500 times)",
         "retriesWithoutLimit | Limit the retries",
         "asksForTheSamePage | Pass the last name of a page to the next list",
+        "retriesWithoutLimit | Each must return or throw an IOException",
+        "parsesDamagedManifest | They may throw only an IOException",
+        "readsOnlyFirstPage | (not yet at the empty page)",
+        "leavesFailedUploads | does not read them, such as 0000000101/0",
         "nameHasABlank | /the manifest\" to put. A name has 1 to 100",
         "partIsTooLong | but maxLength() is 200",
         "noReadBack | 0000000005/0 = 200 characters (damaged)",
         "deletesUploadsInProgress | snapshot 3: the call is confirmed, and has deleted 0000000005/0"
       })
   void storyShowsTheMistake(String name, String words) {
-    Story story = grade(load(name)).story().orElseThrow();
+    Story story = Checker.check(load(name), Goal.ARCHIVE).story().orElseThrow();
 
     assertThat(String.join("\n", story.lines())).contains(words);
   }

@@ -69,7 +69,8 @@ abstract class TrialVariantsContract {
   @ParameterizedTest
   @MethodSource("wrong")
   void knownBugBreaksItsRuleInAShortStory(Variant variant) {
-    Verdict verdict = grade(variant.load(classes));
+    // Unlike grade, check skips the runs that only compute the partial credit.
+    Verdict verdict = Checker.check(variant.load(classes), goal);
 
     Story story = verdict.story().orElseThrow();
     assertThat(story.rule()).as(String.join("\n", story.lines())).isEqualTo(expectedRule(variant));

@@ -25,6 +25,8 @@ record ArchiveEvent(Kind kind, int at) {
     FIRST_CHANGED,
     LAST_CHANGED,
     TRUNCATED,
+    /** Two neighbouring characters change places, which a sum of the characters does not show. */
+    SWAPPED,
     /** Before the request, another server publishes a snapshot that is older than all others. */
     OLD_LEADER,
     /** Before the request, another server publishes the snapshot that s0 is publishing. */
@@ -33,7 +35,7 @@ record ArchiveEvent(Kind kind, int at) {
     TWO_NEW_LEADERS;
 
     boolean isDamage() {
-      return this == FIRST_CHANGED || this == LAST_CHANGED || this == TRUNCATED;
+      return this == FIRST_CHANGED || this == LAST_CHANGED || this == TRUNCATED || this == SWAPPED;
     }
 
     boolean isNewLeader() {
@@ -44,7 +46,7 @@ record ArchiveEvent(Kind kind, int at) {
     boolean fits(BucketRequest request, boolean isPublishing) {
       return switch (this) {
         case CRASH, LOST_REPLY, DELAYED, LATE, VERY_LATE -> request.isWrite();
-        case FIRST_CHANGED, LAST_CHANGED, TRUNCATED -> request.hasContent();
+        case FIRST_CHANGED, LAST_CHANGED, TRUNCATED, SWAPPED -> request.hasContent();
         case SAME_INDEX -> isPublishing;
         default -> true;
       };
@@ -58,6 +60,12 @@ record ArchiveEvent(Kind kind, int at) {
       String half = content.substring(0, content.length() / 2);
       if (this == TRUNCATED && half.hashCode() != content.hashCode()) {
         return half;
+      }
+      for (int i = content.length() - 1; this == SWAPPED && i > 0; i--) {
+        if (content.charAt(i - 1) != content.charAt(i)) {
+          String pair = "" + content.charAt(i) + content.charAt(i - 1);
+          return content.substring(0, i - 1) + pair + content.substring(i + 1);
+        }
       }
       int position = this == FIRST_CHANGED ? 0 : content.length() - 1;
       char old = content.charAt(position);

@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * has met an event, or is the last publish or restore before the harm.
  */
 final class ArchiveNarrator {
-  static final List<String> LEGEND =
-      List.of(
-          "The bucket starts empty. Each move is a call of your class, and the indented lines are its requests. \"!\" marks a fault or a race.");
+  private static final String LEGEND =
+      "The bucket starts empty. Each server, such as s0, runs your class. The lines below a call are its requests. \"!\" marks a fault or a race.";
 
   private static final int MAX_OPERATIONS = 12;
   private static final int MAX_LINES = 24;
@@ -53,6 +52,16 @@ final class ArchiveNarrator {
 
   /** The operation that has sent the last request or has ended last; null at first. */
   private @Nullable Operation last;
+
+  /** Returns the lines before the moves. They explain a rule that is worded for a Raft server. */
+  static List<String> legend(Rule broken) {
+    String calls = "In this stage, the rule is about the calls of your publish and restore.";
+    return switch (broken) {
+      case CALLS_RETURN -> List.of(calls + " Each must return or throw an IOException.", LEGEND);
+      case NO_EXCEPTION -> List.of(calls + " They may throw only an IOException.", LEGEND);
+      default -> List.of(LEGEND);
+    };
+  }
 
   void publishBegins(String server, Snapshot snapshot) {
     boolean isRepeated = snapshots.contains(snapshot);

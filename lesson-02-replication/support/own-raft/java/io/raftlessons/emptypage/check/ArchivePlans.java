@@ -33,6 +33,10 @@ final class ArchivePlans {
   private static final List<Kind> FAILURES =
       List.of(Kind.LAST_CHANGED, Kind.TRUNCATED, Kind.TIMEOUT, Kind.LOST_REPLY, Kind.CRASH);
 
+  /** The events in which another server acts on what failures have left in the bucket. */
+  private static final List<Kind> RACES =
+      List.of(Kind.OLD_LEADER, Kind.SAME_INDEX, Kind.NEW_LEADER, Kind.TWO_NEW_LEADERS);
+
   private final Function<ArchivePlan, List<Step>> steps;
 
   /** The plans with at most one event, in their order; empty until the first one is needed. */
@@ -123,17 +127,16 @@ final class ArchivePlans {
     boolean isDeep = number >= Goal.ARCHIVE.walks();
     ArchivePlan first =
         pick(pick(random.nextInt(3) > 0 ? failuresByKind : singlesByKind, random), random);
+    if (isDeep && random.nextInt(3) == 0) {
+      return recurring(first, random);
+    }
     List<ArchiveEvent> events = new ArrayList<>(first.events());
     int count = isDeep ? 2 + random.nextInt(2) : 2;
     while (events.size() < count) {
       Kind kind = pick(random.nextInt(2) > 0 ? FAILURES : List.of(Kind.values()), random);
       // A retry or a repair follows within a few requests, and the next operation within 40.
       int distance = 1 + random.nextInt(random.nextInt(2) > 0 ? 3 : 40);
-      boolean hasDamage = events.stream().anyMatch(event -> event.kind().isDamage());
-      // Two damaged manifests and an old leader defeat an archive that keeps two snapshots.
-      if (count == 2 || !hasDamage || !kind.isDamage()) {
-        events.add(new ArchiveEvent(kind, events.get(events.size() - 1).at() + distance));
-      }
+      events.add(new ArchiveEvent(kind, events.get(events.size() - 1).at() + distance));
     }
     ArchiveScript script =
         switch (random.nextInt(20)) {
@@ -142,6 +145,26 @@ final class ArchivePlans {
           default -> first.script();
         };
     return new ArchivePlan(script, events, random.nextInt(4) == 0);
+  }
+
+  /**
+   * Returns a plan in which an event recurs at the next similar request, and a third event follows.
+   * Independent events rarely hit the same weak spot twice, and so rarely use up a spare.
+   */
+  private ArchivePlan recurring(ArchivePlan single, SplittableRandom random) {
+    ArchiveEvent first = single.events().get(0);
+    List<Step> played = steps.apply(single);
+    int again = first.at() + 1;
+    while (again < played.size()
+        && !played.get(again).request().resembles(played.get(first.at()).request())) {
+      again++;
+    }
+    Kind third = pick(random.nextInt(3) > 0 ? RACES : List.of(Kind.values()), random);
+    return single.with(
+        List.of(
+            first,
+            new ArchiveEvent(first.kind(), again),
+            new ArchiveEvent(third, again + 1 + random.nextInt(10))));
   }
 
   private static <T> T pick(List<T> choices, SplittableRandom random) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies the rules of the archive to one run. It knows nothing about the student's layout. */
 final class ArchiveReferee {
   private static final List<Kind> ROT =
-      List.of(Kind.LAST_CHANGED, Kind.FIRST_CHANGED, Kind.TRUNCATED);
+      List.of(Kind.LAST_CHANGED, Kind.FIRST_CHANGED, Kind.TRUNCATED, Kind.SWAPPED);
 
   /**
    * A restore after the loss of all disks.

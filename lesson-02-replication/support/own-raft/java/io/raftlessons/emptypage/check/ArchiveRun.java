@@ -114,6 +114,7 @@ final class ArchiveRun {
   /** Compares the most objects in the first half of the rounds with the most in the second. */
   private void playRounds() {
     int[] most = new int[2];
+    List<String> atHalf = new ArrayList<>();
     for (int round = 0; round < 2 * ROUNDS; round++) {
       steps.clear();
       nextEvent = 0;
@@ -122,14 +123,30 @@ final class ArchiveRun {
       allowsEvents = false;
       publish(referee.newest() + 1);
       most[round / ROUNDS] = Math.max(most[round / ROUNDS], objects.size());
+      if (round == ROUNDS - 1) {
+        atHalf.addAll(objects.keySet());
+      }
     }
     referee.loseAllDisks(objects);
     // The margin tolerates an archive that deletes in batches.
     if (most[1] > most[0] + ROUNDS / 2) {
       throw Rule.BUCKET_STAYS_SMALL.broken(
-          "All snapshots have the same size, but the bucket has %s objects after half of this story, and %s at its end.",
-          most[0], objects.size());
+          "All snapshots have the same size, but the bucket has %s objects after half of this story, and %s at its end.%s",
+          most[0], objects.size(), surplus(atHalf));
     }
+  }
+
+  /** Returns a sentence about the old objects that stay although no restore reads them, or "". */
+  private String surplus(List<String> old) {
+    List<String> names = new ArrayList<>(old);
+    names.retainAll(objects.keySet());
+    names.removeAll(restores.from(objects).read());
+    if (names.isEmpty()) {
+      return "";
+    }
+    return " Objects from the first half remain although a restore does not read them, such as "
+        + BucketWords.names(names.subList(0, Math.min(3, names.size())))
+        + ".";
   }
 
   /** Lets s0 publish, and returns whether the snapshot is confirmed. */
@@ -206,7 +223,7 @@ final class ArchiveRun {
         apply(request);
         yield reply;
       }
-      case FIRST_CHANGED, LAST_CHANGED, TRUNCATED -> {
+      case FIRST_CHANGED, LAST_CHANGED, TRUNCATED, SWAPPED -> {
         referee.writeIsDamaged();
         yield execute(request, request.withContent(kind.damage(request.content())), kind);
       }

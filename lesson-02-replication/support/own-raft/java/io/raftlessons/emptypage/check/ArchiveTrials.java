@@ -98,6 +98,6 @@ final class ArchiveTrials implements Trials {
       }
     }
     List<String> bucket = narrator.bucket(disaster == null ? run.objects : disaster.objects());
-    return Story.ofTrial(broken, ArchiveNarrator.LEGEND, narrator.moves(), bucket);
+    return Story.ofTrial(broken, ArchiveNarrator.legend(broken.rule()), narrator.moves(), bucket);
   }
 }

@@ -73,7 +73,8 @@ final class BucketLines {
     if (reply instanceof List<?> page) {
       page.forEach(name -> names.add(String.valueOf(name)));
       String pages = count == 1 ? "" : " in " + count + " pages";
-      lines.add(first + pages + " -> " + BucketWords.names(names));
+      String rest = page.isEmpty() ? "" : " (not yet at the empty page)";
+      lines.add(first + pages + " -> " + BucketWords.names(names) + rest);
     } else if (request.method() == Method.DELETE) {
       names.add(request.name());
       deleted.add(request.name());

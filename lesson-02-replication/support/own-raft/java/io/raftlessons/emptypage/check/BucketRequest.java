@@ -43,6 +43,12 @@ record BucketRequest(Method method, String name, String condition, String conten
     return isWrite() && method != Method.DELETE;
   }
 
+  /** Returns whether two requests have the same method, and the same name apart from digits. */
+  boolean resembles(BucketRequest other) {
+    return method == other.method
+        && name.replaceAll("[0-9]", "").equals(other.name.replaceAll("[0-9]", ""));
+  }
+
   BucketRequest withContent(String other) {
     return new BucketRequest(method, name, condition, other);
   }
@@ -64,7 +70,7 @@ record BucketRequest(Method method, String name, String condition, String conten
   Object apply(SortedMap<String, String> objects, int pageSize) {
     return switch (method) {
       case GET -> Optional.ofNullable(objects.get(name));
-        // Later pages are shorter, so that a short page is no sign of the end.
+      // Later pages are shorter, so that a short page is no sign of the end.
       case LIST -> page(objects, condition.isEmpty() ? pageSize : Math.max(2, pageSize - 1));
       case DELETE -> {
         objects.remove(name);

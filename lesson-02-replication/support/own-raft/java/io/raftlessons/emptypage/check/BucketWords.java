@@ -64,7 +64,11 @@ final class BucketWords {
     if (event.isDamage()) {
       markDamaged(event.damage(request.content()));
       return "the bucket reports success, but "
-          + (event == Kind.TRUNCATED ? "stores only the first half" : "changes a character");
+          + switch (event) {
+            case TRUNCATED -> "stores only the first half";
+            case SWAPPED -> "swaps two characters";
+            default -> "changes a character";
+          };
     }
     return switch (event) {
       case CRASH -> "the server crashes before it sends this request";

@@ -152,7 +152,8 @@ final class IngressStory {
   void lateReplyArrives(Message message, String noun) {
     String reply = "The delayed " + noun + " of " + server(message);
     IngressCall call = message.call();
-    String ended = call != null && call.outcome != null ? " That call already has its outcome." : "";
+    String ended =
+        call != null && call.outcome != null ? " That call already has its outcome." : "";
     add(Kind.NOTABLE, reply + " for " + name(message) + " arrives." + ended);
   }
 

@@ -87,6 +87,18 @@ final class TrialGrader implements StageGrader {
     do {
       progress.accept(runs);
     } while (step());
+    return verdict(true);
+  }
+
+  /** Returns the story that {@link #finish} would tell, but plays no runs for partial credit. */
+  Verdict findStory(IntConsumer progress) {
+    do {
+      progress.accept(runs);
+    } while (step() && (runs < REPEATED_RUNS || candidates.size() < CANDIDATES));
+    return verdict(false);
+  }
+
+  private Verdict verdict(boolean hasCredit) {
     if (!isRepeatable) {
       return new Verdict(goal, Optional.of(Story.notRepeatable(goal)));
     }
@@ -97,7 +109,7 @@ final class TrialGrader implements StageGrader {
         candidates.stream()
             .map(Trial::story)
             .min(Comparator.comparingInt(story -> story.moves().size()));
-    return new Verdict(goal, shortest, credit());
+    return hasCredit ? new Verdict(goal, shortest, credit()) : new Verdict(goal, shortest);
   }
 
   private Credit credit() {
