@@ -15,8 +15,9 @@ import org.jsoup.select.Elements;
 final class SearchIndex {
   static final String ADDRESS = "assets/search-index.js";
 
-  /** Selects the differences between our solutions, and the answers that a page folds away. */
-  private static final String SPOILERS = ".language-diff, details:not([open], .in-clone)";
+  /** Selects listings and differences of our solutions, and the answers that a page folds away. */
+  private static final String SPOILERS =
+      "pre:matches(^// emptypage/\\S*Plain), .language-diff, details:not([open], .in-clone)";
 
   /** Selects the controls and notes that the site adds to a text. */
   private static final String CONTROLS = "nav, .note, .task-card, .in-clone > summary";
