@@ -28,7 +28,7 @@ final class WhyPage {
 
   private static final String ADDRESS = Addresses.of(PATH);
   private static final List<String> TOPICS =
-      List.of("Election", "The log", "Voters", "Snapshots", "A store");
+      List.of("Election", "The log", "Voters", "Snapshots", "A cluster");
   private static final String NOT_BUILT =
       "<p class=\"note\">This site was built without the stories and the costs.</p>\n";
 
@@ -78,6 +78,13 @@ final class WhyPage {
             .formatted(step.number(), step.number() == 1 ? "" : " hidden"));
     html.append("<h2>Step %d: %s</h2>\n".formatted(step.number(), topic(step)));
     html.append(Html.resource("templates/signs.html"));
+    if (step.files().size() > 1) {
+      html.append("<nav class=\"actions\" aria-label=\"Files\">\n");
+      for (SolutionFile file : step.files()) {
+        html.append("<a href=\"#%s\">%s</a>\n".formatted(anchor(step, file), file.name()));
+      }
+      html.append("</nav>\n");
+    }
     for (SolutionFile file : step.files()) {
       html.append(solution(step, file));
     }
@@ -89,11 +96,16 @@ final class WhyPage {
     return html + "</section>\n";
   }
 
+  private static String anchor(Step step, SolutionFile file) {
+    return step.number() + "-" + file.name();
+  }
+
   private String solution(Step step, SolutionFile file) throws IOException {
     int folded = lastFoldedLine(step, file);
     return Html.filled(
         "solution.html",
         Map.of(
+            "ID", anchor(step, file),
             "HREF", addresses.href(ADDRESS, file.path(), ""),
             "NAME", file.name(),
             "FOLDED", Integer.toString(folded),

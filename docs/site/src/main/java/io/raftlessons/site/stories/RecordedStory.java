@@ -68,6 +68,18 @@ final class RecordedStory {
     return new RecordedStory(play, story).data(List.of(consequence), List.of(mistake));
   }
 
+  /** Returns the data of a story of the ingress or the archive, whose moves are only text. */
+  static Map<String, Object> withoutDiagram(Story story) {
+    String kind = story.rule().onlyCostsTime() ? "mistake" : "harm";
+    Object last =
+        moment(kind, story.moves().size(), story.seen(), broken(story.rule()), story.cause());
+    List<Object> told = new ArrayList<>();
+    for (int i = 0; i < story.moves().size(); i++) {
+      told.add(Map.of("text", text(story, i)));
+    }
+    return data(story, List.of(), told, List.of(last), List.of());
+  }
+
   private static String broken(Rule rule) {
     return "Broken rule: " + rule.sentence();
   }
@@ -125,7 +137,7 @@ final class RecordedStory {
     for (int i = 0; i < moves.size(); i++) {
       Move move = moves.get(i);
       Map<String, Object> data = new LinkedHashMap<>();
-      data.put("text", text(i));
+      data.put("text", text(story, i));
       data.put("run", diagrams.size());
       data.put("first", move.first());
       data.put("last", move.last());
@@ -136,10 +148,19 @@ final class RecordedStory {
         firstOfDiagram = move.last() + 1;
       }
     }
+    return data(story, summary, told, moments, diagrams);
+  }
+
+  private static Map<String, Object> data(
+      Story story,
+      List<String> summary,
+      List<Object> told,
+      List<Object> moments,
+      List<Object> diagrams) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("summary", summary);
     data.put("voters", story.voters());
-    data.put("opening", opening());
+    data.put("opening", opening(story));
     data.put("moves", told);
     data.put("moments", moments);
     data.put("runs", diagrams);
@@ -147,14 +168,14 @@ final class RecordedStory {
   }
 
   /** Returns the lines that a verdict prints between the broken rule and the first move. */
-  private List<String> opening() {
+  private static List<String> opening(Story story) {
     return story.lines().stream().skip(1).takeWhile(line -> !line.startsWith("   1. ")).toList();
   }
 
   /** Returns the text of a move. The last move also lists the messages with which it ends. */
-  private String text(int index) {
+  private static String text(Story story, int index) {
     List<String> lines = new ArrayList<>(List.of(story.moves().get(index)));
-    if (index == moves.size() - 1) {
+    if (index == story.moves().size() - 1) {
       lines.addAll(story.lastMessages());
     }
     return String.join("\n", lines);

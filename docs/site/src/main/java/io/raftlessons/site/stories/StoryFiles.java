@@ -4,6 +4,7 @@ import io.raftlessons.course.Json;
 import io.raftlessons.emptypage.check.HarmStory;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StoryPlay;
 import io.raftlessons.emptypage.why.Experiments;
 import io.raftlessons.emptypage.why.Mark;
@@ -81,6 +82,10 @@ public record StoryFiles(Path directory) {
   }
 
   private static Told tell(Experiments experiments, Mark mark) throws IOException {
+    if (!experiments.goal(mark).hasRaft()) {
+      Story story = experiments.story(mark);
+      return new Told(story.rule(), RecordedStory.withoutDiagram(story));
+    }
     StoryPlay play = new StoryPlay(experiments.implementation(mark), experiments.goal(mark));
     Optional<HarmStory> harm = experiments.harm(mark);
     if (harm.isPresent()) {
@@ -91,12 +96,14 @@ public record StoryFiles(Path directory) {
         story.rule(), RecordedStory.withoutHarm(play, story, experiments.withoutHarm(mark)));
   }
 
-  /** Returns the broken rule among some that other stories of the same step break. */
+  /** Returns the broken rule among some that other stories of the same step and chapter break. */
   private static List<String> choices(Mark mark, Rule broken, Map<Mark, Told> stories) {
     List<Rule> others = new ArrayList<>();
     stories.forEach(
         (other, story) -> {
-          if (other.step() == mark.step() && story.rule() != broken) {
+          if (other.step() == mark.step()
+              && chapter(other) == chapter(mark)
+              && story.rule() != broken) {
             others.add(story.rule());
           }
         });
@@ -107,5 +114,9 @@ public record StoryFiles(Path directory) {
         .map(Rule::sentence)
         .sorted()
         .toList();
+  }
+
+  private static RaftLesson chapter(Mark rule) {
+    return rule.variant().orElseThrow().lesson();
   }
 }

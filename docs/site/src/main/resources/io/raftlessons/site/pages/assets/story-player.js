@@ -13,9 +13,9 @@
  * @property {number} voters how many of the servers are voters at the start
  * @property {string[]} summary the whole story in a few sentences
  * @property {string[]} opening what the reader must know before the first move
- * @property {{text: string, run: number, first: number, last: number}[]} moves each with the index of its run, and its events
+ * @property {{text: string, run?: number, first?: number, last?: number}[]} moves each with the index of its run, and its events
  * @property {Moment[]} moments
- * @property {object[]} runs the data of the diagrams
+ * @property {object[]} runs the data of the diagrams; empty in a story of the ingress or the archive
  */
 
 /** @type {Map<string, {story: Promise<Story>, receive: (story: Story) => void}>} */
@@ -96,6 +96,7 @@ class StoryPlayer {
    */
   open(line, story, number) {
     this.#story = story;
+    $('story').classList.toggle('text-only', story.runs.length === 0);
     $('story-title').textContent = line.title;
     fill($('story-change'), differenceBlock(line.change));
     const boxesOf = move => story.moments.filter(moment => moment.move === move).map(momentBox);
@@ -139,6 +140,7 @@ class StoryPlayer {
 
   #draw() {
     const {moves, runs} = this.#story, move = moves[this.#number - 1];
+    if (runs.length === 0) return;
     const run = {...runs[move.run], nodes: serversOf(this.#story)};
     const moments = this.#story.moments.filter(moment => moment.move <= this.#number).map(moment => ({...moment, ...moves[moment.move - 1]}));
     // A page on a disk has no origin that postMessage could name.
