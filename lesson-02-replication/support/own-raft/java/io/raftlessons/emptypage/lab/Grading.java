@@ -118,13 +118,17 @@ public final class Grading {
     told().flatMap(Verdict::story).ifPresent(story -> printStory(story, out));
     if (solution.hasPrinted()) {
       out.accept("");
-      out.accept(
-          "Your prints are hidden, because thousands of runs make them. "
-              + (lesson.hasRaft()
-                  ? "./lab play raft shows them in the terminal."
-                  : "To see a value, throw an exception that contains it."));
+      out.accept(hiddenPrints());
     }
     printScore();
+  }
+
+  /** Returns the sentences for a student whose solution has printed. */
+  public String hiddenPrints() {
+    return "Your prints are hidden, because thousands of runs make them. "
+        + (lesson.hasRaft()
+            ? "./lab play raft shows them in the terminal."
+            : "To see a value, throw an exception that contains it.");
   }
 
   /** Prints the end of the report: the reason for a refusal, if any, and the score. */

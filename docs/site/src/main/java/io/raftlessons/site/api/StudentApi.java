@@ -9,6 +9,9 @@ import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.archive.Archive;
+import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
@@ -54,7 +57,7 @@ public final class StudentApi {
   private static final Pattern OF_LESSONS =
       Pattern.compile(
           "io/raftlessons/(core|election|replication|emptypage|membership|snapshots|wire)/[^/]+"
-              + "|io/raftlessons/emptypage/(members|snapshots|store)/[^/]+"
+              + "|io/raftlessons/emptypage/(members|snapshots|store|ingress|archive)/[^/]+"
               + "|com/google/protobuf/ByteString");
 
   /** Matches the factories of the reference classes, and the helpers of generated code. */
@@ -130,10 +133,13 @@ public final class StudentApi {
                 MemberServer.class,
                 SnapshotServer.class,
                 ReadServer.class,
-                Store.class)
+                Store.class,
+                Ingress.class,
+                Archive.class)
             .map(Type::getInternalName)
             .toList();
-    return new StudentApi(bases, List.of(Type.getInternalName(Voters.class)), List.of());
+    List<String> more = Stream.of(Voters.class, Bucket.class).map(Type::getInternalName).toList();
+    return new StudentApi(bases, more, List.of());
   }
 
   /** Returns the offered classes of the JDK, without any class of the course. */

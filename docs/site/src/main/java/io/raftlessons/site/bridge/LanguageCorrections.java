@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link Corrections} for enums, numbers, strings and optional values. */
 final class LanguageCorrections {
-  private static final int MAX_SEPARATORS = 100;
+  private static final int MAX_PATTERNS = 100;
 
-  /** The recent separators of {@code split}, by their regular expressions. */
-  private static final Map<String, Pattern> SEPARATORS = new HashMap<>();
+  /** The recent patterns of {@code split} and {@code matches}, by their regular expressions. */
+  private static final Map<String, Pattern> PATTERNS = new HashMap<>();
 
   private LanguageCorrections() {}
 
@@ -166,19 +166,24 @@ final class LanguageCorrections {
     return String.join(delimiter, texts);
   }
 
-  /**
-   * Spells out the usual separator of lines, which TeaVM's regular expressions lack. Keeps the
-   * compiled separators, because a student's store splits every command that it applies.
-   */
+  /** Keeps patterns, because a store parses each command, and an archive each object's name. */
+  private static Pattern compiled(String regex) {
+    if (PATTERNS.size() > MAX_PATTERNS) {
+      PATTERNS.clear();
+    }
+    return PATTERNS.computeIfAbsent(regex, Pattern::compile);
+  }
+
+  @Replaces(String.class)
+  static boolean matches(String text, String regex) {
+    return compiled(regex).matcher(text).matches();
+  }
+
+  /** Spells out the usual separator of lines, which TeaVM's regular expressions lack. */
   @Replaces(String.class)
   static String[] split(String text, String separator, int limit) {
-    if (SEPARATORS.size() > MAX_SEPARATORS) {
-      SEPARATORS.clear();
-    }
     String lineBreak = "\\r\\n|[\\n\\x0B\\f\\r\\x85\\u2028\\u2029]";
-    return SEPARATORS
-        .computeIfAbsent(separator.equals("\\R") ? lineBreak : separator, Pattern::compile)
-        .split(text, limit);
+    return compiled(separator.equals("\\R") ? lineBreak : separator).split(text, limit);
   }
 
   /** Splits into single characters without the empty first part that TeaVM adds. */

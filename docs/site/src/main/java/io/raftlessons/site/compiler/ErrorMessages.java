@@ -65,7 +65,7 @@ final class ErrorMessages {
     String advice = adviceForRaft(fullName(problem));
     return advice.isEmpty()
         ? "This page cannot run " + what + ". Write the code without it, or " + USE_LAB
-        : "Your Raft cannot use " + what + "." + advice;
+        : "Your code cannot use " + what + "." + advice;
   }
 
   /** Returns a blank and what the student's own Raft uses instead of a class or member, or "". */

@@ -56,6 +56,9 @@ final class Instruction {
 
   final int line;
 
+  /** The result of {@link #traceElement}; null before the first call. */
+  private @Nullable StackTraceElement traceElement;
+
   Instruction(int op, Code method, AbstractInsnNode node, int position, int line) {
     this.op = op;
     this.method = method;
@@ -68,6 +71,17 @@ final class Instruction {
   @SuppressWarnings("NullAway") // the linker has set it
   Code directCallee() {
     return callee;
+  }
+
+  /** Returns the frame of this instruction. A recursive retry needs it for each timeout. */
+  StackTraceElement traceElement() {
+    if (traceElement == null) {
+      StudentClass declaring = method.owner;
+      traceElement =
+          new StackTraceElement(
+              declaring.binaryName(), method.node.name, declaring.node.sourceFile, line);
+    }
+    return traceElement;
   }
 
   /** Returns whether an object is an instance of {@link #type}. */

@@ -88,10 +88,7 @@ final class Machine {
     for (int level = depth; level >= 0 && trace.size() < MAX_TRACE; level--) {
       Instruction at = level == depth ? current : callers[level];
       if (at != null && !DynamicCalls.isHelper(at.method.owner.node)) {
-        StudentClass type = at.method.owner;
-        trace.add(
-            new StackTraceElement(
-                type.binaryName(), at.method.node.name, type.node.sourceFile, at.line));
+        trace.add(at.traceElement());
       }
     }
     return trace.toArray(new StackTraceElement[0]);

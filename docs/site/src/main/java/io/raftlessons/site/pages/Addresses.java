@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Gives the files of the repository their addresses in the site, and records the files that pages
@@ -19,14 +21,17 @@ import java.util.regex.Pattern;
  * next, and Firefox, which gives each page on a disk its own storage, finds the student's work.
  */
 final class Addresses {
-  /**
-   * The end of the path of each chapter "Your own Raft". Such a chapter has its own page, because
-   * its editor has other files and another grader than its lesson.
-   */
-  private static final String EMPTY_PAGE = ".9-your-own-raft.md";
-
   /** The path of the first chapter "Your own Raft", which describes stage 1. */
-  static final String ELECTION_CHAPTER = "lesson-01-election/chapters/1" + EMPTY_PAGE;
+  static final String ELECTION_CHAPTER = "lesson-01-election/chapters/1.9-your-own-raft.md";
+
+  /**
+   * The paths of the chapters with stages. Such a chapter has its own page, because its editor has
+   * other files and another grader than its lesson.
+   */
+  private static final List<String> WITH_STAGES =
+      Stream.concat(
+              Stream.of(ELECTION_CHAPTER), Stream.of(RaftLesson.values()).map(Addresses::emptyPage))
+          .toList();
 
   private static final Pattern LESSON_TEXT =
       Pattern.compile("(lesson-[^/]+)/(?:README|chapters/([^/]+))\\.md");
@@ -62,7 +67,7 @@ final class Addresses {
   }
 
   static boolean isInLessonPage(String path) {
-    return isLessonText(path) && !path.endsWith(EMPTY_PAGE);
+    return isLessonText(path) && !WITH_STAGES.contains(path);
   }
 
   /** Returns whether a file is the introduction or a chapter of a lesson. */
@@ -70,9 +75,9 @@ final class Addresses {
     return LESSON_TEXT.matcher(path).matches();
   }
 
-  /** Returns the path of the chapter "Your own Raft" of a lesson. */
+  /** Returns the path of the chapter in which the student writes some classes from scratch. */
   static String emptyPage(RaftLesson lesson) {
-    return lesson.directory() + "/chapters/" + lesson.number() + EMPTY_PAGE;
+    return lesson.directory() + "/" + lesson.chapter();
   }
 
   /** Returns the id of a text in its page, such as {@code 2.1-log}. */

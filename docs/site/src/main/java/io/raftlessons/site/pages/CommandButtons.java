@@ -10,30 +10,27 @@ import java.util.regex.Pattern;
 /** The buttons for the commands that work beside a workbench. {@code commands.js} runs them. */
 final class CommandButtons {
   private static final Pattern TRACE = Pattern.compile("\\./lab trace [a-z][\\w-]*");
-  private static final Pattern SCENARIO = Pattern.compile("\\./lab play [a-z][\\w-]*");
+  private static final Pattern SCENARIO = Pattern.compile("\\./lab play (?!raft$)[a-z][\\w-]*");
   private static final String COMMENT = "\\s+# ";
 
   /** The label of each button by its command, except for commands that name a scenario. */
   private final Map<String, String> labels = new HashMap<>();
 
   CommandButtons(Workbench workbench) {
-    labels.put("./lab play", "Play");
-    labels.put("./lab play --mine", "Play your servers");
+    if (workbench.play().isPresent()) {
+      labels.put("./lab play", "Play");
+      labels.put("./lab play --mine", "Play your servers");
+    }
     if (workbench.program().equals(Workbench.EMPTY_PAGE)) {
-      labels.put("./lab raft", "Run all stages");
-      labels.put("./lab raft harm", "So what?");
-      // Chapter 1.9 also uses this command without a story, and the play then has new servers.
-      labels.put(
-          "./lab play raft", workbench.isElection() ? "Play your servers" : "Play the last story");
-      if (!workbench.origin().isEmpty()) {
-        labels.put("./lab raft start", "Start from your file");
-        labels.put("./lab raft start --reference", "Start from our solution");
-        labels.put("./lab raft diff", "Show the difference");
-      }
       for (Task stage : workbench.tasks()) {
         labels.put("./lab raft " + stage.id(), "Run stage " + stage.id());
-        labels.put("./lab raft harm " + stage.id(), "So what?");
         labels.put("./lab hint raft " + stage.id(), "Show a hint");
+        if (stage.details().containsKey("solution")) {
+          labels.put("./lab raft diff " + stage.id(), "Show the solution");
+        }
+      }
+      if (workbench.play().isPresent()) {
+        addCommandsOfRaft(workbench);
       }
     } else {
       labels.put("./lab", "Run the lesson");
@@ -43,6 +40,20 @@ final class CommandButtons {
         labels.put("./lab hint " + exercise.id(), "Show a hint");
         labels.put("./lab solution " + exercise.id(), "Show the solution");
       }
+    }
+  }
+
+  private void addCommandsOfRaft(Workbench workbench) {
+    labels.put("./lab raft", "Run all stages");
+    labels.put("./lab raft harm", "So what?");
+    workbench.tasks().forEach(stage -> labels.put("./lab raft harm " + stage.id(), "So what?"));
+    // Chapter 1.9 also uses this command without a story, and the play then has new servers.
+    labels.put(
+        "./lab play raft", workbench.isElection() ? "Play your servers" : "Play the last story");
+    if (!workbench.origin().isEmpty()) {
+      labels.put("./lab raft start", "Start from your file");
+      labels.put("./lab raft start --reference", "Start from our solution");
+      labels.put("./lab raft diff", "Show the difference");
     }
   }
 

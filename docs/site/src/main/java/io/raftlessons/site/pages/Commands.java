@@ -54,7 +54,7 @@ final class Commands {
         section.stream().takeWhile(node -> commandsIn(node).noneMatch(buttons::has)).toList();
     boolean needsClone = heading.getLevel() == 2 && opening.stream().anyMatch(this::isCloneStep);
     if (needsClone) {
-      if (Markdown.text(heading).equals("Two-minute run")) {
+      if (Markdown.text(heading).equals("Two-minute run") && buttons.has(PLAY)) {
         heading.insertAfter(Markdown.block(buttons.rows(List.of(PLAY))));
       }
       fold(opening.get(0), opening.get(opening.size() - 1));

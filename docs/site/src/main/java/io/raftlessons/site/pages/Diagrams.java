@@ -2,6 +2,7 @@ package io.raftlessons.site.pages;
 
 import io.raftlessons.cluster.log.script.PartitionTraces;
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlayPage;
 import io.raftlessons.course.play.PlayStart;
 import io.raftlessons.course.trace.LessonTraces;
@@ -42,10 +43,10 @@ final class Diagrams {
   }
 
   /** Adds the page in which the servers of a workbench are played by hand. */
-  void addPlay(Workbench workbench) throws IOException {
+  void addPlay(String workbench, LessonPlay play) throws IOException {
     folder.add(
-        "frames/" + workbench.name() + ".html",
-        PlayPage.html(workbench.play(), Html.resource("embedded/play-servers.js")));
+        "frames/" + workbench + ".html",
+        PlayPage.html(play, Html.resource("embedded/play-servers.js")));
   }
 
   /** Adds a page for each {@code ./lab trace NAME} in a text. */
@@ -71,8 +72,9 @@ final class Diagrams {
         if (!name.equals(Workbench.EMPTY_PAGE)) {
           String file = Scenarios.find(name).name() + ".script";
           Path script = workbench.lesson().directory().resolve("src/test/scripts").resolve(file);
-          PlayStart start = PlayStart.ofText(workbench.play(), file, TextFile.readString(script));
-          plays.put(name, start.data(workbench.play()));
+          LessonPlay play = workbench.play().orElseThrow();
+          PlayStart start = PlayStart.ofText(play, file, TextFile.readString(script));
+          plays.put(name, start.data(play));
         }
       }
     }

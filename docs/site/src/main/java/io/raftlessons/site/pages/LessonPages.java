@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Writes the page of a lesson. The chapter "Your own Raft" has a page of its own. */
+/** Writes the page of a lesson. Each chapter with stages has a page of its own. */
 final class LessonPages {
   private static final String NEEDS_A_CLONE =
       """
       <p class="note">This lesson starts real processes, so its exercises and commands need a clone
       of the repository and a JDK (<a href="../docs/setup.html">setup</a>). You can read all
-      chapters here, and write your own Raft in the last one.</p>
+      chapters here, and the last three have an editor.</p>
       """;
   private static final String WITH_EDITOR =
       """
@@ -111,11 +111,18 @@ final class LessonPages {
     return links + "</nav>\n";
   }
 
-  /** Returns the links to the previous and the next text of the same track. */
+  /**
+   * Returns the links to the previous and the next text of the same track. The exercises end before
+   * the course does, and lead to the chapters that follow them.
+   */
   private String neighbours(String address, List<Markdown> course, Markdown text) {
     boolean exercises = Addresses.isInLessonPage(text.path());
     List<Markdown> track =
-        course.stream().filter(each -> Addresses.isInLessonPage(each.path()) == exercises).toList();
+        new ArrayList<>(
+            course.stream()
+                .filter(each -> Addresses.isInLessonPage(each.path()) == exercises)
+                .toList());
+    track.addAll(course.subList(course.indexOf(track.get(track.size() - 1)) + 1, course.size()));
     int index = track.indexOf(text);
     return "<nav class=\"neighbours\" aria-label=\"Previous and next\">%s%s</nav>\n"
         .formatted(

@@ -1,6 +1,7 @@
 package io.raftlessons.site.pages;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.site.stories.StoryFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,8 +59,9 @@ public final class Site {
     }
     for (Workbench workbench : running) {
       programs.add(workbench);
-      if (!workbench.isElection()) { // chapter 1.9 uses the play of chapter 2.9
-        diagrams.addPlay(workbench);
+      // Chapter 1.9 uses the play of chapter 2.9.
+      if (workbench.play().isPresent() && !workbench.isElection()) {
+        diagrams.addPlay(workbench.name(), workbench.play().get());
       }
     }
 
@@ -91,8 +93,8 @@ public final class Site {
   }
 
   /**
-   * Returns the workbenches of lessons 1 to 4, and of "your own Raft" in all lessons. The exercises
-   * of lesson 5 have none, because they start processes.
+   * Returns the workbenches of lessons 1 to 4, and of all chapters with stages. The exercises of
+   * lesson 5 have none, because they start processes.
    */
   static List<Workbench> workbenches(List<Lesson> lessons) throws IOException {
     List<Workbench> workbenches = new ArrayList<>();
@@ -100,8 +102,8 @@ public final class Site {
       workbenches.add(Workbench.of(lesson));
     }
     workbenches.add(Workbench.ofElection(lessons.get(1)));
-    for (Lesson lesson : lessons.subList(1, 5)) {
-      workbenches.add(Workbench.ofEmptyPage(lesson));
+    for (RaftLesson chapter : RaftLesson.values()) {
+      workbenches.add(Workbench.ofEmptyPage(lessons.get(chapter.number() - 1), chapter));
     }
     return workbenches;
   }

@@ -1,6 +1,7 @@
 package io.raftlessons.site.pages;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
@@ -8,6 +9,7 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.lab.LessonStep;
 import io.raftlessons.emptypage.lab.RaftCommand;
 import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,12 +95,15 @@ record Task(
    * @param root the root of the repository
    */
   static Task of(Path root, RaftLesson graded, Goal goal) throws IOException {
-    RaftLesson home = RaftLesson.numbered(goal.lesson());
+    RaftLesson home = RaftLesson.of(goal);
     Lesson module = new Lesson(root.resolve(home.directory()));
     Map<String, Object> details = new TreeMap<>();
     details.put("methods", List.of());
     details.put("hints", Hints.of(module, RaftCommand.hintsName(goal)));
-    if (home == graded && home != RaftLesson.FIGURE_2) {
+    if (!home.hasRaft()) {
+      Path ours = Variant.solutionFiles(home, home.number()).get(0);
+      details.put("solution", TextFile.readString(ours));
+    } else if (home == graded && home != RaftLesson.FIGURE_2) {
       details.put("difference", new LessonStep(home).diff());
     }
     String name = "Stage " + goal.number();

@@ -14,6 +14,7 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.lab.ElectionStep;
 import io.raftlessons.emptypage.lab.LessonStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.StartingFiles;
 import io.raftlessons.emptypage.lab.StoryPlay;
 import io.raftlessons.site.api.StudentApi;
 import io.raftlessons.site.raft.OurSolutions;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -39,7 +41,7 @@ import org.commonmark.node.Heading;
  * @param starters the text with which each file begins, by its path below the source root
  * @param origin the lesson before, from which the files start, as {@code start-bar.js} describes
  *     it; empty if the files start from their starters alone
- * @param play the servers that the student can steer by hand
+ * @param play the servers that the student can steer by hand; empty for the ingress and the archive
  */
 record Workbench(
     String name,
@@ -49,7 +51,7 @@ record Workbench(
     Map<String, String> starters,
     Map<String, Object> origin,
     List<Task> tasks,
-    LessonPlay play) {
+    Optional<LessonPlay> play) {
   static final String EMPTY_PAGE = "raft";
 
   /** The style sheets and the scripts of a page with a workbench, in their order. */
@@ -94,21 +96,28 @@ record Workbench(
     }
     String name = "lesson-" + lesson.number();
     String address = Addresses.of(tasks.get(0).text());
-    return new Workbench(
-        name, address, name, lesson, starters, Map.of(), tasks, PlayCommand.lesson(lesson.name()));
+    Optional<LessonPlay> play = Optional.of(PlayCommand.lesson(lesson.name()));
+    return new Workbench(name, address, name, lesson, starters, Map.of(), tasks, play);
   }
 
-  /** Returns the workbench of "your own Raft" in a lesson from 2 to 5. */
-  static Workbench ofEmptyPage(Lesson lesson) throws IOException {
-    RaftLesson raft = RaftLesson.numbered(Integer.parseInt(lesson.number()));
+  /** Returns the workbench of a chapter with stages, in a lesson from 2 to 5. */
+  static Workbench ofEmptyPage(Lesson lesson, RaftLesson raft) throws IOException {
     Path root = lesson.directory().resolveSibling("");
     List<Task> stages = new ArrayList<>();
     for (Goal goal : raft.goals()) {
       stages.add(Task.of(root, raft, goal));
     }
-    Goal played = StagePlays.freeStage(raft);
-    LessonPlay play = new StoryPlay(OurSolutions.of(played), played);
     String address = Addresses.of(Addresses.emptyPage(raft));
+    if (!raft.hasRaft()) {
+      Map<String, String> empty = new TreeMap<>();
+      StartingFiles.of(raft, Map.of())
+          .forEach((file, text) -> empty.put(raft.packagePath() + "/" + file, text));
+      String name = EMPTY_PAGE + "-" + raft.name().toLowerCase(Locale.ROOT);
+      return new Workbench(
+          name, address, EMPTY_PAGE, lesson, empty, Map.of(), stages, Optional.empty());
+    }
+    Goal played = StagePlays.freeStage(raft);
+    Optional<LessonPlay> play = Optional.of(new StoryPlay(OurSolutions.of(played), played));
     if (raft == RaftLesson.FIGURE_2) {
       Map<String, String> starters = Map.of(MY_RAFT, Html.resource("starters/MyRaft.txt"));
       Map<String, Object> origin = origin(1, MY_RAFT, ElectionStep.oursAsMyRaft());
@@ -137,7 +146,7 @@ record Workbench(
    * with the workbench of chapter 2.9.
    */
   static Workbench ofElection(Lesson lesson2) throws IOException {
-    Workbench whole = ofEmptyPage(lesson2);
+    Workbench whole = ofEmptyPage(lesson2, RaftLesson.FIGURE_2);
     return new Workbench(
         whole.name,
         Addresses.of(Addresses.ELECTION_CHAPTER),
@@ -250,7 +259,9 @@ record Workbench(
                 "tasks",
                 tasks.stream().map(task -> task.data(addresses, address())).toList(),
                 "scenarios",
-                scenarios));
+                scenarios,
+                "hasServers",
+                play.isPresent()));
     if (!origin.isEmpty()) {
       data.put("origin", new TreeMap<>(origin));
     }

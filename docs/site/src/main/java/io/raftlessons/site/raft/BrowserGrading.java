@@ -101,7 +101,12 @@ final class BrowserGrading implements Grading.Solution {
     if (!grading.costs().figures().isEmpty()) {
       result.put("costs", costs(new CostTable(grading.costs())));
     }
-    result.put("printed", prints.take());
+    if (hasPrinted() && !solution.lesson().hasRaft()) {
+      // These stages have no play in which the prints could appear.
+      result.put("printed", List.of(grading.hiddenPrints()));
+    } else {
+      result.put("printed", prints.take());
+    }
     return result;
   }
 
@@ -205,7 +210,7 @@ final class BrowserGrading implements Grading.Solution {
   /** Returns a story for the page. Afterwards, the captured output belongs to this story only. */
   private Map<String, Object> story(Verdict verdict) {
     Story story = verdict.story().orElseThrow();
-    if (story.moves().isEmpty()) {
+    if (!story.isPlayable()) {
       return Map.of("lines", story.lines());
     }
     StagePlays plays = new StagePlays(goal -> implementation);

@@ -16,7 +16,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.teavm.jso.JSBody;
 import org.teavm.jso.JSExport;
 
 /** The program that runs in a Web Worker: {@code ./lab raft} and {@code ./lab play raft}. */
@@ -42,9 +44,17 @@ public final class BrowserRaft {
 
   static {
     PRINTS.capture();
+    dropJavaScriptStackTraces();
   }
 
   private BrowserRaft() {}
+
+  /**
+   * Makes exceptions several times cheaper, of which an archive can catch thousands in one call.
+   * The interpreter records the student's frames itself.
+   */
+  @JSBody(script = "Error.stackTraceLimit = 0;")
+  private static native void dropJavaScriptStackTraces();
 
   /**
    * Returns the files with which a lesson starts, by their paths, as JSON.
@@ -61,7 +71,7 @@ public final class BrowserRaft {
     return Json.text(files);
   }
 
-  /** Takes the student's compiled files, whose paths name the lesson. Returns errors as JSON. */
+  /** Takes the student's compiled files, whose paths name the chapter. Returns errors as JSON. */
   @JSExport
   public static String load(String[] names, String[] texts, String[] types, String[] base64) {
     Map<String, byte[]> compiled = Page.classes(types, base64);
@@ -80,10 +90,11 @@ public final class BrowserRaft {
   }
 
   private static RaftLesson lessonOf(String[] paths) {
-    return RaftLesson.rafts().stream()
-        .filter(each -> List.of(paths).contains(each.packagePath() + "/MyRaft.java"))
+    return Stream.of(RaftLesson.values())
+        .filter(
+            each -> List.of(paths).contains(each.packagePath() + "/" + each.mainClass() + ".java"))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no MyRaft.java in " + List.of(paths)));
+        .orElseThrow(() -> new IllegalArgumentException("no main class in " + List.of(paths)));
   }
 
   /**
@@ -96,7 +107,7 @@ public final class BrowserRaft {
     PRINTS.take();
     try {
       if (classes.isEmpty()) {
-        throw new UsageException("there is no compiled MyRaft.java");
+        throw new UsageException("there is no compiled class");
       }
       List<Goal> goals = lesson.goals(stage.strip());
       if (goals.isEmpty()) {

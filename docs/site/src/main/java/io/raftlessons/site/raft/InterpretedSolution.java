@@ -2,7 +2,9 @@ package io.raftlessons.site.raft;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.lab.LoopLimit;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.SolutionRules;
@@ -32,12 +34,14 @@ final class InterpretedSolution {
           MemberServer.class,
           SnapshotServer.class,
           ReadServer.class,
-          Store.class);
+          Store.class,
+          Ingress.class,
+          Archive.class);
 
   private static final String STORE_CONSTRUCTOR = descriptor(List.of(StoreOutside.class));
 
   private final RaftLesson lesson;
-  private final String raft;
+  private final String main;
   private final String store;
   private final Map<String, byte[]> classes;
   private final Interpreter interpreter;
@@ -45,7 +49,7 @@ final class InterpretedSolution {
   InterpretedSolution(RaftLesson lesson, Map<String, byte[]> classes) {
     this.lesson = lesson;
     this.classes = classes;
-    raft = SolutionRules.mainClass(lesson);
+    main = SolutionRules.mainClass(lesson);
     store = SolutionRules.storeClass(lesson);
     interpreter = new Interpreter(classes, LoopLimit::turn);
   }
@@ -57,11 +61,13 @@ final class InterpretedSolution {
   /** Returns what the browser cannot run in these classes, and each missing part of a class. */
   List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(interpreter.problems());
-    boolean hasInterface = isSubtype(raft, SolutionRules.mainInterface(lesson));
-    boolean hasConstructor = raftParameters().isPresent();
+    boolean hasInterface = isSubtype(main, SolutionRules.mainInterface(lesson));
+    boolean hasConstructor = mainParameters().isPresent();
     if (!hasInterface || !hasConstructor) {
       problems.add(
-          problem("MyRaft.java", SolutionRules.incomplete(lesson, hasInterface, hasConstructor)));
+          problem(
+              lesson.mainClass() + ".java",
+              SolutionRules.incomplete(lesson, hasInterface, hasConstructor)));
     }
     if (lesson.hasStore()
         && !(isSubtype(store, Store.class) && hasConstructor(store, STORE_CONSTRUCTOR))) {
@@ -74,10 +80,10 @@ final class InterpretedSolution {
     return new Problem(file, 1, String.valueOf(error.getMessage()));
   }
 
-  /** Returns the parameters of the first allowed constructor that {@code MyRaft} has. */
-  private Optional<List<Class<?>>> raftParameters() {
+  /** Returns the parameters of the first allowed constructor that the main class has. */
+  private Optional<List<Class<?>>> mainParameters() {
     return SolutionRules.constructors(lesson).stream()
-        .filter(parameters -> hasConstructor(raft, descriptor(parameters)))
+        .filter(parameters -> hasConstructor(main, descriptor(parameters)))
         .findFirst();
   }
 
@@ -113,20 +119,30 @@ final class InterpretedSolution {
 
   /** Returns the constructors of the student's classes. There must be no {@link #problems}. */
   Implementation implementation() {
-    List<Class<?>> parameters = raftParameters().orElseThrow();
+    Implementation limited = withMainClass().guardedBy(LoopLimit::run);
+    return lesson.hasStore()
+        ? limited.withStore(outside -> (Store) create(store, STORE_CONSTRUCTOR, outside))
+        : limited;
+  }
+
+  private Implementation withMainClass() {
+    List<Class<?>> parameters = mainParameters().orElseThrow();
     String constructor = descriptor(parameters);
     boolean takesSnapshot = parameters.contains(Snapshot.class);
-    Implementation servers =
-        Implementation.of(
-                (me, size, saved, snapshot, outside) ->
-                    (RaftServer)
-                        (takesSnapshot
-                            ? create(raft, constructor, me, size, saved, snapshot, outside)
-                            : create(raft, constructor, me, size, saved, outside)))
-            .guardedBy(LoopLimit::run);
-    return lesson.hasStore()
-        ? servers.withStore(outside -> (Store) create(store, STORE_CONSTRUCTOR, outside))
-        : servers;
+    return switch (lesson) {
+      case INGRESS ->
+          Implementation.ofIngress(
+              (me, size, outside) -> (Ingress) create(main, constructor, me, size, outside));
+      case ARCHIVE ->
+          Implementation.ofArchive(bucket -> (Archive) create(main, constructor, bucket));
+      default ->
+          Implementation.of(
+              (me, size, saved, snapshot, outside) ->
+                  (RaftServer)
+                      (takesSnapshot
+                          ? create(main, constructor, me, size, saved, snapshot, outside)
+                          : create(main, constructor, me, size, saved, outside)));
+    };
   }
 
   private Object create(String name, String constructor, Object... arguments) {

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -49,25 +49,26 @@ class AgreementTest {
   }
 
   static Stream<Arguments> programsWithTheirLessons() {
-    return programs()
-        .flatMap(name -> lessonsOf(name).mapToObj(lesson -> Arguments.of(name, lesson)));
+    return programs().flatMap(AgreementTest::lessonsOf);
   }
 
-  private static IntStream lessonsOf(String program) {
+  private static Stream<Arguments> lessonsOf(String program) {
     return program.equals(EMPTY_PAGE)
-        ? RaftLesson.rafts().stream().mapToInt(RaftLesson::number)
-        : IntStream.of(Integer.parseInt(program.substring("lesson-".length())));
+        ? Stream.of(RaftLesson.values()).map(each -> Arguments.of(program, each.number(), each))
+        : Stream.of(Arguments.of(program, program.substring("lesson-".length()), null));
   }
 
+  /** The chapter is null for the exercises of a lesson. */
   @ParameterizedTest
   @MethodSource("programsWithTheirLessons")
-  void browserAndJvmGiveTheSameVerdicts(String program, int number, @TempDir Path directory)
+  void browserAndJvmGiveTheSameVerdicts(
+      String program, int number, @Nullable RaftLesson chapter, @TempDir Path directory)
       throws IOException, InterruptedException {
-    boolean emptyPage = program.equals(EMPTY_PAGE);
+    boolean emptyPage = chapter != null;
     Lesson lesson = Lesson.all().get(number - 1);
     Submissions choice = new Submissions(Boolean.getBoolean("agreement.all"));
     List<Submission> submissions =
-        (emptyPage ? choice.ofEmptyPage(RaftLesson.numbered(number)) : choice.ofLesson(lesson))
+        (chapter != null ? choice.ofEmptyPage(chapter) : choice.ofLesson(lesson))
             .stream()
                 .filter(each -> each.name().matches(System.getProperty("agreement.only", ".*")))
                 .toList();
@@ -77,7 +78,8 @@ class AgreementTest {
     assertThat(submissions).as("the selected submissions").isNotEmpty();
     SoftAssertions softly = new SoftAssertions();
     try (JvmGrader jvm = new JvmGrader(program, lesson, submissions, directory)) {
-      List<Timed> results = gradeInBrowser(program, submissions);
+      List<Timed> results =
+          gradeInBrowser(program, chapter != null && chapter.hasRaft(), submissions);
       System.out.printf(
           ROW, program + " in lesson " + number, "grades", "JVM", "Chromium", "time", "reports");
       for (int i = 0; i < submissions.size(); i++) {
@@ -97,11 +99,11 @@ class AgreementTest {
 
   private record Timed(String json, long nanos) {}
 
-  private static List<Timed> gradeInBrowser(String program, List<Submission> submissions)
-      throws IOException {
+  private static List<Timed> gradeInBrowser(
+      String program, boolean hasAssistant, List<Submission> submissions) throws IOException {
     List<Timed> results = new ArrayList<>();
     try (Chromium chromium = Chromium.start();
-        BrowserGrader browser = new BrowserGrader(chromium, program)) {
+        BrowserGrader browser = new BrowserGrader(chromium, program, hasAssistant)) {
       for (Submission submission : submissions) {
         System.out.printf(
             "%s: %s (%d of %d)%n",

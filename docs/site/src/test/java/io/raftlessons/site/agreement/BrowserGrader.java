@@ -21,13 +21,13 @@ import tools.jackson.databind.json.JsonMapper;
 final class BrowserGrader implements AutoCloseable {
   private static final String COMPILER = "compiler";
 
-  /** The names of the workers that run the program. "Your own Raft" has two, as on the site. */
+  /** The names of the workers that run the program. The stages of Raft have two, as on the site. */
   private final List<String> graders;
 
   private final Page page;
 
-  BrowserGrader(Chromium chromium, String program) throws IOException {
-    graders = program.equals("raft") ? List.of(program, "assistant") : List.of(program);
+  BrowserGrader(Chromium chromium, String program, boolean hasAssistant) throws IOException {
+    graders = hasAssistant ? List.of(program, "assistant") : List.of(program);
     page = chromium.browser().newPage();
     addScript("workers.js");
     addScript("/io/raftlessons/site/pages/assets/programs.js");

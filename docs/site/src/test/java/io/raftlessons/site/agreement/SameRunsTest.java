@@ -28,7 +28,7 @@ class SameRunsTest {
     String scenario = lesson.name().substring(lesson.name().lastIndexOf('-') + 1);
     Path golden = lesson.directory().resolve("src/test/resources/golden/" + scenario + ".txt");
     try (Chromium chromium = Chromium.start();
-        BrowserGrader browser = new BrowserGrader(chromium, program)) {
+        BrowserGrader browser = new BrowserGrader(chromium, program, false)) {
       assertThat(browser.call(program, "hashes")).isEqualTo(Json.text(Files.readAllLines(golden)));
     }
   }

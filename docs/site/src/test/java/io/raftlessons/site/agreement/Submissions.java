@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,9 +21,9 @@ import java.util.stream.Stream;
 /** Chooses the submissions on which the browser and the JVM must agree. */
 public final class Submissions {
   /**
-   * Contains a directory for each program, and in it a directory of files for each submission. The
-   * name of a right solution begins with {@code right-}. The name of a wrong one ends with the
-   * exercise or the stage that is graded.
+   * Contains a directory for each program or chapter, and in it a directory of files for each
+   * submission. The name of a right solution begins with {@code right-}. The name of a wrong one
+   * ends with the exercise or the stage that is graded.
    */
   private static final Path WRITTEN =
       Path.of("../docs/site/src/test/resources/io/raftlessons/site/agreement");
@@ -74,11 +75,11 @@ public final class Submissions {
     return chosen;
   }
 
-  /** Returns submissions for "your own Raft" in a lesson. */
+  /** Returns submissions for a chapter with stages. */
   public List<Submission> ofEmptyPage(RaftLesson lesson) throws IOException {
     List<Submission> chosen = lesson == RaftLesson.FIGURE_2 ? ofFigure2() : ofLaterLesson(lesson);
-    if (all) {
-      // These rows show how long our solution takes in each stage that the lesson introduces.
+    if (all || !lesson.hasRaft()) {
+      // These rows show how long our solution takes in each stage that the chapter introduces.
       Map<String, String> ours = new Variant(lesson, "plain", 0, false, List.of()).studentFiles();
       lesson.goals().stream()
           .filter(goal -> goal.lesson() == lesson.number())
@@ -88,7 +89,7 @@ public final class Submissions {
     return chosen;
   }
 
-  /** Returns the lesson's variants, and in lesson 5 also the starter and the written stores. */
+  /** Returns the chapter's variants, and in lesson 5 also the starter and the written classes. */
   private List<Submission> ofLaterLesson(RaftLesson lesson) throws IOException {
     List<Submission> chosen = new ArrayList<>();
     List<Variant> variants = Variant.of(lesson);
@@ -99,22 +100,23 @@ public final class Submissions {
       String stage = right ? "" : Integer.toString(variant.failedStage());
       chosen.add(new Submission(variant.name(), variant.studentFiles(), stage, right));
     }
-    if (lesson.hasStore()) {
+    if (lesson.number() == 5) {
       Map<String, String> started = new TreeMap<>();
       Map<String, String> before = Map.of("MyRaft.java", ours(lesson.previous(), "Raft"));
       StartingFiles.of(lesson, before)
           .forEach((name, text) -> started.put(lesson.packagePath() + "/" + name, text));
       chosen.add(new Submission("starter", started, "", false));
-      for (Path directory : list(WRITTEN.resolve("raft-lesson-5"))) {
+      for (Path directory :
+          list(WRITTEN.resolve("raft-" + lesson.name().toLowerCase(Locale.ROOT)))) {
         Map<String, String> texts = new TreeMap<>(started);
         texts.putAll(read(directory));
-        chosen.add(written(directory, texts, all ? "" : "6"));
+        chosen.add(written(directory, texts, all ? "" : "" + lesson.goals().get(0).number()));
       }
     }
     return chosen;
   }
 
-  /** Returns our class PlainRaft or PlainStore under the name of the student's class. */
+  /** Returns our class, such as PlainRaft, under the name of the student's class. */
   public static String ours(RaftLesson lesson, String kind) throws IOException {
     Path sources = Path.of("..", lesson.directory(), "src/main/java", lesson.packagePath());
     return TextFile.readString(sources.resolve("Plain" + kind + ".java"))

@@ -63,11 +63,11 @@ record Verdict(boolean passed, List<String> report, List<String> red) {
   String summary() {
     String line =
         report.stream()
-            .filter(each -> each.startsWith("Your own Raft: "))
+            .filter(each -> each.startsWith("Your own "))
             .findFirst()
             .orElse(report.isEmpty() ? "" : report.get(0));
     String words =
-        line.replace("Your own Raft: ", "") + (red.isEmpty() ? "" : " " + red.size() + " red");
+        line.replaceFirst("Your own \\w+: ", "") + (red.isEmpty() ? "" : " " + red.size() + " red");
     return words.replaceFirst("^Lesson \\d: ", "");
   }
 }

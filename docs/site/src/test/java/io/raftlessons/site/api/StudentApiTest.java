@@ -66,7 +66,12 @@ class StudentApiTest {
             "io/raftlessons/emptypage/members/Voters",
             "io/raftlessons/emptypage/snapshots/SnapshotServer$Snapshot",
             "io/raftlessons/emptypage/store/ReadServer$Probe",
-            "io/raftlessons/emptypage/store/Store$Request")
-        .allMatch(name -> name.matches(".*/emptypage/(RaftServer|members/|snapshots/|store/).*"));
+            "io/raftlessons/emptypage/store/Store$Request",
+            "io/raftlessons/emptypage/ingress/Ingress$Attempt",
+            "io/raftlessons/emptypage/archive/Bucket")
+        .allMatch(
+            name ->
+                name.matches(
+                    ".*/emptypage/(RaftServer|(members|snapshots|store|ingress|archive)/).*"));
   }
 }

@@ -114,6 +114,20 @@ class StudentCompilerTest {
         .endsWith("download your file and run it with ./lab.");
   }
 
+  @ParameterizedTest
+  @CsvSource({"MyIngress, outside.newClient()", "MyArchive, An archive has no random numbers"})
+  void randomNumbersInAClassWithoutOutsideRandomGetOtherAdvice(String name, String advice) {
+    String source =
+        "package io.raftlessons.emptypage.lesson5; class %s { double id = Math.random(); }";
+    String file = "io/raftlessons/emptypage/lesson5/" + name + ".java";
+    assertThat(EMPTY_PAGE.compile(Map.of(file, source.formatted(name))).errors())
+        .singleElement()
+        .extracting(CompileError::message)
+        .asString()
+        .contains(advice)
+        .doesNotContain("outside.random");
+  }
+
   private static List<CompileError> errorsInMyRaft(String statements) {
     String source =
         """

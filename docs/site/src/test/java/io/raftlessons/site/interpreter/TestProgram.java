@@ -34,7 +34,8 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
           "hashing",
           "views",
           "formats",
-          "voters");
+          "voters",
+          "archives");
 
   /** The number of random programs. {@code -Dinterpreter.seeds=1000} tries more of them. */
   private static final int SEEDS = Integer.getInteger("interpreter.seeds", 25);

@@ -24,11 +24,15 @@ import io.raftlessons.course.exercise.StudentPart;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.lab.ElectionStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.StartingFiles;
 import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.site.agreement.Submissions;
 import io.raftlessons.site.javascript.SiteFiles;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -413,6 +417,62 @@ class SiteBrowserTest {
   }
 
   @Test
+  void archiveGoesFromItsEmptyClassThroughAStoryToAScoreOfItsOwnAndADownload() throws IOException {
+    open(page, "index.html");
+    click("5.8 An archive");
+    page.waitForSelector("#workbench[data-checked]");
+    assertThat(editorText()).contains(StartingFiles.emptyMethod(RaftLesson.ARCHIVE));
+    assertThat(page.locator(":is(#play, #run-all, #start):visible")).hasCount(0);
+    assertThat(page.locator("#given")).hasText("Given code: Archive, Bucket");
+    click("Run stage 8");
+    assertThat(verdict()).hasText("Your own archive: 0 of 50 points");
+    assertThat(page.locator(".story .moves")).containsText("Broken rule");
+    assertThat(page.locator(".story button")).hasCount(0);
+    page.click("#panel-result button:text-is('Show a hint')");
+    assertThat(page.locator("#panel-hints h2")).hasText("Hint 1 of 3");
+
+    String ours = Submissions.ours(RaftLesson.ARCHIVE, "Archive");
+    write(ours);
+    click("Run Stage 8");
+    assertThat(verdict()).hasText("Your own archive: 50 of 50 points");
+    assertThat(page.locator("#panel-result a")).hasText("Next: chapter 5.9");
+    click("Compare with our solution");
+    assertThat(page.locator("#panel-solution")).containsText("class PlainArchive");
+
+    Path zip = page.waitForDownload(() -> click("Download all")).path();
+    String path = "lesson-05-cluster/src/exercise/java/io/raftlessons/emptypage/lesson5/";
+    try (FileSystem entries = FileSystems.newFileSystem(zip)) {
+      assertThat(Files.readString(entries.getPath(path + "MyArchive.java"))).isEqualTo(ours);
+    }
+    open(page, "index.html");
+    assertThat(page.locator(".score:not(:empty)")).hasAttribute("data-score", "raft-archive");
+    assertThat(page.locator(".chip[data-state=passed]")).hasText("Stage 8");
+
+    page.evaluate("localStorage.clear()");
+    open(page, emptyPage(RaftLesson.INGRESS));
+    page.click("#open-files");
+    upload("work.zip", Files.readAllBytes(zip), "MyArchive.java");
+    open(page, emptyPage(RaftLesson.ARCHIVE));
+    assertThat(editorText()).isEqualTo(ours);
+    assertThat(page.locator(".score:not(.old)")).hasText("50 of 50 points");
+  }
+
+  @Test
+  void storyOfALineOfTheArchiveHasNoDiagramAndEndsInTheHarm() {
+    open(page, "docs/why.html#step-5");
+    page.click(".step:visible nav a:text-is('PlainArchive.java')");
+    Locator line =
+        page.locator("[id='5-PlainArchive.java'] + .solution details:has(.tell)").first();
+    line.locator("> summary").click();
+    line.locator(".tell").first().click();
+    assertThat(page.locator("#move-number")).containsText("Move 1 of");
+    assertThat(page.locator("#story-frame")).isHidden();
+    press("End");
+    assertThat(page.locator("#story-ending .harm")).containsText("Broken rule");
+    assertThat(page.locator("#story-ending .harm")).isInViewport();
+  }
+
+  @Test
   void stallWithPrintsHasAStoryItsOutputAndADiagramWithMoveNumbers() throws IOException {
     Variant stalls =
         Variant.all().stream()
@@ -494,19 +554,25 @@ class SiteBrowserTest {
   @Test
   void everyButtonOfATextHasAnActionAndPlayReplacesTheRunOfAClone() {
     for (String address : List.of(LESSON, ELECTION, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
-      open(page, address);
-      Object withoutAction =
-          page.evaluate(
-              """
-              all('[data-command]').map(({dataset}) => dataset.command)
-                  .filter(command => !offerFor(command, workbench))""");
-      assertThat(withoutAction).isEqualTo(List.of());
+      openAndAssertEveryButtonHasAnAction(address);
       page.click("h2:text-is('Two-minute run') + .commands button");
       assertThat(diagram().locator("#cards")).not().isEmpty();
     }
+    openAndAssertEveryButtonHasAnAction(emptyPage(RaftLesson.INGRESS));
+    openAndAssertEveryButtonHasAnAction(emptyPage(RaftLesson.ARCHIVE));
     open(page, LESSON);
     click("Open the diagram");
     assertThat(page).hasURL(Pattern.compile("traces/election.html"));
+  }
+
+  private void openAndAssertEveryButtonHasAnAction(String address) {
+    open(page, address);
+    Object withoutAction =
+        page.evaluate(
+            """
+            all('[data-command]').map(({dataset}) => dataset.command)
+                .filter(command => !offerFor(command, workbench))""");
+    assertThat(withoutAction).isEqualTo(List.of());
   }
 
   @Test

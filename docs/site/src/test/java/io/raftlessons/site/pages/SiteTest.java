@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.why.Walkthrough;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -249,7 +250,9 @@ class SiteTest {
     for (int stage = 1; stage <= 3; stage++) {
       Files.writeString(hints.resolve("raft-" + stage + ".txt"), "hint-1: a\nhint-2: b\nhint-3: c");
     }
-    Workbench workbench = Workbench.ofEmptyPage(new Lesson(clone.resolve("lesson-02-replication")));
+    Workbench workbench =
+        Workbench.ofEmptyPage(
+            new Lesson(clone.resolve("lesson-02-replication")), RaftLesson.FIGURE_2);
     SiteFolder folder = new SiteFolder();
     Addresses addresses = new Addresses(clone);
     Layout layout = new Layout(addresses, List.of());
@@ -268,7 +271,10 @@ class SiteTest {
    */
   @Test
   void starterOfTheEmptyPageCompilesAsARaftServer(@TempDir Path sources) throws IOException {
-    String starter = Workbench.ofEmptyPage(Lesson.all().get(1)).starters().get(Workbench.MY_RAFT);
+    String starter =
+        Workbench.ofEmptyPage(Lesson.all().get(1), RaftLesson.FIGURE_2)
+            .starters()
+            .get(Workbench.MY_RAFT);
     Path file = Files.writeString(sources.resolve("MyRaft.java"), starter);
     assertThat(starter).contains("class MyRaft implements RaftServer");
     assertThat(

@@ -20,11 +20,11 @@ function startWorker(program, script) {
 }
 
 async function grade([grader, assistant], args) {
-  if (!assistant) return callWorker(grader, 'grade', [args]);
+  if (grader !== 'raft') return callWorker(grader, 'grade', [args]);
   let lastAssistance;
   const result = await gradeStages(
     {call: (name, its) => callWorker(grader, name, its)},
-    {call: (name, its) => lastAssistance = callWorker(assistant, name, its)},
+    assistant && {call: (name, its) => lastAssistance = callWorker(assistant, name, its)},
     args);
   await lastAssistance; // unlike the site, the test fails if the assistant fails
   return JSON.stringify(result);

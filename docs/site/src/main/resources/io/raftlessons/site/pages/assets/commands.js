@@ -12,7 +12,7 @@
 const LAB_COMMAND = new RegExp(`(\\./lab(?: (?:${[
   '(?:start|hint|solution|watch) \\d\\.\\d',
   'hint raft \\d',
-  'raft(?: run| diff| harm(?: \\d)?| start(?: --reference)?| \\d)?',
+  'raft(?: run| diff(?: \\d)?| harm(?: \\d)?| start(?: --reference)?| \\d)?',
   'play(?: raft| \\S+(?= --mine))?(?: --mine)?',
   '(?:bug|trace) [\\w-]+',
   'hunt',
@@ -34,11 +34,14 @@ function offerFor(command, bench) {
     return /^[a-z]/.test(second) ? {label: 'Open the diagram', href: `${ROOT}traces/${second}.html`} : undefined;
   }
   if (!bench) return undefined;
-  if (first === 'play') return offerToPlay(words.slice(1), bench);
+  if (first === 'play') return bench.hasServers ? offerToPlay(words.slice(1), bench) : undefined;
   if (bench.program === 'raft') {
     if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
     if (first !== 'raft' || second === 'run') return undefined;
-    if (second === 'diff') return bench.tasks[0].difference && {label: 'Show the difference', action: () => bench.solution(bench.tasks[0].id)};
+    if (second === 'diff') {
+      const [{id, difference, solution}] = bench.tasks;
+      return (difference ?? solution) && {label: `Show the ${difference ? 'difference' : 'solution'}`, action: () => bench.solution(id)};
+    }
     if (second === 'harm') return {label: 'So what?', action: () => bench.searchHarm(words[2])};
     if (second === 'start') {
       const mine = words[2] !== '--reference';

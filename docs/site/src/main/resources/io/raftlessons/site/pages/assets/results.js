@@ -13,7 +13,7 @@
  * @property {string} [trace] the HTML of a trace page
  * @property {object} [play] the start of a play
  *
- * @typedef {{lines: string[], play?: object, stage?: string}} Story Only a story of "your own Raft" has a stage.
+ * @typedef {{lines: string[], play?: object, stage?: string}} Story Only a story of the stages 1 to 6 has a stage, in which "So what?" searches.
  *
  * @typedef {object} CostRow
  * @property {string} title
@@ -92,7 +92,7 @@ class Results {
     const complete = result.passed && result.points === result.max;
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The grader's note on the next exercise or stage would repeat or contradict the buttons.
-    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|\.\/lab raft)/.test(note)));
+    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|\.\/lab raft)|^\.\/lab raft diff/.test(note)));
     // Every other exercise may add a warning. Warnings and hints must not push the first failure out of view.
     const comesLast = note => note.startsWith('warning:') || note.includes('./lab hint raft');
     const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));

@@ -14,7 +14,7 @@ class Runner {
   /** The phase of the latest run: '' if it has ended, else 'compiling', 'grading', 'long runs', 'story' or 'harm'. */
   #phase = '';
 
-  /** The second worker of "your own Raft"; undefined in the lessons' exercises. @type {Program | undefined} */
+  /** The second worker of "your own Raft"; undefined in the lessons' exercises, the ingress and the archive. @type {Program | undefined} */
   #assistant;
 
   /** @param {Workbench} bench */
@@ -22,7 +22,7 @@ class Runner {
     this.bench = bench;
     this.results = bench.results;
     this.grader = new Program(bench.program, Runner.PATIENCE_SECONDS);
-    if (bench.program === 'raft') this.#assistant = new Program(bench.program, Runner.PATIENCE_SECONDS);
+    if (bench.program === 'raft' && bench.hasServers) this.#assistant = new Program(bench.program, Runner.PATIENCE_SECONDS);
     $('stop').onclick = () => this.stop();
   }
 
@@ -98,7 +98,7 @@ class Runner {
   async #grade(args, open) {
     this.#enter('grading', 'Testing…');
     const onProgress = step => this.#onProgress(step);
-    const result = this.#assistant
+    const result = this.bench.program === 'raft'
       ? await gradeStages(this.grader, this.#assistant, args, onProgress)
       : JSON.parse(await this.grader.call('grade', [args], onProgress));
     this.bench.onVerdict(args, result, open);

@@ -1,11 +1,11 @@
-// Grades the stages of "your own Raft" in two workers: the grader, and an assistant that plays walks for it.
+// Grades the stages of "your own Raft" in a worker, the grader. In the stages of Raft, an assistant plays walks for it.
 'use strict';
 
 /**
  * Grades the stages. Workers of a page on a disk share no memory, so both work in short calls, and the page
  * carries the grader's position and the assistant's walks from one to the other.
  * @param {Program} grader
- * @param {Program} assistant a second program `raft` with the same classes
+ * @param {Program | undefined} assistant a second program `raft` with the same classes; undefined for the ingress and the archive
  * @param {string} stage the number of a stage, or "" for all
  * @param {(progress: object) => void} [onProgress]
  * @returns {Promise<Result>}
@@ -26,7 +26,7 @@ async function gradeStages(grader, assistant, stage, onProgress) {
   }
 
   // The assistant only saves time, so the verdict neither waits for it nor fails with it.
-  if (!state.result) assist().catch(reportAssistantFailure);
+  if (assistant && !state.result) assist().catch(reportAssistantFailure);
   while (!state.result) state = JSON.parse(await grader.call('grade', [played.splice(0).join('\n')], onProgress));
   return state.result;
 }

@@ -13,6 +13,7 @@
  * @property {number} [minutes]
  * @property {string[]} hints
  * @property {string[]} [difference] the lines that ./lab raft diff prints
+ * @property {string} [solution] our class, in a stage that starts from an empty class
  * @property {string[]} given the addresses of the source files that the student needs to read
  * @property {{name: string, file: string, contract: string, solution: string}[]} methods
  */
@@ -37,7 +38,7 @@ class TaskPanels {
     const state = [task.id, missing, solved, this.#hintsSeen(task)].join();
     if (state === this.#shown) return;
     this.#shown = state;
-    $('tab-solution').hidden = task.methods.length === 0 && !task.difference;
+    $('tab-solution').hidden = task.methods.length === 0 && !task.difference && !task.solution;
     fill($('panel-task'), task.methods.length ? this.#exercise(task, missing) : this.#stage(task));
     fill($('panel-hints'), this.#hints(task));
     fill($('panel-solution'), solved ? this.#solution(task) : this.#locked(task));
@@ -111,6 +112,7 @@ class TaskPanels {
   }
 
   #solution(task) {
+    if (task.solution) return javaBlock(task.solution);
     return task.difference ? differenceBlock(task.difference) : task.methods.map(method => javaBlock(method.solution));
   }
 

@@ -21,11 +21,12 @@ class Workbench {
 
   /**
    * @param {{name: string, program: string, lesson: number, sources: string, files: object[], courseFiles: CourseFile[], tasks: Task[],
-   *     scenarios: object, origin?: Origin, nextChapter?: string}} data The verdicts are stored under the name. Several workbenches can
+   *     scenarios: object, hasServers: boolean, origin?: Origin, nextChapter?: string}} data The verdicts are stored under the name. Several workbenches can
    *     share a program. Only chapter 1.9 has `nextChapter`, the address of the page with the other stages of its file.
+   *     The ingress and the archive have no servers, and therefore no play.
    */
-  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, origin, nextChapter}) {
-    Object.assign(this, {name, program, tasks, scenarios, nextChapter});
+  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, hasServers, origin, nextChapter}) {
+    Object.assign(this, {name, program, tasks, scenarios, hasServers, nextChapter});
     this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
     this.compiler = new Compiler(program);
     this.completion = new Completion(program);
@@ -63,6 +64,8 @@ class Workbench {
   run(args) {
     // The grader's "all stages" would include those of the next chapter.
     if (this.nextChapter) args = this.selected.id;
+    // Only a run of all tasks records a score.
+    else if (this.tasks.length === 1) args = '';
     const task = this.task(args.split(' ')[0]);
     if (task) this.#select(task);
     this.#showView('code');
@@ -187,6 +190,13 @@ class Workbench {
       return [
         button('Play your servers', () => this.play(undefined, true), 'primary'),
         el('a', {className: 'button', href: this.nextChapter}, 'Next: chapter 2.9'),
+      ];
+    }
+    if (own.solution) {
+      const {href, lastChild} = document.querySelector('a[rel=next]');
+      return [
+        button('Compare with our solution', () => this.solution(own.id), 'primary'),
+        el('a', {className: 'button', href}, `Next: chapter ${/[\d.]+/.exec(lastChild.textContent)}`),
       ];
     }
     if (own.difference) {
@@ -329,8 +339,9 @@ class Workbench {
     }
     $('run').onclick = () => this.run(this.selected.id);
     $('run-all').onclick = () => this.run('');
-    $('run-all').hidden = this.nextChapter !== undefined;
+    $('run-all').hidden = this.tasks.length === 1;
     $('play').onclick = () => this.play(undefined, true);
+    $('play').hidden = !this.hasServers;
     $('view-text').onclick = () => this.#showView('text');
     $('view-code').onclick = () => this.#showView('code');
     $('skip-to-editor').onclick = () => this.edit(this.editor.file);
