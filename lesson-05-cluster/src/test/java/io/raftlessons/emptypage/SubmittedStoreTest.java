@@ -133,13 +133,16 @@ class SubmittedStoreTest {
             """);
     write("ann/ingress/MyIngress.java", PACKAGE + "class MyIngress { Sum sum; }");
     write("ann/ingress/Sum.java", PACKAGE + "class Sum { Undefined field; }");
+    write("ann/raft/MyRaft.java", PACKAGE + "class MyRaft {}");
     System.setProperty("grade.track", "ingress_archive");
     Path results = root.resolve("results.json");
     GradeSubmission.main(new String[] {root.resolve("in/ann").toString(), results.toString()});
 
     assertThat(Files.readString(results).replaceAll("\\s", ""))
         .startsWith("{\"score\":50,")
-        .contains("cannotfindsymbol", "Yourownarchive:50of50points");
+        .contains("cannotfindsymbol", "Yourownarchive:50of50points")
+        .as("the exercise of the track is graded first")
+        .contains("{\"ingress_archive\":50,\"own_raft\":0}");
   }
 
   @Test

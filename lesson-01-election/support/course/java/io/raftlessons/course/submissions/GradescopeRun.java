@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,8 @@ public final class GradescopeRun {
   }
 
   /**
-   * Grades the exercises, the hunt and the separate exercises, in this order.
+   * Grades the exercises, the hunt and the separate exercises, in this order. The exercise of the
+   * track is the first separate one.
    *
    * @param work an empty directory, into which the submission is copied
    * @return whether the results have a score. They have none if the grader has failed in a part
@@ -97,7 +99,9 @@ public final class GradescopeRun {
     hasGrade = !track.isSeparate() && failed.isEmpty();
     boolean hasHunt = !Hunt.tests(work).isEmpty();
     List<Part> waiting = new ArrayList<>();
-    for (SeparateExercise exercise : grader.separateExercises()) {
+    List<SeparateExercise> exercises = new ArrayList<>(grader.separateExercises());
+    exercises.sort(Comparator.comparing(exercise -> !track.isOf(exercise)));
+    for (SeparateExercise exercise : exercises) {
       waiting.addAll(StagedPart.submitted(exercise, work));
     }
     if (hasHunt) {
@@ -105,16 +109,19 @@ public final class GradescopeRun {
     }
     waiting.forEach(part -> expect(part.file()));
     if (hasHunt) {
-      // Only the first separate part can be the own Raft. The others take seconds.
+      // Only one separate part, the own Raft, takes long. The others take seconds.
       int longParts = Math.min(1, waiting.size());
       Duration share = budget.share(longParts, waiting.size() - longParts);
       hunt = run(HUNT, share, limited -> limited.hunt(work));
       hasGrade &= failed.isEmpty();
     }
-    for (SeparateExercise exercise : grader.separateExercises()) {
+    for (SeparateExercise exercise : exercises) {
       if (track.isOf(exercise) || exercise.parts().stream().anyMatch(waiting::contains)) {
         Optional<SeparateScore> result = gradeSeparately(exercise, waiting, work);
-        result.ifPresent(separate::add);
+        // If all parts have overrun their time, the results name the parts and have no field.
+        if (!exercise.parts().stream().map(Part::file).allMatch(notGraded::containsKey)) {
+          result.ifPresent(separate::add);
+        }
         hasGrade |= track.isOf(exercise) && result.isPresent();
       }
     }
