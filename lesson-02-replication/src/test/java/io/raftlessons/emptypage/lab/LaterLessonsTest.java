@@ -138,6 +138,16 @@ class LaterLessonsTest {
   }
 
   @Test
+  void runCompilesAStoreWithoutMyRaft() throws IOException {
+    Files.writeString(file(5, "MyStore.java"), solution(5, "Store"));
+    String name = RaftLesson.STORE.packageName();
+
+    assertThat(inRoot(() -> WrittenClasses.compile(RaftLesson.STORE)))
+        .containsKey(name + ".MyStore")
+        .doesNotContainKey(name + ".MyRaft");
+  }
+
+  @Test
   void runAcceptsAHelperThatTwoChaptersShare() throws IOException {
     writeStarter(RaftLesson.INGRESS, "new Part();", "");
     writeStarter(RaftLesson.ARCHIVE, "new Part();", "");

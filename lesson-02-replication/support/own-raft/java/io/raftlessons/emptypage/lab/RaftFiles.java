@@ -49,9 +49,14 @@ public final class RaftFiles {
           """
               .formatted(lesson.number(), lesson.previous().number()));
     }
+    return compile(lesson, mainFile(lesson));
+  }
+
+  /** Compiles a file of a lesson, and the files that it uses. */
+  static Map<String, byte[]> compile(RaftLesson lesson, Path main) throws IOException {
     List<Path> files = new ArrayList<>();
     Map<String, String> texts = new TreeMap<>();
-    for (SourceFile file : used(lesson)) {
+    for (SourceFile file : used(lesson, main)) {
       files.add(Path.of(file.path()));
       texts.put(lesson.packagePath() + "/" + file.name(), file.text());
     }
@@ -90,8 +95,8 @@ public final class RaftFiles {
     return StudentImplementation.root(module(lesson)).resolve(lesson.packagePath());
   }
 
-  /** Returns the files that are graded, in a lesson that is started. */
-  private static List<SourceFile> used(RaftLesson lesson) throws IOException {
+  /** Returns a file of a lesson, and the files that it uses. */
+  private static List<SourceFile> used(RaftLesson lesson, Path main) throws IOException {
     List<SourceFile> sources = new ArrayList<>();
     Path root = StudentImplementation.root(module(lesson));
     try (Stream<Path> all = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
@@ -102,9 +107,9 @@ public final class RaftFiles {
       }
     }
     OwnRaftFiles rule = new OwnRaftFiles(Integer.toString(lesson.number()));
-    SourceFile main = read(mainFile(lesson));
+    SourceFile first = read(main);
     try {
-      return rule.usedBy(main, sources);
+      return rule.usedBy(first, sources);
     } catch (IOException twoVersions) {
       throw new UsageException(String.valueOf(twoVersions.getMessage()));
     }
@@ -116,7 +121,7 @@ public final class RaftFiles {
 
   /** Returns the graded files and the other classes beside MyRaft, in a lesson that is started. */
   static List<Path> files(RaftLesson lesson) throws IOException {
-    Stream<Path> used = used(lesson).stream().map(file -> Path.of(file.path()));
+    Stream<Path> used = used(lesson, mainFile(lesson)).stream().map(file -> Path.of(file.path()));
     try (Stream<Path> all = Files.list(directory(lesson))) {
       Stream<Path> beside =
           all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"));

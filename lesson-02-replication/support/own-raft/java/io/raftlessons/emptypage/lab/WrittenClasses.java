@@ -26,8 +26,10 @@ final class WrittenClasses {
         Files.isRegularFile(store) && !TextFile.readString(store).contains(EMPTY_REQUEST);
     Map<String, byte[]> classes = new TreeMap<>();
     for (RaftLesson part : lesson.parts()) {
-      if (RaftFiles.isWritten(part) || (part == lesson && hasStore)) {
-        addClasses(part, classes);
+      if (RaftFiles.isWritten(part)) {
+        addClasses(part, RaftFiles.mainFile(part), classes);
+      } else if (part == lesson && hasStore) {
+        addClasses(part, store, classes);
       }
     }
     for (RaftLesson part : lesson.parts()) {
@@ -42,8 +44,9 @@ final class WrittenClasses {
   }
 
   /** Compiles a chapter. Refuses a class that would replace a different one of another chapter. */
-  private static void addClasses(RaftLesson part, Map<String, byte[]> classes) throws IOException {
-    for (Map.Entry<String, byte[]> file : RaftFiles.compile(part).entrySet()) {
+  private static void addClasses(RaftLesson part, Path main, Map<String, byte[]> classes)
+      throws IOException {
+    for (Map.Entry<String, byte[]> file : RaftFiles.compile(part, main).entrySet()) {
       byte[] other = classes.put(file.getKey(), file.getValue());
       if (other != null && !Arrays.equals(other, file.getValue())) {
         throw new UsageException(
