@@ -42,11 +42,14 @@ final class ArchiveDriver implements Archive {
   /** Rises at the start and at the end of each request of a call, so it is odd during a request. */
   private final AtomicInteger steps = new AtomicInteger();
 
-  /** The archive; null before the first call. */
+  /** The archive; null before the first call. An abandoned call counts as its crash. */
   private volatile @Nullable Archive archive;
 
-  /** Why a call was abandoned; "" if none was. The archive then gets no more calls or requests. */
+  /** Why the last call was abandoned; "" if it was not. An abandoned call can make no request. */
   private volatile String abandoned = "";
+
+  /** The thread of the last call; null before the first call. */
+  private @Nullable Thread lastThread;
 
   /**
    * @param name the simple name of the archive's class
@@ -89,13 +92,18 @@ final class ArchiveDriver implements Archive {
 
   private <T> T call(String method, Callable<T> body) throws IOException {
     if (!abandoned.isEmpty()) {
-      throw new IOException(abandoned);
+      if (lastThread != null && lastThread.isAlive()) {
+        throw new IOException(abandoned);
+      }
+      abandoned = "";
+      archive = null; // the abandoned call may have left the archive's fields half changed
     }
     steps.set(0);
     FutureTask<T> task = new FutureTask<>(body);
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
     thread.start();
+    lastThread = thread;
     String subject = name + "." + method;
     while (abandoned.isEmpty()) {
       int before = steps.get();

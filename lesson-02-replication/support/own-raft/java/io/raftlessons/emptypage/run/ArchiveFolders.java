@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code archive-FOLDER-NAME} belongs to an archive. A new folder begins when the class of
- *       the archive changes, because each class has its own layout. One also begins after a restore
- *       that loses entries, because their indexes then get other states.
+ *       the archive changes, because each class has its own layout. One also begins after each
+ *       restore, because the indexes of lost entries then get other states.
  *   <li>{@code confirmed-FOLDER-CLASS-INDEX} is empty, and names the last confirmed snapshot.
  *   <li>{@code snapshot-INDEX} is a whole snapshot of version 0.8. It counts as confirmed until an
  *       archive has confirmed one.

@@ -65,6 +65,9 @@ final class Backup implements Closeable {
             archive.confirmedIndex(),
             snapshot.index(),
             ArchiveDriver.ADVICE);
+      }
+      if (snapshot.index() > 0) {
+        // The old folder may have parts of a later snapshot, whose index will get another state.
         archive.publishInNewFolder(snapshot);
       }
     } catch (IOException e) {
@@ -132,22 +135,23 @@ final class Backup implements Closeable {
   }
 
   private void uploadNewest() {
-    Optional<String> snapshot =
-        cluster
-            .withSnapshotAfter(archive.publishedIndex())
-            .map(server -> requestSnapshot("GET", server))
-            .filter(answer -> answer.status() == 200) // the server may have been killed
-            .map(Answer::text);
     try {
+      Optional<String> snapshot =
+          cluster
+              .withSnapshotAfter(archive.publishedIndex())
+              .map(server -> requestSnapshot("GET", server))
+              .filter(answer -> answer.status() == 200) // the server may have been killed
+              .map(Answer::text);
       Snapshot newest =
           snapshot.isEmpty() ? Journal.NO_SNAPSHOT : Journal.parseSnapshot(snapshot.get());
       if (newest.index() > archive.publishedIndex()) {
         archive.publish(newest);
         failing = false;
       }
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) { // an uncaught one would cancel all later uploads
       if (!failing && !thread.isShutdown()) {
-        out.println("Cannot upload a snapshot: " + e.getMessage() + ". The upload is repeated.");
+        String reason = e instanceof IOException ? e.getMessage() : e.toString();
+        out.println("Cannot upload a snapshot: " + reason + ". The upload is repeated.");
       }
       failing = true;
     }

@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.archive.Archive;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +109,52 @@ class BackupTest {
     assertThat(printed.toString(UTF_8))
         .containsSubsequence("FAILED: MyArchive", "index 9", "index 3", "./lab raft 8");
     assertThat(mine().publishedIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void historyAfterARestoreDoesNotShareAFolderWithACutUpload() throws Exception {
+    ours().publish(snapshot(100, "confirmed"));
+    bucket.put("archive-1-0000000200/0", "of a cut upload");
+    restore(ours());
+    ours().publish(snapshot(200, "another state"));
+    assertThat(bucket.get("archive-1-0000000200/0")).contains("of a cut upload");
+    assertThat(ours().restore()).isEqualTo(snapshot(200, "another state"));
+  }
+
+  @Test
+  void oldestSnapshotIsTheHarmOfASecondWipe() throws Exception {
+    mine().publish(snapshot(3, "blue"));
+    restore(mine());
+    assertThat(printed.toString(UTF_8)).doesNotContain("FAILED");
+    data.delete();
+    mine().publish(snapshot(30, "filled"));
+    restore(mine());
+    assertThat(printed.toString(UTF_8)).containsSubsequence("FAILED", "index 30", "index 3.");
+  }
+
+  @Test
+  void archiveThatHasStalledIsCalledAgainOnceItsThreadHasEnded() {
+    Semaphore stall = new Semaphore(0);
+    Function<Bucket, Archive> slow =
+        folder -> {
+          stall.acquireUninterruptibly();
+          return new OneObject(folder);
+        };
+    Archive driver = new ArchiveDriver("MyArchive", slow, bucket, "", Duration.ofMillis(200));
+    Archive.Snapshot snapshot = new Archive.Snapshot(1, "x");
+    assertThatThrownBy(() -> driver.publish(snapshot)).hasMessageContaining("does not return");
+    assertThatThrownBy(driver::restore).hasMessageContaining("publish does not return");
+    stall.release(1_000);
+    await().ignoreExceptions().untilAsserted(() -> driver.publish(snapshot));
+  }
+
+  @Test
+  void uncheckedExceptionInAnUploadIsReported() throws Exception {
+    LocalCluster missing = null; // makes each upload throw a NullPointerException
+    try (Backup backup = new Backup(ours(), data, missing, new PrintStream(printed, true, UTF_8))) {
+      backup.start();
+      await().until(() -> printed.toString(UTF_8).contains("NullPointerException"));
+    }
   }
 
   @Test
