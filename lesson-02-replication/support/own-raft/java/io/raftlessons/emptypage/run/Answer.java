@@ -21,6 +21,19 @@ record Answer(int status, String text) {
               + " be applied. Run ./lab raft 7");
   static final Answer KEY_IN_USE =
       new Answer(422, "this Idempotency-Key belongs to another request. Use a new key");
+  static final Answer NO_SESSION =
+      new Answer(
+          507,
+          "the store is full, and has no room for another session. Check with ./lab raft 7 that the"
+              + " ingress reuses its sessions. To begin with an empty store, quit and run the"
+              + " command again with --fresh");
+  static final Answer TOO_MANY_SESSIONS =
+      new Answer(
+          507,
+          "the ingress of this server has opened "
+              + IngressDriver.MAX_SESSIONS
+              + " sessions, which is its limit. Restart this server, and check with ./lab raft 7"
+              + " that the ingress reuses its sessions");
 
   static Answer noValue(String key) {
     return new Answer(404, key + " has no value");

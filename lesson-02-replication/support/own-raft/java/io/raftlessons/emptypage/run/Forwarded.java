@@ -23,7 +23,9 @@ record Forwarded(int from, long id, String session, Request request) {
     /** The client has used a higher number. */
     OUTDATED,
     /** The idempotency key belongs to another request. */
-    KEY_IN_USE
+    KEY_IN_USE,
+    /** The store is full, and registers no further session for a read. */
+    NO_SESSION
   }
 
   static Forwarded unwrap(Envelope envelope) {

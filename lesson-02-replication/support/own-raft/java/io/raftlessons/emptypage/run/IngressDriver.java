@@ -28,6 +28,12 @@ final class IngressDriver {
   /** The number of attempts that wait for replies. The reply to an older attempt is lost. */
   private static final int MAX_ATTEMPTS = 10_000;
 
+  /** The number of sessions that an ingress may open. A full store has fewer sessions. */
+  static final int MAX_SESSIONS = 50_000;
+
+  /** The client id of each session above the limit. Attempts with this id are never sent. */
+  private static final int OVER_LIMIT = SessionTable.FIRST_ID + MAX_SESSIONS;
+
   /** A call whose outcome the ingress has not reported. */
   private static final class OpenCall {
     final Request request;
@@ -129,6 +135,10 @@ final class IngressDriver {
         refusals.put(id, Ingress.NOBODY);
         finish(attempt.call(), Answer.KEY_IN_USE);
       }
+      case NO_SESSION -> {
+        refusals.put(id, Ingress.NOBODY);
+        finish(attempt.call(), Answer.NO_SESSION);
+      }
     }
   }
 
@@ -148,11 +158,17 @@ final class IngressDriver {
 
     @Override
     public int clientOf(String idempotencyKey) {
+      if (sessions.size() == MAX_SESSIONS) {
+        return clientsOfKeys.getOrDefault(idempotencyKey, OVER_LIMIT);
+      }
       return clientsOfKeys.computeIfAbsent(
           idempotencyKey, key -> addSession(SessionTable.nameOfKey(key)));
     }
 
     private int addSession(String name) {
+      if (sessions.size() == MAX_SESSIONS) {
+        return OVER_LIMIT;
+      }
       sessions.add(name);
       return SessionTable.FIRST_ID + sessions.size() - 1;
     }
@@ -183,6 +199,10 @@ final class IngressDriver {
         forwarded = new Forwarded(host.me(), id, "", open.request);
         // The check for stale reads in chaos must reach the store of an old leader.
         server = host.leaderTerm() == 0 ? server : host.me();
+      } else if (request.client() == OVER_LIMIT) {
+        refusals.put(id, Ingress.NOBODY);
+        finish(attempt.call(), Answer.TOO_MANY_SESSIONS);
+        return;
       }
       if (!host.send(server, forwarded.wrap())) {
         refusals.put(id, Ingress.NOBODY);

@@ -14,6 +14,8 @@ final class RunManual {
       takes effect once, whichever servers receive it. Any other request goes through the ingress of
       its server, and may have these headers:
         Idempotency-Key: order-17   Writes with this key count once. It has up to 128 characters.
+                                    Each key keeps its answer forever, and both count towards the
+                                    limit of the state.
         Lose-Answers: 2             The store's first 2 answers are lost, and the timeout is 1 second.
       The header Outcome of the response is done, not-done or unknown. curl -i shows it.
       """;
@@ -38,6 +40,8 @@ final class RunManual {
           .formatted(KeyValueService.MAX_ENTRIES);
   private static final String STATE_FULL =
       "  507        The state has %d characters.\n".formatted(Service.MAX_STATE_CHARS);
+  private static final String TOO_MANY_SESSIONS =
+      "             Or the ingress has opened too many sessions.\n";
   private static final String DATA =
       """
 
@@ -69,6 +73,7 @@ final class RunManual {
     return (program.hasStore() ? STORE_REQUESTS + STATUSES + OLD_NUMBER : REQUESTS + STATUSES)
         + (program.hasStore() ? STORE_FAILURES : LATE)
         + (program.hasSnapshots() ? STATE_FULL : LOG_FULL)
+        + (program.hasStore() ? TOO_MANY_SESSIONS : "")
         + DATA
         + (program.hasMembers() ? MEMBERS : "")
         + (program.hasSnapshots() ? SNAPSHOTS : "")

@@ -64,6 +64,11 @@ final class SessionTable {
     return position == null ? OptionalInt.empty() : OptionalInt.of(FIRST_ID + position);
   }
 
+  /** Returns the number of sessions that belong to no idempotency key. */
+  long countWithoutKey() {
+    return names.stream().filter(name -> name.startsWith("n")).count();
+  }
+
   /** Returns true if the session's key is registered for another request. */
   boolean conflicts(String name) {
     Integer position = positions.get(owner(name));

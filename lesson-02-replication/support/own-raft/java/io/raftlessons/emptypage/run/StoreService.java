@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.run;
 
+import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.run.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store;
@@ -28,6 +29,12 @@ final class StoreService implements Service {
 
   /** Marks the commands that add a name to the {@link SessionTable}. */
   private static final String REGISTER = "session ";
+
+  /** Marks the message {@code SEEN CLIENT NUMBER}, which is sent as the result of a reply. */
+  private static final String SEEN = "SEEN ";
+
+  /** The sessions without a key up to which a full store still registers a session for a read. */
+  static final int MAX_SESSIONS_WHEN_FULL = 1_000;
 
   /** The rounds of {@link #retry} after which the leader passes a repeated request on again. */
   private static final int REPEAT_ROUNDS = 5;
@@ -102,6 +109,9 @@ final class StoreService implements Service {
     } else if (request.client() == HttpApi.NO_CLIENT) {
       ingress.call(request, new CallOptions(key, options.lostAnswers()), answer);
     } else if (isCurrent(request.client(), request.number())) {
+      if (host.leaderTerm() == 0) {
+        announce(request.client(), request.number());
+      }
       clientIngress.call(request, options, answer);
     } else {
       answer.complete(Answer.outdated(request));
@@ -131,8 +141,12 @@ final class StoreService implements Service {
 
   @Override
   public void receive(Envelope envelope) {
+    String result = envelope.getForwardReply().getResult().toStringUtf8();
     if (envelope.hasForward()) {
       handle(Forwarded.unwrap(envelope));
+    } else if (result.startsWith(SEEN)) {
+      String[] words = result.split(" ", 3);
+      isCurrent(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
     } else {
       ingress.receive(envelope.getForwardReply());
       clientIngress.receive(envelope.getForwardReply());
@@ -146,6 +160,8 @@ final class StoreService implements Service {
         session.isEmpty() ? OptionalInt.of(attempt.request().client()) : sessions.id(session);
     if (host.leaderTerm() == 0) {
       reply(attempt, Reply.REFUSED, Integer.toString(host.leaderHint().orElse(Ingress.NOBODY)));
+    } else if (client.isEmpty() && isRefusedRead(attempt.request())) {
+      reply(attempt, Reply.NO_SESSION, "");
     } else if (client.isEmpty()) {
       enqueue(unregistered, attempt);
       host.propose(REGISTER + session);
@@ -153,6 +169,26 @@ final class StoreService implements Service {
       reply(attempt, Reply.KEY_IN_USE, "");
     } else {
       ask(client.getAsInt(), attempt);
+    }
+  }
+
+  /** Returns whether a read gets no new session. Reads pass the limit of {@link #submit}. */
+  private boolean isRefusedRead(Request request) {
+    return request.method().equals("GET")
+        && size > MAX_STATE_CHARS
+        && sessions.countWithoutKey() >= MAX_SESSIONS_WHEN_FULL;
+  }
+
+  /**
+   * Sends the number of an HTTP client to the other servers. Each server needs that number to
+   * recognize a retry when the store is full, and to refuse a lower number as a later leader.
+   */
+  private void announce(int client, int number) {
+    if (client < SessionTable.FIRST_ID) {
+      Envelope.Builder envelope = Envelope.newBuilder();
+      String text = SEEN + client + " " + number;
+      envelope.getForwardReplyBuilder().setResult(ByteString.copyFromUtf8(text));
+      host.broadcast(envelope);
     }
   }
 
@@ -254,6 +290,7 @@ final class StoreService implements Service {
       Asked last = asked.get(client);
       if (isCurrent(client, number) && last != null && last.number() == number) {
         asked.remove(client);
+        announce(client, number);
         last.attempts().forEach(attempt -> reply(attempt, Reply.ANSWERED, value));
       }
     }

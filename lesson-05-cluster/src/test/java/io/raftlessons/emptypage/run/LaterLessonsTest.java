@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.run.TestClient.RequestFailed;
 import io.raftlessons.emptypage.store.Store;
@@ -195,13 +196,7 @@ class LaterLessonsTest {
 
   @Test
   void ingressThatThrowsOrNeverReportsIsNamedWithItsStage() throws Exception {
-    Program program = new Program(5, true);
-    Implementation ours = program.implementation();
-    Ingress.Factory ingress = (me, servers, outside) -> new MyIngress();
-    Implementation classes =
-        new Implementation(
-            ours.raft(), ours.store(), Optional.of(ingress), ours.archive(), ours.guard());
-    OneThreadCluster cluster = new OneThreadCluster(program, classes);
+    OneThreadCluster cluster = startWithIngress((me, servers, outside) -> new MyIngress());
     assertThat(appendAndLose(cluster, 0, 0).text()).contains("MyIngress", "./lab raft 7");
     assertThat(answer(cluster.request(0, new Request(7, 1, "PUT", "k", "v")))).isEqualTo(Answer.OK);
     Throwable failure = catchThrowable(() -> cluster.request(0, "GET", "boom", ""));
@@ -254,6 +249,118 @@ class LaterLessonsTest {
     cluster.request(cluster.leader(), write);
     cluster.tick(10);
     assertThat(answer(cluster.request(cluster.follower(), write))).isEqualTo(Answer.OK);
+  }
+
+  /** Starts lesson 5 with a store that calls {@code answer} only on the leader. */
+  private static OneThreadCluster startWithSilentFollowers() throws Exception {
+    Program program = new Program(5, true);
+    Function<StoreOutside, Store> store = outside -> new PlainStore(new LeaderAnswers(outside));
+    return new OneThreadCluster(program, program.implementation().withStore(store));
+  }
+
+  private record LeaderAnswers(StoreOutside outside) implements StoreOutside {
+    @Override
+    public boolean isLeader() {
+      return outside.isLeader();
+    }
+
+    @Override
+    public void propose(String command) {
+      outside.propose(command);
+    }
+
+    @Override
+    public void read(int id) {
+      outside.read(id);
+    }
+
+    @Override
+    public void answer(int client, int number, String value) {
+      if (isLeader()) {
+        outside.answer(client, number, value);
+      }
+    }
+  }
+
+  @Test
+  void fullStoreConfirmsARetryThroughAFollowerWhoseStoreNeverAnswers() throws Exception {
+    OneThreadCluster cluster = startWithSilentFollowers();
+    Request write = new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2));
+    cluster.request(cluster.leader(), write);
+    cluster.tick(30);
+    assertThat(answer(cluster.request(cluster.follower(), write))).isEqualTo(Answer.OK);
+  }
+
+  @Test
+  void newLeaderRefusesANumberBelowThatOfARead() throws Exception {
+    OneThreadCluster cluster = start(5);
+    Request write = new Request(7, 1, "APPEND", "k", "a");
+    cluster.request(cluster.leader(), write);
+    cluster.request(cluster.leader(), new Request(7, 2, "GET", "k", ""));
+    cluster.kill(cluster.leader());
+    cluster.tick(200);
+    assertThat(answer(cluster.request(cluster.leader(), write)).status()).isEqualTo(409);
+  }
+
+  /** An ingress that opens sessions for each call, and sends one attempt to its own server. */
+  private record WastefulIngress(int me, IngressOutside outside, int sessions) implements Ingress {
+    @Override
+    public void call(Call call) {
+      for (int i = 1; i < sessions; i++) {
+        outside.newClient();
+      }
+      String key = call.idempotencyKey();
+      int client = key.isEmpty() ? outside.newClient() : outside.clientOf(key);
+      Request request = new Request(client, 1, call.method(), call.key(), call.value());
+      outside.send(new Attempt(call.id(), me, request));
+    }
+
+    @Override
+    public void tick() {}
+
+    @Override
+    public void answered(Attempt attempt, String value) {
+      outside.done(attempt.call(), value);
+    }
+
+    @Override
+    public void refused(Attempt attempt, int leader) {}
+  }
+
+  private static OneThreadCluster startWithSessionsPerCall(int sessions) throws Exception {
+    return startWithIngress((me, servers, outside) -> new WastefulIngress(me, outside, sessions));
+  }
+
+  private static OneThreadCluster startWithIngress(Ingress.Factory ingress) throws Exception {
+    Program program = new Program(5, true);
+    Implementation ours = program.implementation();
+    Implementation classes =
+        new Implementation(
+            ours.raft(), ours.store(), Optional.of(ingress), ours.archive(), ours.guard());
+    return new OneThreadCluster(program, classes);
+  }
+
+  @Test
+  void ingressAtItsLimitOfSessionsRefusesNewOnesAndServesAKnownKey() throws Exception {
+    OneThreadCluster cluster = startWithSessionsPerCall(50_000);
+    int leader = cluster.leader();
+    assertThat(append(cluster, leader, "a", "first").text()).isEqualTo("a");
+    assertThat(append(cluster, leader, "b", "second").text()).contains("50000 sessions");
+    assertThat(append(cluster, leader, "c", "").status()).isEqualTo(507);
+    assertThat(append(cluster, leader, "a", "first").text()).isEqualTo("a");
+  }
+
+  @Test
+  void fullStoreWithManySessionsRefusesAReadThatNeedsAnother() throws Exception {
+    OneThreadCluster cluster = startWithSessionsPerCall(1);
+    int leader = cluster.leader();
+    for (int i = 0; i <= 1_000; i++) {
+      assertThat(answer(cluster.request(leader, "GET", "a", "")).status()).isEqualTo(404);
+    }
+    cluster.request(leader, new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2)));
+    cluster.tick(10);
+    assertThat(answer(cluster.request(leader, "GET", "a", "")).text())
+        .contains("no room for another session");
   }
 
   @Test
