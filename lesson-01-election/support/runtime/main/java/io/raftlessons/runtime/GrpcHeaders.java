@@ -36,7 +36,7 @@ final class GrpcHeaders {
 
   /** Returns the headers with which the receiver of a stream names its process and version. */
   static Metadata answer(long process) {
-    return identity(process, StreamHeader.CONTENT);
+    return identity(process, StreamHeader.CONTENT_VERSION);
   }
 
   private static Metadata identity(long process, long content) {

@@ -338,7 +338,7 @@ public abstract class NetworkTransport implements Transport {
    * @param why the reason, which the other server logs
    */
   public void refuseEarlierVersions(String why) {
-    refuseVersionsBelow(StreamHeader.CONTENT, why);
+    refuseVersionsBelow(StreamHeader.CONTENT_VERSION, why);
   }
 
   /**
@@ -356,12 +356,12 @@ public abstract class NetworkTransport implements Transport {
 
   /** Returns the peers that answer and do not have an earlier version. */
   public SortedSet<String> currentPeers() {
-    return peers(link -> link.process() != 0 && link.version() >= StreamHeader.CONTENT);
+    return peers(link -> link.process() != 0 && link.version() >= StreamHeader.CONTENT_VERSION);
   }
 
   /** Returns the peers that had an earlier version when they last answered. */
   public SortedSet<String> earlierPeers() {
-    return peers(link -> link.version() < StreamHeader.CONTENT);
+    return peers(link -> link.version() < StreamHeader.CONTENT_VERSION);
   }
 
   /** Returns the peers to which this server sends nothing, because it refuses their version. */
@@ -430,7 +430,7 @@ public abstract class NetworkTransport implements Transport {
         advertisedAddress(),
         lane,
         process,
-        StreamHeader.CONTENT,
+        StreamHeader.CONTENT_VERSION,
         options.maxMessageBytes());
   }
 

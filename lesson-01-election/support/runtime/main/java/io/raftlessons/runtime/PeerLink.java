@@ -96,7 +96,7 @@ final class PeerLink {
   private volatile long latestProcess;
 
   /** The peer's content version when it last accepted a stream. Until then, our own. */
-  private volatile long version = StreamHeader.CONTENT;
+  private volatile long version = StreamHeader.CONTENT_VERSION;
 
   /** Reasons for a refusal that were logged for this peer. */
   private final Set<String> logged = new TreeSet<>();
@@ -512,7 +512,7 @@ final class PeerLink {
     /** The number of the process that answered; see {@link StreamHeader}. */
     private volatile long process;
 
-    /** See {@link StreamHeader#CONTENT}. */
+    /** See {@link StreamHeader#CONTENT_VERSION}. */
     private long contentVersion;
 
     /** The other IP addresses of the target's host, for the case that this attempt fails. */

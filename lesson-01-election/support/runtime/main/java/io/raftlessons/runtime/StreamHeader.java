@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param lane the purpose of the stream
  * @param process a random number that the sender's transport drew when it was created; it
  *     distinguishes a server from a copy of it; 0 if the sender has an earlier version
- * @param content the sender's {@link #CONTENT}; 0 if the sender has the first version
+ * @param content the sender's {@link #CONTENT_VERSION}; 0 if the sender has the first version
  * @param maxMessageBytes the size of the sender's largest envelope; 0 if the sender has an earlier
  *     version
  */
@@ -61,7 +61,7 @@ record StreamHeader(
    * The version of the log's content. It rises when servers of earlier versions would interpret
    * entries in another way. Such servers send no such header, or a lower number.
    */
-  static final int CONTENT = 7;
+  static final int CONTENT_VERSION = 8;
 
   private static final int MAX_ID_LENGTH = 128;
 

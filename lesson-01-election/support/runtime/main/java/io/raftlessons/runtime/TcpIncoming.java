@@ -118,7 +118,7 @@ final class TcpIncoming implements StreamLayer.Incoming, FramedSocket.Handler {
 
   /** Returns an answer that names the process and the content version of this server. */
   private static TcpAnswer.Builder answer(long process) {
-    return TcpAnswer.newBuilder().setProcess(process).setContent(StreamHeader.CONTENT);
+    return TcpAnswer.newBuilder().setProcess(process).setContent(StreamHeader.CONTENT_VERSION);
   }
 
   @Override

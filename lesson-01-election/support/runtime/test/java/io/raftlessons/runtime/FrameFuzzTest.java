@@ -95,7 +95,7 @@ class FrameFuzzTest {
               "127.0.0.1:1",
               Lane.MESSAGES,
               0,
-              StreamHeader.CONTENT,
+              StreamHeader.CONTENT_VERSION,
               0);
       stream = Objects.requireNonNull(service.open(new Call(), hello));
     }

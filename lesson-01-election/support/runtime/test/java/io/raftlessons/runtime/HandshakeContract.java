@@ -304,7 +304,7 @@ abstract class HandshakeContract extends NetworkFixture {
     connect(b, "a", a);
 
     // Server b behaves like a later release.
-    b.refuseVersionsBelow(StreamHeader.CONTENT + 1, "upgrade it");
+    b.refuseVersionsBelow(StreamHeader.CONTENT_VERSION + 1, "upgrade it");
 
     await().atMost(SOON).until(() -> stat(b, "refused") > 0 && stat(b, "peer.a.connected") == 0);
     await()

@@ -80,7 +80,7 @@ abstract class NetworkFixture {
         address,
         StreamHeader.Lane.MESSAGES,
         0,
-        StreamHeader.CONTENT,
+        StreamHeader.CONTENT_VERSION,
         0);
   }
 

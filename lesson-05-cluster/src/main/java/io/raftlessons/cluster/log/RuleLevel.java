@@ -26,10 +26,13 @@ public enum RuleLevel {
    * without steps moves from a removed deployment to a remaining one. Full journals accept a small
    * signal of a handler. Long journal entries of all partitions share one reserve.
    */
-  V0_8(8, 7, 5);
+  V0_8(8, 7, 5),
+
+  /** See {@link Rules.Rule} for the rules of this level. */
+  V0_9(9, 8, 6);
 
   /** The level of this program. */
-  public static final RuleLevel LATEST = V0_8;
+  public static final RuleLevel LATEST = V0_9;
 
   private static final RuleLevel[] ALL = values();
 

@@ -10,7 +10,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RuleLevelTest {
   @ParameterizedTest
-  @CsvSource({"V0_5, 0801", "V0_6, 08014001", "V0_7, 080140015801", "V0_8, 08016008"})
+  @CsvSource({
+    "V0_5, 0801",
+    "V0_6, 08014001",
+    "V0_7, 080140015801",
+    "V0_8, 08016008",
+    "V0_9, 08016009"
+  })
   void eachLevelHasTheBytesThatItsReleaseStores(RuleLevel level, String hex) throws Exception {
     byte[] stored = HexFormat.of().parseHex(hex);
     assertThat(level.writeTo(Room.newBuilder().setRetention(1)).build().toByteArray())

@@ -2,7 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.idempotency.Refusals;
-import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.machine.Waits.PromiseId;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.machine.wire.Waiter;
@@ -256,7 +256,7 @@ final class Commands {
     invoke
         .setCaller(invocations.usesLimitsVersion2() ? caller.id() : "")
         .setUsesReserve(message.hasWaiter() && journals.lendsReserve());
-    if (message.hasWaiter() && invocations.level().isAtLeast(RuleLevel.V0_8)) {
+    if (message.hasWaiter() && invocations.rules().has(Rule.WEIGHS_CALL_CHAINS)) {
       invoke.setCallersWeight(caller.chainWeight() + Journal.weight(command));
     }
     Invoke call = messages.placed(invoke.build());
@@ -299,7 +299,7 @@ final class Commands {
         && !messages.isHere(receiver)
         && !table
             .journals()
-            .admitsSignalOfHandler(signal.getSerializedSize(), invocations.level())) {
+            .admitsSignalOfHandler(signal.getSerializedSize(), invocations.rules())) {
       throw table.journals().refusal(command.content().size());
     }
     storeAndSend(sender, command, Message.newBuilder().setInvocation(receiver).setSignal(signal));

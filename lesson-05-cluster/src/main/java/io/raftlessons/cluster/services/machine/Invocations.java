@@ -7,7 +7,8 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.idempotency.Expiry;
 import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.idempotency.Refusals;
-import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceDirectory.Entry;
@@ -348,8 +349,7 @@ final class Invocations {
     }
     int inputBytes = call.getInput().size() + call.getMissing();
     boolean isTooLong = inputBytes > limits.maxMessageBytes();
-    // The limit shrinks with the heap. From version 0.7 on, that does not affect a known key.
-    if (isTooLong && !RuleLevel.of(room).isAtLeast(RuleLevel.V0_7)) {
+    if (isTooLong && !rules().has(Rule.KNOWN_KEY_IGNORES_INPUT_LIMIT)) {
       return tooLong(inputBytes);
     }
     InvocationState description =
@@ -395,7 +395,7 @@ final class Invocations {
               .setRepeatedUntil(call.getTimeout() > 0 ? time + call.getTimeout() + GRACE_MILLIS : 0)
               .setUsesReserve(call.getUsesReserve())
               .setCallersWeight(call.getCallersWeight())
-              .setRetention(RuleLevel.of(room).isAtLeast(RuleLevel.V0_6) ? call.getRetention() : 0)
+              .setRetention(rules().has(Rule.WANTED_RETENTION) ? call.getRetention() : 0)
               .build();
     }
     if (call.getMissing() > 0) {
@@ -411,13 +411,13 @@ final class Invocations {
     return Replies.invocation(call.getId(), true);
   }
 
-  /** Returns the rule level of the current command. */
-  RuleLevel level() {
-    return RuleLevel.of(room);
+  /** Returns the rules of the current command. */
+  Rules rules() {
+    return Rules.of(room);
   }
 
   private boolean keysNeedWholeInput() {
-    return RuleLevel.of(room).isAtLeast(RuleLevel.V0_8);
+    return rules().has(Rule.KEY_NEEDS_WHOLE_INPUT);
   }
 
   /** Returns the reply to a call or a part whose invocation exists or has existed. */
@@ -650,7 +650,7 @@ final class Invocations {
    */
   void retry(Invocation invocation, String error, long delayMillis) {
     boolean outOfAttempts =
-        delayMillis == Invocation.PAUSED && RuleLevel.of(room).isAtLeast(RuleLevel.V0_6);
+        delayMillis == Invocation.PAUSED && rules().has(Rule.MARKS_OUT_OF_ATTEMPTS);
     stop(
         invocation.with(
             state ->
@@ -670,7 +670,7 @@ final class Invocations {
    */
   void queueForRoom(Invocation refused) {
     long ticket = refused.state().getTicket();
-    boolean detectsDeadlocks = level().isAtLeast(RuleLevel.V0_8);
+    boolean detectsDeadlocks = rules().has(Rule.DETECTS_DEADLOCKS);
     boolean tried =
         detectsDeadlocks && (table.journals().isReserveOpen() || refused.hasTriedReserve());
     // If even the reserve does not suffice, the next invocation may need less.
@@ -776,7 +776,7 @@ final class Invocations {
     if (key != null || hasEarlyPromises(invocation.object())) {
       long own = ownRetention(state);
       long wanted = own > 0 ? own : clusterRetention();
-      if (RuleLevel.of(room).isAtLeast(RuleLevel.V0_7)) {
+      if (rules().has(Rule.OUTPUT_HAS_WANTED_RETENTION)) {
         wanted = Math.max(wanted, state.getRetention());
       }
       if (wanted < retention && !state.getWorkflow()) {
@@ -894,7 +894,7 @@ final class Invocations {
   /** Returns whether a call has no step yet, and a registered deployment has its handler. */
   private boolean canMove(Invocation call) {
     InvocationState state = call.state();
-    return RuleLevel.of(room).isAtLeast(RuleLevel.V0_8)
+    return rules().has(Rule.MOVES_CALLS_WITHOUT_STEPS)
         && call.journal().hasOnlyInput()
         && deployments.directory().handler(state.getService(), state.getHandler()).isPresent();
   }

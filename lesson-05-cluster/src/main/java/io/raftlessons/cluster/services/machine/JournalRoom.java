@@ -1,7 +1,8 @@
 package io.raftlessons.cluster.services.machine;
 
 import com.google.common.collect.TreeMultiset;
-import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.wire.Usage;
 import java.util.Comparator;
@@ -175,9 +176,9 @@ final class JournalRoom {
   }
 
   /** Sets the limits for the current command. */
-  void limit(Limits.Share newShare, Usage newOthers, RuleLevel rules) {
+  void limit(Limits.Share newShare, Usage newOthers, Rules rules) {
     others = newOthers;
-    limitsLongEntries = rules.isAtLeast(RuleLevel.V0_8);
+    limitsLongEntries = rules.has(Rule.SHARED_RESERVE);
     current = null;
     isLargest = false;
     endsLargestChain = false;
@@ -244,9 +245,10 @@ final class JournalRoom {
   }
 
   /** Returns whether a handler may send a signal of this size to another partition. */
-  boolean admitsSignalOfHandler(int bytes, RuleLevel level) {
+  boolean admitsSignalOfHandler(int bytes, Rules rules) {
     // The calls that fill the journals may all wait for such signals, and then none would end.
-    boolean isUrgent = level.isAtLeast(RuleLevel.V0_8) && bytes <= SMALL_RESULT_BYTES;
+    boolean isUrgent =
+        rules.has(Rule.SMALL_SIGNAL_OF_HANDLER_PASSES) && bytes <= SMALL_RESULT_BYTES;
     return isUrgent
         ? weight + bytes <= share.messages() + maxBytes
         : admitsMessage(bytes, false, false);

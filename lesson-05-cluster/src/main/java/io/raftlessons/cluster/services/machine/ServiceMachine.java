@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.KeyTable;
-import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceDirectory;
@@ -147,7 +148,7 @@ public final class ServiceMachine {
       case TOLD -> attempts.applyServiceMessages(command.getTold(), command.getEpoch());
       case ATTEMPT_FAILED -> attempts.failed(command.getAttemptFailed(), command.getEpoch());
       case DUE -> due(command.getDue().getLimits());
-      case SIGNAL -> signal(command.getSignal(), RuleLevel.of(room));
+      case SIGNAL -> signal(command.getSignal());
       case KILL -> kill(command.getKill().getId());
       case CONTROL -> control(command.getControl());
       case CLEAR_STATE -> clear(command.getClearState(), objects::remove);
@@ -163,7 +164,7 @@ public final class ServiceMachine {
   private void limit(ServiceCommand command, Room room) {
     Limits.Share share = share(command.getOthers(), room);
     invocations.limit(share, room);
-    invocations.table().journals().limit(share, command.getOthers(), RuleLevel.of(room));
+    invocations.table().journals().limit(share, command.getOthers(), invocations.rules());
     objects.limit(share, command.getFull());
   }
 
@@ -171,7 +172,7 @@ public final class ServiceMachine {
     int partitions = Math.max(1, placement.partitions());
     Limits.Share all = limits.share(partitions, others);
     Limits.Share share = room.getShrinkOutputs() ? all.withFewOutputs() : all;
-    return RuleLevel.of(room).isAtLeast(RuleLevel.V0_6)
+    return Rules.of(room).has(Rule.OUTPUTS_GIVE_WAY)
         ? share.within(room, partitions, others)
         : share;
   }
@@ -330,7 +331,7 @@ public final class ServiceMachine {
     return Replies.OK;
   }
 
-  private ServiceReply signal(SendSignal command, RuleLevel level) {
+  private ServiceReply signal(SendSignal command) {
     Signal signal;
     try {
       signal = Signal.parseFrom(command.getSignal());
@@ -343,7 +344,7 @@ public final class ServiceMachine {
     }
     // A second cancellation would interrupt the steps with which the handler cleans up.
     if (command.getIsRetry()
-        && level.isAtLeast(RuleLevel.V0_8)
+        && invocations.rules().has(Rule.RETRIED_SIGNAL_COUNTS_ONCE)
         && invocation.journal().has(NotificationId.of(signal))) {
       return Replies.invocation(command.getId(), false);
     }
