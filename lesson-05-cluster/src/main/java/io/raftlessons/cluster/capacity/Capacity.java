@@ -3,6 +3,8 @@ package io.raftlessons.cluster.capacity;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
@@ -151,15 +153,16 @@ public final class Capacity {
     return new KeyRules(Duration.ofMillis(keys.retention(members.get())), level);
   }
 
-  /** Returns the rule level of the next record. */
-  public RuleLevel rules() {
-    return level;
+  /** Returns the rules of the next record. */
+  public Rules rules() {
+    return Rules.of(level);
   }
 
   /** Returns what the next record says about the room; empty while a member would ignore it. */
   public Optional<Room> room() {
-    RuleLevel rules = level;
-    if (!rules.isAtLeast(RuleLevel.V0_5)) {
+    RuleLevel reached = level;
+    Rules rules = Rules.of(reached);
+    if (!rules.has(Rule.ADMITS_BY_ROOM)) {
       return Optional.empty();
     }
     double ratio = ratio();
@@ -175,7 +178,7 @@ public final class Capacity {
                 ratioWithoutRunningCalls(ratio) >= FULL_FOR_OUTPUTS
                     || ratio >= OVERFULL_FOR_OUTPUTS)
             .setReplyBytes((long) (now.bytes() * REPLY_SHARE / state.partitions()));
-    if (rules.isAtLeast(RuleLevel.V0_6)) {
+    if (rules.has(Rule.OUTPUTS_GIVE_WAY)) {
       double withoutEnded = ratio - (double) state.ended().getAsLong() / now.bytes();
       double lasting = ratioWithoutRunningCalls(withoutEnded);
       double left = Math.min(FULLEST_BY_OUTPUTS - lasting, FULLEST_FOR_A_WHILE - withoutEnded);
@@ -183,7 +186,7 @@ public final class Capacity {
           // Running calls do not count here, because they need this room in order to end.
           .setPinnedBytes(outputBytes(FULLEST_FOR_A_WHILE - lasting));
     }
-    return Optional.of(rules.writeTo(room).build());
+    return Optional.of(reached.writeTo(room).build());
   }
 
   private long outputBytes(double share) {
@@ -268,7 +271,7 @@ public final class Capacity {
    * #room}. It cannot know whether the command is a repetition.
    */
   public Optional<byte[]> refusal(byte[] command) {
-    if (level.isAtLeast(RuleLevel.V0_5)) {
+    if (rules().has(Rule.ADMITS_BY_ROOM)) {
       return Optional.empty();
     }
     double ratio = ratio();

@@ -4,7 +4,8 @@ import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.idempotency.KeyTable.Key;
 import io.raftlessons.cluster.idempotency.StoredReplies.Stored;
-import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.keyvalue.KeyValueMachine.KeyedReply;
@@ -80,6 +81,14 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
       return;
     }
     keys = keys.advance(logTimeMillis, room.getRetention());
+    adoptKeysOfVersion04();
+    replies.removeOldestWhile(
+        oldest -> replies.heapBytes() > room.getReplyBytes() || keys.get(oldest.key()) == null);
+    replyBytes = replies.heapBytes();
+  }
+
+  /** Moves the keys that records without a room have left in the machine into the table. */
+  private void adoptKeysOfVersion04() {
     // Version 0.4 has stamped records with the wall clock of their leader, which may have been far
     // ahead. Without these lines, sessions and keys would not expire until that time.
     machine.rewind(keys.time() + MOST_AHEAD);
@@ -87,9 +96,6 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
       Expiry expiry = Expiry.since(Math.min(old.time(), keys.time()));
       remember(hash(old.key()), expiry, shorten(old.digest()), old.reply());
     }
-    replies.removeOldestWhile(
-        oldest -> replies.heapBytes() > room.getReplyBytes() || keys.get(oldest.key()) == null);
-    replyBytes = replies.heapBytes();
   }
 
   /** Returns whether a record at this time would let keys expire or move them into the table. */
@@ -106,7 +112,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     }
     KeyHash hash = hash(request.getIdempotencyKey());
     Request identity =
-        RuleLevel.of(room).isAtLeast(RuleLevel.V0_7)
+        Rules.of(room).has(Rule.IDENTITY_IGNORES_RETENTION)
             ? request.toBuilder().clearRetention().build()
             : request;
     long asked = shorten(digest.of(identity.toByteString()));
@@ -127,7 +133,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
     long wanted = request.getRetention();
     // Records of version 0.5 must replay with its rule: no retention exceeds that of the cluster.
     boolean isOwn =
-        wanted > 0 && (RuleLevel.of(room).isAtLeast(RuleLevel.V0_6) || wanted < keys.retention());
+        wanted > 0 && (Rules.of(room).has(Rule.WANTED_RETENTION) || wanted < keys.retention());
     long start = Expiry.start(keys.time(), room.getQuorumTime());
     remember(hash, isOwn ? Expiry.at(start + wanted) : Expiry.since(start), asked, reply);
     return reply;
@@ -157,7 +163,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
   private boolean isRepeated(Key known, Request request, long asked) {
     long stored = known.first() & ~FORM;
     return stored == asked
-        || (RuleLevel.of(room).isAtLeast(RuleLevel.V0_7)
+        || (Rules.of(room).has(Rule.IDENTITY_IGNORES_RETENTION)
             && OldDigests.of(request).anyMatch(old -> shorten(old) == stored));
   }
 
@@ -178,7 +184,7 @@ public final class BuiltInGate implements KeyValueMachine.Gate {
       return refuse(Refusal.REPLY_DELETED);
     }
     // Sessions store their replies, so all replicas must build the same one.
-    return RuleLevel.of(room).isAtLeast(RuleLevel.V0_6)
+    return Rules.of(room).has(Rule.REPLY_HAS_KEY_EXPIRY)
         ? reply.toBuilder().setKeyExpires(known.expiry().end(keys.retention())).build()
         : reply;
   }

@@ -5,7 +5,7 @@ import io.raftlessons.cluster.config.ValueType;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.idempotency.Refusals;
-import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.text.DurationText;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,11 +61,11 @@ final class RetentionHeaders {
     KeyRules now = rules.get();
     Duration usual = ofHandler > 0 ? Duration.ofMillis(ofHandler) : now.retention();
     if (wanted.isPresent()
-        && (now.level().isAtLeast(RuleLevel.V0_6) || wanted.get().compareTo(usual) <= 0)) {
+        && (now.has(Rule.WANTED_RETENTION) || wanted.get().compareTo(usual) <= 0)) {
       return call.apply(wanted.get().toMillis());
     }
     CompletableFuture<Boolean> ready =
-        now.level().isAtLeast(RuleLevel.V0_6)
+        now.has(Rule.WANTED_RETENTION)
             ? CompletableFuture.completedFuture(true)
             : versionsAreKnown.get();
     return ready.thenCompose(
@@ -80,7 +80,7 @@ final class RetentionHeaders {
       Duration wanted,
       Duration usual,
       LongFunction<CompletableFuture<Void>> call) {
-    if (!rules.get().level().isAtLeast(RuleLevel.V0_6)) {
+    if (!rules.get().has(Rule.WANTED_RETENTION)) {
       // Version 0.5 accepts such a call, so a refusal would stop its clients during the upgrade.
       exchange.setHeader(WANTED, DurationText.format(usual));
       if (!hasWarned.getAndSet(true)) {
@@ -99,7 +99,7 @@ final class RetentionHeaders {
         HttpError.badRequest(
             "%s is '%s', but must be %s. This request had no effect. Change or omit the header"
                 .formatted(WANTED, text, TYPE.describe()));
-    if (!rules.get().level().isAtLeast(RuleLevel.V0_7)) {
+    if (!rules.get().has(Rule.ASKS_FOR_KNOWN_KEY)) {
       throw invalid; // A replica of an earlier version would carry out the call.
     }
     return call.apply(KeyRules.KNOWN_KEY_ONLY)

@@ -5,30 +5,17 @@ import io.raftlessons.cluster.log.wire.Room;
 /**
  * The release whose rules apply to a record. A leader uses a level only when all members know it,
  * and writes the level into the record. So all replicas apply the record in the same way, also in
- * later releases. Each level includes the rules of the levels before it.
+ * later releases. Each level includes the rules of the levels before it; {@link Rules} lists them.
  */
 public enum RuleLevel {
-  /** Registered services run in the partitions. Records have no {@link Room}. */
+  /** Records of this level have no {@link Room}. */
   V0_4(4, 3, 1),
-
-  /** Records have a room, and a table keeps each idempotency key for its whole retention. */
   V0_5(5, 4, 2),
-
-  /** A key gets the retention that its client wants, and stored outputs give way to data. */
   V0_6(6, 5, 3),
-
-  /** The wanted retention is no part of a call's identity, and also applies to the output. */
   V0_7(7, 6, 4),
 
-  /**
-   * Records name their level by its number. A long input takes its key with its last part, and a
-   * retried signal counts once. Timers and the retention of new keys start from quorum time. A call
-   * without steps moves from a removed deployment to a remaining one. Full journals accept a small
-   * signal of a handler. Long journal entries of all partitions share one reserve.
-   */
+  /** From this level on, a record names its level by its number. */
   V0_8(8, 7, 5),
-
-  /** See {@link Rules.Rule} for the rules of this level. */
   V0_9(9, 8, 6);
 
   /** The level of this program. */
@@ -65,7 +52,7 @@ public enum RuleLevel {
         : room.clearLevel().setVersion06(isAtLeast(V0_6)).setVersion07(isAtLeast(V0_7));
   }
 
-  public boolean isAtLeast(RuleLevel other) {
+  boolean isAtLeast(RuleLevel other) {
     return number >= other.number;
   }
 

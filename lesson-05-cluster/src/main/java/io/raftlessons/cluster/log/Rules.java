@@ -8,10 +8,46 @@ import io.raftlessons.cluster.log.wire.Room;
  * all run this release has every rule; the code for a missing rule serves only older records.
  */
 public final class Rules {
-  /** A behavior of the state machines, with the first level that has it. */
+  /** A behavior of the state machines, with the level or the mark that turns it on. */
   public enum Rule {
+    /** A call stores its caller and the times of its entries, and its journal outlasts it. */
+    KEEPS_HISTORY(Mark.SECOND_LIMITS),
+
+    /** An operator can pause, resume and purge a call. */
+    OPERATOR_CONTROLS_CALLS(Mark.SECOND_LIMITS),
+
+    /** A call pauses after the last attempt of its retry policy. */
+    PAUSES_AFTER_LAST_ATTEMPT(Mark.SECOND_LIMITS),
+
+    /** An attempt fails if it suspends while it waits for a step of its own. */
+    REFUSES_EARLY_SUSPENSION(Mark.SECOND_LIMITS),
+
+    /** A handler that calls a workflow which was already started gets error 409. */
+    REFUSES_SECOND_WORKFLOW_RUN(Mark.SECOND_LIMITS),
+
+    /** Promises of a workflow that never runs expire with the call that completed them. */
+    EARLY_PROMISES_EXPIRE(Mark.SECOND_LIMITS),
+
+    /** A table keeps each idempotency key for its whole retention, also without its output. */
+    KEY_TABLE(Mark.FIRST_ROOM),
+
+    /** The replicas admit a client's command by the room that its record states. */
+    ADMITS_BY_ROOM(Mark.FIRST_ROOM),
+
+    /** A call stores how it was made: with /send, with a timeout, or from the reserve. */
+    STORES_CALL_OPTIONS(Mark.FIRST_ROOM),
+
+    /** A call that lacks room waits for it, whatever its retry policy says. */
+    WAITS_FOR_ROOM(Mark.FIRST_ROOM),
+
+    /** Full journals accept a small result of a step. */
+    SMALL_RESULT_PASSES(Mark.FIRST_ROOM),
+
     /** A key gets the retention that its client wants. */
     WANTED_RETENTION(RuleLevel.V0_6),
+
+    /** A repeated reply of a built-in service says when its key expires. */
+    REPLY_HAS_KEY_EXPIRY(RuleLevel.V0_6),
 
     /** Stored outputs give way to data. */
     OUTPUTS_GIVE_WAY(RuleLevel.V0_6),
@@ -22,8 +58,17 @@ public final class Rules {
     /** The output of a call stays for the retention that its client wants. */
     OUTPUT_HAS_WANTED_RETENTION(RuleLevel.V0_7),
 
+    /** The retention that a client wants is no part of the identity of its call. */
+    IDENTITY_IGNORES_RETENTION(RuleLevel.V0_7),
+
+    /** A call can ask for the answer of a known key only, and is refused if the key is new. */
+    ASKS_FOR_KNOWN_KEY(RuleLevel.V0_7),
+
     /** A known key is answered although the limit for inputs has shrunk below the call's input. */
     KNOWN_KEY_IGNORES_INPUT_LIMIT(RuleLevel.V0_7),
+
+    /** Timers and the retention of new keys start from quorum time. */
+    QUORUM_TIME(Mark.TIME_STAMP),
 
     /** A long input takes its key with its last part. */
     KEY_NEEDS_WHOLE_INPUT(RuleLevel.V0_8),
@@ -48,24 +93,72 @@ public final class Rules {
     ;
 
     private final RuleLevel first;
+    private final Mark mark;
 
     Rule(RuleLevel first) {
       this.first = first;
+      mark = Mark.NONE;
+    }
+
+    Rule(Mark mark) {
+      first = RuleLevel.V0_4;
+      this.mark = mark;
     }
   }
 
-  private final RuleLevel level;
+  /** What turns on a rule that does not follow from the record's level. New rules use a level. */
+  private enum Mark {
+    NONE,
 
-  private Rules(RuleLevel level) {
+    /** The log has reached version 2 of the limits. */
+    SECOND_LIMITS,
+
+    /** The log has had a record with a room, even if the current record has none. */
+    FIRST_ROOM,
+
+    /** The record contains quorum time. */
+    TIME_STAMP
+  }
+
+  private final RuleLevel level;
+  private final boolean hasSecondLimits;
+  private final boolean hasHadRoom;
+  private final boolean hasTimeStamp;
+
+  private Rules(
+      RuleLevel level, boolean hasSecondLimits, boolean hasHadRoom, boolean hasTimeStamp) {
     this.level = level;
+    this.hasSecondLimits = hasSecondLimits;
+    this.hasHadRoom = hasHadRoom;
+    this.hasTimeStamp = hasTimeStamp;
+  }
+
+  /** Returns the rules of the records that a leader writes when all members know this level. */
+  public static Rules of(RuleLevel level) {
+    return new Rules(level, true, level.isAtLeast(RuleLevel.V0_5), level.isAtLeast(RuleLevel.V0_8));
   }
 
   /** Returns the rules of a record. The room of a record without one is the default instance. */
   public static Rules of(Room room) {
-    return new Rules(RuleLevel.of(room));
+    return of(room, 2, room.getRetention() > 0);
+  }
+
+  /**
+   * Returns the rules of a record in a log that an early release may have begun.
+   *
+   * @param limitsVersion the version of the limits that the log has reached
+   * @param hasHadRoom whether this record or an earlier one had a room
+   */
+  public static Rules of(Room room, int limitsVersion, boolean hasHadRoom) {
+    return new Rules(RuleLevel.of(room), limitsVersion >= 2, hasHadRoom, room.getQuorumTime() > 0);
   }
 
   public boolean has(Rule rule) {
-    return level.isAtLeast(rule.first);
+    return switch (rule.mark) {
+      case NONE -> level.isAtLeast(rule.first);
+      case SECOND_LIMITS -> hasSecondLimits;
+      case FIRST_ROOM -> hasHadRoom;
+      case TIME_STAMP -> hasTimeStamp;
+    };
   }
 }

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.OpeningDelay;
 import io.raftlessons.cluster.log.PartitionLog;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.MemberNames;
@@ -294,7 +295,8 @@ public final class Partitions implements Partition.Siblings {
    */
   OptionalLong timerTime() {
     OptionalLong logTime = logTime();
-    return logTime.isPresent() && partitions.get(0).stamps().hasQuorumTime()
+    return logTime.isPresent()
+            && partitions.get(0).stamps().capacity().rules().has(Rule.QUORUM_TIME)
         ? OptionalLong.of(quorumTime())
         : logTime;
   }

@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.PartitionRecord;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
@@ -19,14 +21,9 @@ import java.util.function.LongSupplier;
  */
 record RecordStamps(
     int partition, ClusterMachine machine, Capacity capacity, LongSupplier quorumTimeMillis) {
-  /** Returns whether new records contain quorum time. */
-  boolean hasQuorumTime() {
-    return capacity.rules().isAtLeast(RuleLevel.V0_8);
-  }
-
   /** Adds quorum time to a room, unless a member would ignore it. */
   static Room withQuorumTime(Room room, long millis) {
-    return RuleLevel.of(room).isAtLeast(RuleLevel.V0_8)
+    return Rules.of(RuleLevel.of(room)).has(Rule.QUORUM_TIME)
         ? room.toBuilder().setQuorumTime(millis).build()
         : room;
   }

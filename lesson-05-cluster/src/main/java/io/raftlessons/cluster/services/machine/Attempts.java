@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.machine.RefusedCommandException.Lack;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -199,7 +200,8 @@ final class Attempts {
         Suspension suspension = Suspension.parseFrom(frame.content());
         requireRoom(suspension);
         List<String> awaited = NotificationId.awaitedBy(suspension);
-        if (invocations.usesLimitsVersion2() && Waits.needService(invocation, awaited)) {
+        if (invocations.rules().has(Rule.REFUSES_EARLY_SUSPENSION)
+            && Waits.needService(invocation, awaited)) {
           String error = "the service has suspended the call before its own step had a result";
           fail(invocation, 500, error, Optional.empty());
         } else {
@@ -236,7 +238,7 @@ final class Attempts {
     String reason = String.valueOf(refused.getMessage());
     if (refused.terminalCode() != 0) {
       invocations.end(invocation, Notifications.failedOutput(refused.terminalCode(), reason));
-    } else if (refused.lack() != Lack.NOTHING && table.callKeys().isInUse()) {
+    } else if (refused.lack() != Lack.NOTHING && invocations.rules().has(Rule.WAITS_FOR_ROOM)) {
       // The service's retry policy does not apply, because it could pause or kill a healthy call.
       int failures = invocation.state().getFailures() + 1;
       long delay = RetryDelays.afterFailures(RetryPolicy.getDefaultInstance(), failures);
@@ -265,7 +267,7 @@ final class Attempts {
       invocations.retry(
           invocation,
           shortened,
-          last && invocations.usesLimitsVersion2()
+          last && invocations.rules().has(Rule.PAUSES_AFTER_LAST_ATTEMPT)
               ? Invocation.PAUSED
               : delay.orElse(RetryDelays.afterFailures(policy, failures)));
     }

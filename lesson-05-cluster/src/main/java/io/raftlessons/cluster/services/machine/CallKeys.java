@@ -68,11 +68,6 @@ final class CallKeys {
     return table.isInUse();
   }
 
-  /** Returns {@link #isInUse} under the name that instructors' copies of the bug K01 look for. */
-  boolean usesRulesOf05() {
-    return isInUse();
-  }
-
   /**
    * @param retention the cluster's retention in milliseconds; 0 if the record does not say it
    */

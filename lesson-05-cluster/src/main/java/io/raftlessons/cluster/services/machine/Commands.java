@@ -123,7 +123,7 @@ final class Commands {
     }
     // If its result is refused, a closure runs again.
     boolean isSmallResult = isResult && frame.content().size() <= JournalRoom.SMALL_RESULT_BYTES;
-    if (!isSmallResult || !table.callKeys().isInUse()) {
+    if (!isSmallResult || !invocations.rules().has(Rule.SMALL_RESULT_PASSES)) {
       invocations.requireRoom(frame.content().size());
     }
   }
@@ -254,7 +254,7 @@ final class Commands {
       throws RefusedCommandException {
     JournalRoom journals = table.journals();
     invoke
-        .setCaller(invocations.usesLimitsVersion2() ? caller.id() : "")
+        .setCaller(invocations.rules().has(Rule.KEEPS_HISTORY) ? caller.id() : "")
         .setUsesReserve(message.hasWaiter() && journals.lendsReserve());
     if (message.hasWaiter() && invocations.rules().has(Rule.WEIGHS_CALL_CHAINS)) {
       invoke.setCallersWeight(caller.chainWeight() + Journal.weight(command));

@@ -111,7 +111,7 @@ final class InvocationTable {
 
   /** Returns the id of the invocation that has a key. Its output may have been deleted. */
   @Nullable String find(CallKey key) {
-    return callKeys.usesRulesOf05() ? callKeys.find(key) : findStored(key);
+    return callKeys.isInUse() ? callKeys.find(key) : findStored(key);
   }
 
   /** Returns the id of the latest invocation with a key, if it runs or its output exists. */

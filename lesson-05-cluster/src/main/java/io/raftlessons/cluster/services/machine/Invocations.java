@@ -70,7 +70,7 @@ final class Invocations {
   private final VirtualObjects objects;
   private final Consumer<ServiceEvent> events;
   private final SuspensionRules rules;
-  private final boolean usesLimitsVersion2;
+  private final int limitsVersion;
   private final CallKeys keys;
   private final InvocationTable table;
   private final ObjectLocks locks = new ObjectLocks();
@@ -94,7 +94,7 @@ final class Invocations {
       Consumer<ServiceEvent> events,
       SuspensionRules rules,
       MachineState state) {
-    usesLimitsVersion2 = state.limits() >= 2;
+    limitsVersion = state.limits();
     this.limits = limits;
     this.deployments = deployments;
     this.objects = objects;
@@ -150,12 +150,9 @@ final class Invocations {
     return messages;
   }
 
-  /**
-   * Returns whether the log has reached version 2 of the limits. Until then, its entries must have
-   * the effect that earlier programs gave them, because some replicas have applied them already.
-   */
-  boolean usesLimitsVersion2() {
-    return usesLimitsVersion2;
+  /** Returns the rules of the current command. */
+  Rules rules() {
+    return Rules.of(room, limitsVersion, keys.isInUse());
   }
 
   long time() {
@@ -164,11 +161,7 @@ final class Invocations {
 
   /** Returns the quorum time of the current command; log time if its record has none. */
   long quorumTime() {
-    return hasQuorumTime() ? room.getQuorumTime() : time;
-  }
-
-  private boolean hasQuorumTime() {
-    return room.getQuorumTime() > 0;
+    return rules().has(Rule.QUORUM_TIME) ? room.getQuorumTime() : time;
   }
 
   /**
@@ -177,7 +170,7 @@ final class Invocations {
    */
   long nextDue() {
     long wakeUp = waits.timers.nextWakeUp();
-    return hasQuorumTime() ? wakeUp : Math.min(wakeUp, waits.timers.nextDeadline());
+    return rules().has(Rule.QUORUM_TIME) ? wakeUp : Math.min(wakeUp, waits.timers.nextDeadline());
   }
 
   long order() {
@@ -208,7 +201,7 @@ final class Invocations {
 
   /** Cleans up after an output that has expired, or that was deleted to make room. */
   private void deleted(EndedInvocation ended) {
-    if (keys.isInUse() && ended.getExpires() > time) {
+    if (rules().has(Rule.KEY_TABLE) && ended.getExpires() > time) {
       keys.rememberId(ended);
       CallKey run = CallKey.ofWorkflow(new ObjectId(ended.getService(), ended.getKey()));
       if (!ended.getWorkflow() && keys.find(run) == null) {
@@ -229,7 +222,7 @@ final class Invocations {
 
   /** Returns whether promises have results although no run of their workflow is known. */
   private boolean hasEarlyPromises(ObjectId object) {
-    return usesLimitsVersion2
+    return rules().has(Rule.EARLY_PROMISES_EXPIRE)
         && objects.get(object).promises().size() > 0
         && table.findStored(CallKey.ofWorkflow(object)) == null;
   }
@@ -269,7 +262,7 @@ final class Invocations {
   /** Creates the invocation of a client's call if there is room, or returns the existing one. */
   ServiceReply invokeForClient(Invoke call) {
     JournalRoom journals = table.journals();
-    if (!keys.isInUse()) {
+    if (!rules().has(Rule.ADMITS_BY_ROOM)) {
       return invoke(call, bytes -> journals.admitsMessage(bytes, true, false));
     }
     ServiceReply refusal;
@@ -388,7 +381,7 @@ final class Invocations {
     if (!hasRoom.test(bytes)) {
       return Replies.refused(ServiceReply.Status.BUSY, table.journals().full());
     }
-    if (keys.isInUse()) {
+    if (rules().has(Rule.STORES_CALL_OPTIONS)) {
       description =
           description.toBuilder()
               .setSend(call.getSend())
@@ -409,11 +402,6 @@ final class Invocations {
       add(description, input);
     }
     return Replies.invocation(call.getId(), true);
-  }
-
-  /** Returns the rules of the current command. */
-  Rules rules() {
-    return Rules.of(room);
   }
 
   private boolean keysNeedWholeInput() {
@@ -458,7 +446,7 @@ final class Invocations {
     CallKey key = CallKey.of(description);
     // Another input with this key must not become whole, or the handler would run twice.
     inputs.incomplete(key).forEach(rival -> inputs.discard(rival.id()));
-    if (key != null && keys.isInUse()) {
+    if (key != null && rules().has(Rule.KEY_TABLE)) {
       // With a short retention, the key of a workflow expires before the state of its last run.
       String lastRun = description.getWorkflow() ? table.findStored(key) : null;
       EndedInvocation ended = lastRun == null ? null : table.ended(lastRun);
@@ -551,7 +539,8 @@ final class Invocations {
 
   /** Returns a message as the journal stores it. */
   private Frame stamped(Frame message) {
-    return new Frame(message.type(), 0, message.content(), usesLimitsVersion2 ? quorumTime() : 0);
+    long stamp = rules().has(Rule.KEEPS_HISTORY) ? quorumTime() : 0;
+    return new Frame(message.type(), 0, message.content(), stamp);
   }
 
   /** Records that the service has added an entry to the journal. Failures count from here. */
@@ -708,7 +697,7 @@ final class Invocations {
   private void stop(Invocation invocation, long notBefore) {
     // Twice the delay, because log time runs faster than the clocks while it catches up.
     long deadline =
-        hasQuorumTime() && notBefore != Invocation.PAUSED
+        rules().has(Rule.QUORUM_TIME) && notBefore != Invocation.PAUSED
             ? time + 2 * (notBefore - quorumTime())
             : 0;
     waits.timers.removeStart(invocation);
@@ -785,7 +774,7 @@ final class Invocations {
       } else {
         retention = Math.max(retention, wanted);
       }
-      if (key != null && keys.isInUse()) {
+      if (key != null && rules().has(Rule.KEY_TABLE)) {
         long end = keyExpires > 0 ? keyExpires : start + retention;
         Expiry usual = own > 0 ? Expiry.at(end) : Expiry.since(start);
         // A client shortens only the retention of the key. An output that expired sooner would be
@@ -809,7 +798,7 @@ final class Invocations {
             .setPinnedUntil(state.getSend() ? time + GRACE_MILLIS : 0)
             .setRepeatedUntil(state.getRepeatedUntil())
             .build());
-    if (usesLimitsVersion2) {
+    if (rules().has(Rule.KEEPS_HISTORY)) {
       table.putHistory(
           invocation.with(
               past ->
@@ -849,7 +838,7 @@ final class Invocations {
   }
 
   private long clusterRetention() {
-    return keys.isInUse() ? keys.table().retention() : limits.keyedRetentionMillis();
+    return rules().has(Rule.KEY_TABLE) ? keys.table().retention() : limits.keyedRetentionMillis();
   }
 
   /** Ends an invocation without asking the service, and the invocations that it has called. */

@@ -46,7 +46,7 @@ public record Limits(
   /**
    * The version of the limits of a new cluster. Version 0 has no limits for the length of keys and
    * for the state of all objects, and keeps twice as many outputs. For the other rules of version
-   * 2, see {@link Invocations#usesLimitsVersion2}.
+   * 2, see {@link io.raftlessons.cluster.log.Rules}.
    */
   public static final int NEWEST = 2;
 

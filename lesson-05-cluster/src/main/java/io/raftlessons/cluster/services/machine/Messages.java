@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.Message;
@@ -131,7 +132,7 @@ final class Messages {
       sendResult(message.getWaiter(), Notifications.failure(404, callee.getText()));
     } else if (callee.getStatus() == Status.GONE) {
       sendResult(message.getWaiter(), Notifications.failure(410, callee.getText()));
-    } else if (invocations.usesLimitsVersion2()
+    } else if (invocations.rules().has(Rule.REFUSES_SECOND_WORKFLOW_RUN)
         && !callee.getCreated()
         && callee.getId().equals(table.find(workflow))) {
       // Its output belongs to the input of an earlier call.

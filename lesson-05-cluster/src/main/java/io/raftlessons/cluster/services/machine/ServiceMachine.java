@@ -187,7 +187,7 @@ public final class ServiceMachine {
    */
   boolean isOutdated(long logTimeMillis, Room room, Usage others) {
     // The invoker waits on the monotonic clock, so it does not notice a jump of quorum time.
-    if (room.getQuorumTime() > 0
+    if (Rules.of(room).has(Rule.QUORUM_TIME)
         && invocations.waits().timers.hasDue(logTimeMillis, room.getQuorumTime())) {
       return true;
     }
@@ -353,7 +353,9 @@ public final class ServiceMachine {
     }
     JournalRoom journals = invocations.table().journals();
     int bytes = command.getSignal().size();
-    if (keys().isInUse() ? !journals.admitsSignal(bytes) : !journals.mayGrowBy(bytes)) {
+    if (invocations.rules().has(Rule.ADMITS_BY_ROOM)
+        ? !journals.admitsSignal(bytes)
+        : !journals.mayGrowBy(bytes)) {
       return Replies.refused(Status.BUSY, journals.full());
     }
     invocations.signal(command.getId(), signal);
@@ -408,7 +410,7 @@ public final class ServiceMachine {
   private ServiceReply control(Control command) {
     String id = command.getId();
     Invocation running = invocations.table().running(id);
-    if (!invocations.usesLimitsVersion2()) {
+    if (!invocations.rules().has(Rule.OPERATOR_CONTROLS_CALLS)) {
       return Replies.refused(Status.BUSY, "the cluster is being upgraded; try again in a moment");
     }
     if (running == null && !hasEnded(id)) {
