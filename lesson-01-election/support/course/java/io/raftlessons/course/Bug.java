@@ -66,6 +66,18 @@ public record Bug(
     return id.equals(name) || also.contains(name);
   }
 
+  /** Returns this bug with new code in place of old code, wherever its edits quote the old code. */
+  Bug reworded(String oldCode, String newCode) {
+    List<Edit> current = new ArrayList<>();
+    for (Edit edit : edits) {
+      current.add(
+          new Edit(
+              edit.find().replace(oldCode, newCode), edit.replace().replace(oldCode, newCode)));
+    }
+    return new Bug(
+        bugFile, id, title, rule, shippedIn, related, file, current, expect, also, budget, text);
+  }
+
   /**
    * Returns the source code with the bug in it. The edits are applied one after the other.
    *

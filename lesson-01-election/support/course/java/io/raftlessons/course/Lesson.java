@@ -99,8 +99,28 @@ public record Lesson(Path directory) {
    */
   public List<Bug> bugs() throws IOException {
     List<Bug> bugs = new ArrayList<>(publicBugs());
-    bugs.addAll(read(directory.resolve(BUGS).resolve("private")));
+    for (Bug own : read(directory.resolve(BUGS).resolve("private"))) {
+      bugs.add(inCurrentWords(own));
+    }
     return bugs;
+  }
+
+  /**
+   * Updates a bug that quotes the code of an earlier release. The file {@code reworded.txt} beside
+   * the bugs has a line {@code OLD => NEW} for each quoted piece of code that has changed.
+   */
+  private Bug inCurrentWords(Bug bug) throws IOException {
+    Path changes = directory.resolve(BUGS).resolve("reworded.txt");
+    Bug current = bug;
+    if (Files.exists(changes)) {
+      for (String line : TextFile.readLines(changes)) {
+        String[] code = line.split(" => ", 2);
+        if (code.length == 2) {
+          current = current.reworded(code[0], code[1]);
+        }
+      }
+    }
+    return current;
   }
 
   private static List<Bug> read(Path directory) throws IOException {

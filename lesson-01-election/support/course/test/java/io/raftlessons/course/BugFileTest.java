@@ -49,6 +49,16 @@ class BugFileTest {
   }
 
   @Test
+  void instructorsBugStillAppliesAfterTheCodeThatItQuotesWasReworded() throws IOException {
+    Path bugs = directory.resolve("lesson-01/src/test/bugs");
+    Files.createDirectories(bugs.resolve("private"));
+    Files.writeString(bugs.resolve("private/X01.bug"), COMPLETE.replace("another", "not one line"));
+    Files.writeString(bugs.resolve("reworded.txt"), "# A comment\n\none line => new line\n");
+    Bug bug = Lesson.in(directory).get(0).bugs().get(0);
+    assertThat(bug.mutate("if (a) { b(); }new line")).isEqualTo("not new line");
+  }
+
+  @Test
   void relatedReportsAreOptionalAndShownApartFromTheSameBug() throws IOException {
     String firstLine = "X01: A bug: with a colon (paper 5.2; seen in nobody)";
     assertThat(read(COMPLETE).heading()).isEqualTo(firstLine);
