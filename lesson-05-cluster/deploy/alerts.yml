@@ -107,6 +107,21 @@ groups:
           summary: "{{ $value }} calls of {{ $labels.service }}/{{ $labels.handler }} are paused after failures, and nothing retries them."
           action: "'cluster invocations --status paused' shows their errors. Repair the service, then add --resume to that command."
 
+      - alert: RaftJournalsNearlyFull
+        expr: max by (cluster_name) (raft_journals_used_bytes / raft_journals_limit_bytes) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The journals of {{ $labels.cluster_name }} are {{ $value | humanizePercentage }} full. At 100 %, new calls get status 429."
+          action: "'journals' in GET /health names the handlers that hold the room. Let their calls end, or increase the heap of all nodes."
+
+      - alert: RaftJournalsStalled
+        expr: max by (cluster_name) (raft_journals_stalled) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The journals of {{ $labels.cluster_name }} are full, and hardly any call ends. New calls get status 429."
+          action: "'cluster doctor' says what the calls wait for. Let them continue, kill them, or increase the heap of all nodes."
+
   - name: raft-data
     rules:
       - alert: RaftNodeFallsBehind

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.partition.CatchUpStatus;
+import io.raftlessons.cluster.services.monitor.JournalReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +23,8 @@ import java.util.Optional;
  *     despite these problems
  * @param notes one sentence for each fact that an operator should know, but need not fix
  * @param catchingUp the progress of this node; empty unless it is catching up
+ * @param journals the room that the calls of registered services use; empty if the node has an
+ *     older version
  */
 public record Health(
     String status,
@@ -33,7 +36,8 @@ public record Health(
     @JsonInclude(Include.NON_ABSENT) Optional<ArchiveStatus> archive,
     List<String> problems,
     @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notes,
-    @JsonInclude(Include.NON_ABSENT) Optional<CatchUpStatus> catchingUp) {
+    @JsonInclude(Include.NON_ABSENT) Optional<CatchUpStatus> catchingUp,
+    @JsonInclude(Include.NON_ABSENT) Optional<JournalReport> journals) {
   /**
    * Space on the disk with the node's data.
    *

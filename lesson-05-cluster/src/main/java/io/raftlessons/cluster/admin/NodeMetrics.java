@@ -83,6 +83,18 @@ public final class NodeMetrics implements AutoCloseable {
         "raft.idempotency.keys.full.ratio",
         "how full the room for idempotency keys is; from 1 on, new calls with a key are refused",
         node::keysFull);
+    gauge(
+        "raft.journals.used.bytes",
+        "size of all calls of registered services that have not ended",
+        () -> node.calls().journals().usedBytes());
+    gauge(
+        "raft.journals.limit.bytes",
+        "size of the journals from which new calls get status 429",
+        () -> node.calls().journals().limitBytes());
+    gauge(
+        "raft.journals.stalled",
+        "1 if the journals are full and hardly any call has ended for 30 s",
+        () -> node.calls().journals().stalled() ? 1 : 0);
     if (node.health().disk().isPresent()) {
       gauge(
           "raft.disk.free.bytes",

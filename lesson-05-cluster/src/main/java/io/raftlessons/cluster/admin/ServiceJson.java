@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.calls.ServiceCalls.Answers;
 import io.raftlessons.cluster.services.machine.Invocation;
+import io.raftlessons.cluster.services.machine.Wait;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
@@ -18,6 +19,7 @@ import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -139,6 +141,15 @@ final class ServiceJson {
 
   static ObjectNode invocation(Invocation invocation) {
     ObjectNode json = status(invocation);
+    ArrayNode waits = json.putArray("waits_for");
+    for (Wait wait : Wait.of(invocation)) {
+      ObjectNode one = waits.addObject().put("kind", wait.kind().name().toLowerCase(Locale.ROOT));
+      if (!wait.name().isEmpty()) {
+        one.put("name", wait.name());
+      }
+      putTime(one, "until", wait.untilMillis());
+      one.put("text", wait.text());
+    }
     ArrayNode journal = json.putArray("journal");
     for (PersistentMap.Entry<Integer, Frame> entry : invocation.journal().entries()) {
       Frame message = entry.value();

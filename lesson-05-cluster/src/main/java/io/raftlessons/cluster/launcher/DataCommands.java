@@ -335,6 +335,9 @@ final class DataCommands extends BaseCommand {
                 out().printf("%-16s %s%n", field.getKey(), value);
               }
             });
+    for (JsonNode wait : invocation.path("waits_for")) {
+      out().printf("%-16s %s%n", "waits_for", TerminalText.line(wait.path("text").asString("")));
+    }
     Table table = new Table("JOURNAL", "BYTES", "TIME", "NAME OR ERROR");
     invocation.path("journal").forEach(one -> table.row(one, "type", "bytes", "time", "name"));
     out().print(table);

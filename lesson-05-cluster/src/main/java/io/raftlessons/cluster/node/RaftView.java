@@ -107,7 +107,8 @@ record RaftView(
         archive.map(Archive::status),
         problems(catchingUp),
         calls().notes(),
-        catchingUp);
+        catchingUp,
+        Optional.of(calls().journals()));
   }
 
   @Override

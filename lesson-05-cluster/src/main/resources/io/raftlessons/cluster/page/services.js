@@ -68,6 +68,7 @@ const showCall = id => ask('/' + id, call => [
   h('p', {}, `${id} is ${call.status}`, call.created_at ? `, created ${time(call.created_at)}` : null,
     call.ended_at ? `, ended ${time(call.ended_at)}` : null,
     call.invoked_by ? [', called by ', h('button', { onclick: () => showCall(call.invoked_by) }, call.invoked_by)] : null),
+  (call.waits_for || []).map(wait => h('p', {}, `It waits for ${wait.text}.`)),
   call.last_error ? h('p', { class: 'bad' }, call.last_error) : null,
   tableOf(['journal', 'time', 'name or error'], call.journal.map(entry => [entry.type, time(entry.time), entry.name])),
 ]);

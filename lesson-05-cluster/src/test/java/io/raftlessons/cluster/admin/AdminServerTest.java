@@ -3,6 +3,7 @@ package io.raftlessons.cluster.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.archive.ArchiveStatus;
+import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.HttpSecurity;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -101,6 +102,16 @@ class AdminServerTest {
     JsonNode body = JSON.readTree(send("GET", "/health?ready").body());
     assertThat(body.path("status").asString()).isEqualTo("ok");
     assertThat(body.path("problems").path(0).asString()).isEqualTo("node-2 is refused");
+  }
+
+  @Test
+  void stalledJournalsAreInHealthAndLeaveTheNodeReady() throws Exception {
+    String body = send("GET", "/health?ready").body();
+    assertThat(JSON.readTree(body).path("status").asString()).isEqualTo("ok");
+    assertThat(JSON.readTree(body).at("/journals/holders/0/waits_for/0").asString())
+        .isEqualTo("an awakeable");
+    assertThat(AdminJson.MAPPER.readValue(body, Health.class).journals())
+        .contains(node.calls().journals());
   }
 
   /** A failing archive does not make the node unhealthy, because the cluster keeps working. */

@@ -53,6 +53,18 @@ class DeployMetricsTest {
     }
   }
 
+  @Test
+  void metricsOfTheJournalsHaveTheValuesOfTheReport() {
+    try (NodeMetrics metrics = new NodeMetrics(new FakeNode())) {
+      String labels = "{cluster_name=\"test\",node_name=\"node-1\"} ";
+      assertThat(metrics.scrape())
+          .contains(
+              "raft_journals_used_bytes" + labels + "70.0",
+              "raft_journals_limit_bytes" + labels + "80.0",
+              "raft_journals_stalled" + labels + "1.0");
+    }
+  }
+
   private static Set<String> metrics(String text) {
     Set<String> names = new TreeSet<>();
     METRIC.matcher(text).results().forEach(found -> names.add(found.group()));

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.cluster.services.monitor.HandlerName;
+import io.raftlessons.cluster.services.monitor.JournalReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +69,8 @@ public final class FakeNode implements NodeView {
         Optional.of(archive),
         problems,
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(calls().journals()));
   }
 
   @Override
@@ -80,6 +82,14 @@ public final class FakeNode implements NodeView {
   public CallReport calls() {
     HandlerName name = new HandlerName("Bank", "pay");
     return new CallReport(
-        List.of(new CallReport.Counts(name, 1, 2, 3, 4, 5, 6)), List.of(), List.of());
+        List.of(new CallReport.Counts(name, 1, 2, 3, 4, 5, 6)),
+        List.of(),
+        List.of(),
+        new JournalReport(
+            70,
+            80,
+            true,
+            List.of(new JournalReport.Calls("Bank/pay", 2, 60, List.of("an awakeable"))),
+            List.of()));
   }
 }

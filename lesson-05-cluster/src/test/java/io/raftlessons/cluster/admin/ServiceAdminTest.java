@@ -117,6 +117,20 @@ class ServiceAdminTest {
     assertThat(partitions.commands()).isGreaterThan(before);
   }
 
+  @Test
+  void descriptionOfACallNamesItsWaits() throws Exception {
+    String id = callVisits();
+    partitions.says(
+        id, ServiceMessages.sleep(1, 60_000), ServiceMessages.call(2, "Visits/bob/add"));
+    String waits =
+        """
+        [{"kind": "sleep", "until": "1970-01-01T00:01:00Z", "text": "a sleep until 1970-01-01T00:01:00Z"},
+         {"kind": "callee", "name": "Visits/bob/add", "text": "the callee 'Visits/bob/add'"}]""";
+    JsonMapper json = JsonMapper.shared();
+    assertThat(json.readTree(send("GET", "/invocations/" + id, "").body()).path("waits_for"))
+        .isEqualTo(json.readTree(waits));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

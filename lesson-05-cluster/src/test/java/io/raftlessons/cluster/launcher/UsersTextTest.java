@@ -50,6 +50,7 @@ class UsersTextTest {
   private static final String ANSWER =
       """
       {"message":TEXT,"target":TEXT,"last_error":TEXT,"journal":[{"name":TEXT}],
+       "waits_for":[{"text":TEXT}],
        "invocations":[{"target":TEXT,"last_error":TEXT}],
        "objects":[{"key":TEXT,"state":{TEXT:TEXT}}],
        "deployments":[{"uri":TEXT,"services":[{"name":TEXT}]}]}"""

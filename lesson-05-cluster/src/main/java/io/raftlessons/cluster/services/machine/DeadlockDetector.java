@@ -85,6 +85,20 @@ final class DeadlockDetector {
     }
   }
 
+  /** Returns whether an invocation is one of those that {@link #waiting} counts as awaited. */
+  boolean isAwaitedAndIndependent(Invocation invocation) {
+    boolean isIndependent =
+        !invocation.waitsForRoom()
+            && invocation.status() != Status.INBOXED
+            && invocation.journal().openAttaches() == 0
+            && !invocation.waitsForCallee();
+    return isIndependent
+        && (attached > 0
+            || invocation.isAwaited()
+            || invocation.state().getTicket() > 0
+            || (inboxed > 0 && invocation.holdsLock()));
+  }
+
   /** Returns what the invocations of this partition wait for. */
   Waiting waiting() {
     return Waiting.newBuilder()

@@ -90,7 +90,8 @@ public record Invocation(InvocationState state, Journal journal) {
     return state.getExclusive() && hasBegun();
   }
 
-  long weight() {
+  /** Returns the bytes that this invocation uses of the limit for all journals. */
+  public long weight() {
     long weight =
         OVERHEAD + state.getKey().length() + state.getIdempotencyKey().length() + journal.weight();
     weight += state.getPartial().size() + state.getMissing();
@@ -110,7 +111,7 @@ public record Invocation(InvocationState state, Journal journal) {
     return journal.openCalls() > 0;
   }
 
-  boolean waitsForRoom() {
+  public boolean waitsForRoom() {
     return state.getTicket() > 0 && state.getFailures() > 0;
   }
 

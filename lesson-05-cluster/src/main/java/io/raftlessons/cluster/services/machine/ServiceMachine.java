@@ -480,6 +480,23 @@ public final class ServiceMachine {
     return invocations.table().journals().isLightlyLoaded(maxRunnable, partitions);
   }
 
+  /** Returns the size of the invocations that have not ended and of their messages, in bytes. */
+  public long journalBytes() {
+    return invocations.table().journals().weight() + outboxes().weight();
+  }
+
+  /** Returns the sum of {@link #journalBytes} of all partitions from which clients are refused. */
+  public long journalLimit() {
+    return limits.share(1, Usage.getDefaultInstance()).clients();
+  }
+
+  /**
+   * Returns whether an invocation keeps {@link DeadlockDetector} from acting, whatever its size.
+   */
+  public boolean blocksOthers(Invocation invocation) {
+    return invocations.table().journals().deadlocks().isAwaitedAndIndependent(invocation);
+  }
+
   Usage usage() {
     CallChains chains = invocations.table().journals().chains();
     return Usage.newBuilder()

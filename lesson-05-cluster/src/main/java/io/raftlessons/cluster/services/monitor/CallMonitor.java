@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Watches the calls of registered services for metrics, {@code GET /health} and the node's log. It
@@ -88,6 +89,7 @@ public final class CallMonitor {
   private final Supplier<OptionalLong> logTime;
   private final FailureLog firstFailures;
   private final FailureLog pauses;
+  private final JournalWatch journals;
   private final Map<HandlerName, Tally> tallies = new TreeMap<>();
 
   /** The result of the last scan. */
@@ -109,6 +111,7 @@ public final class CallMonitor {
     partitions = machines.stream().map(machine -> new Partition(machine, new TreeMap<>())).toList();
     firstFailures = new FailureLog(loop, "have failed for the first time");
     pauses = new FailureLog(loop, "were paused");
+    journals = new JournalWatch(machines);
   }
 
   /** Starts to scan all calls once a second, until the loop is closed. */
@@ -214,9 +217,13 @@ public final class CallMonitor {
     stuck.failing.forEach((name, calls) -> tally(name).failing += calls);
     stuck.paused.forEach((name, calls) -> tally(name).paused += calls);
     stuck.pausedByOperator.forEach((name, calls) -> tally(name).pausedByOperator += calls);
+    JournalReport room = journals.scan();
     report =
         new CallReport(
-            tallies.values().stream().map(Tally::counts).toList(), stuck.problems(), stuck.notes());
+            tallies.values().stream().map(Tally::counts).toList(),
+            Stream.concat(journals.problem().stream(), stuck.problems().stream()).toList(),
+            stuck.notes(),
+            room);
   }
 
   private Tally tally(HandlerName name) {

@@ -6,11 +6,14 @@ import java.util.List;
  * What a node knows about the calls of registered services. Immutable.
  *
  * @param handlers a limited number of handlers. A handler of one report is in all later reports
- * @param problems one sentence about paused calls and one about failing calls, if there are any
+ * @param problems one text each about full journals, paused calls and failing calls, if there are
+ *     any
  * @param notes one sentence about the calls that an operator has paused, if there are any
  */
-public record CallReport(List<Counts> handlers, List<String> problems, List<String> notes) {
-  public static final CallReport EMPTY = new CallReport(List.of(), List.of(), List.of());
+public record CallReport(
+    List<Counts> handlers, List<String> problems, List<String> notes, JournalReport journals) {
+  public static final CallReport EMPTY =
+      new CallReport(List.of(), List.of(), List.of(), JournalReport.EMPTY);
 
   /**
    * The numbers of one handler.

@@ -29,7 +29,8 @@ final class StuckCalls {
   final SortedMap<HandlerName, Long> pausedByOperator = new TreeMap<>();
 
   /**
-   * Counts a call if it is stuck.
+   * Counts a call if it is stuck. A call that waits for room is left to {@link JournalWatch},
+   * because its service needs no repair.
    *
    * @param isOutOfAttempts whether the retry policy has paused the call
    * @param logTime the log time in milliseconds; empty if this node does not know it
@@ -37,7 +38,7 @@ final class StuckCalls {
   void add(Invocation call, boolean isOutOfAttempts, OptionalLong logTime) {
     if (call.isPaused()) {
       (isOutOfAttempts ? paused : pausedByOperator).merge(HandlerName.of(call), 1L, Long::sum);
-    } else if (keepsFailing(call.state(), logTime)) {
+    } else if (!call.waitsForRoom() && keepsFailing(call.state(), logTime)) {
       failing.merge(HandlerName.of(call), 1L, Long::sum);
     }
   }

@@ -1,4 +1,6 @@
-/** Tells operators about calls of registered services that fail or are paused. */
+/**
+ * Tells operators about calls of registered services that fail, are paused or fill the journals.
+ */
 @NullMarked
 package io.raftlessons.cluster.services.monitor;
 
