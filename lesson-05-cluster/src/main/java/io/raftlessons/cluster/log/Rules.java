@@ -90,6 +90,18 @@ public final class Rules {
 
     /** The machine resolves a deadlock of calls that wait for room in the journals. */
     DETECTS_DEADLOCKS(RuleLevel.V0_8),
+
+    /** A change of a service keeps the privacy and the retention that a handler has set itself. */
+    KEEPS_OPTIONS_OF_HANDLERS(RuleLevel.V0_9),
+
+    /** A call that waits without steps follows the latest deployment that has its handler. */
+    WAITING_CALLS_FOLLOW_DEPLOYMENTS(RuleLevel.V0_9),
+
+    /** A handler's retry policy counts neither the retries of a step's policy nor lack of room. */
+    EXEMPTS_FAILURES_FROM_POLICY(RuleLevel.V0_9),
+
+    /** A cancellation does not wait for the end of a retry delay. */
+    CANCEL_ENDS_RETRY_DELAY(RuleLevel.V0_9),
     ;
 
     private final RuleLevel first;

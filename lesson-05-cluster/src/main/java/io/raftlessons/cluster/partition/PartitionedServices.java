@@ -133,6 +133,7 @@ public final class PartitionedServices {
             groups,
             this::read,
             () -> all.timerTime().orElseGet(host::wallClockMillis),
+            partitions.get(0).stamps().capacity()::rules,
             this::isPreferred,
             maxAttempts,
             options.partBytes(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.invoker.CannedService;
 import io.raftlessons.cluster.services.invoker.Discovery;
 import io.raftlessons.cluster.services.invoker.JettyServiceClient;
@@ -367,6 +368,21 @@ class ServiceAdminTest {
     assertThat(send("DELETE", "/state?service=Visits", "").statusCode()).isEqualTo(200);
     assertThat(send("GET", "/state", "").body()).doesNotContain("Visits");
     assertThat(send("DELETE", "/deployments/dp_1", "").statusCode()).isEqualTo(202);
+  }
+
+  @Test
+  void removalFollowsTheRulesOfTheClusterAlthoughNoPartitionHasUsedThemYet() throws Exception {
+    String id = callVisits();
+    send("PATCH", "/invocations/" + id + "/pause", "");
+    Service.Builder visits =
+        Service.newBuilder().setName("Visits").setType(Service.Type.VIRTUAL_OBJECT);
+    visits.addHandlersBuilder().setName("add");
+    partitions.register(Deployment.newBuilder().setId("dp_2").addServices(visits).build());
+    assertThat(send("DELETE", "/deployments/dp_1", "").body()).contains(id + " needs deployment");
+
+    RuleLevel.LATEST.writeTo(partitions.room).setRetention(60_000);
+    assertThat(send("DELETE", "/deployments/dp_1", "").statusCode()).isEqualTo(202);
+    assertThat(send("GET", "/invocations/" + id, "").body()).contains("paused", "dp_2");
   }
 
   private String callVisits() {

@@ -24,6 +24,7 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -91,6 +92,19 @@ class RegisteredRoutesTest {
         answer ->
             answer.completeExceptionally(
                 new CallException(CallException.Outcome.OVERLOADED, "stalled")));
+  }
+
+  @Test
+  void noRouteStartsAPrivateHandler() {
+    for (String path :
+        List.of(
+            "/Greeter/whisper/send?delay=1s",
+            "/Greeter/%77hisper/",
+            "/restate/call/Greeter/whisper",
+            "/restate/send/Greeter/whisper")) {
+      assertThat(ingress.post(path, "").body()).as(path).contains("because it is private");
+    }
+    assertThat(ingress.services().running()).isZero();
   }
 
   @Test

@@ -10,6 +10,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
+import io.raftlessons.cluster.log.Rules;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceEvent;
@@ -32,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +102,7 @@ public final class ServiceCalls {
   private final List<Place> partitions;
   private final Reader reader;
   private final LongSupplier timerTime;
+  private final Supplier<Rules> rules;
   private final PartitionChoice choice;
 
   /** Callers that wait for the output of an invocation, by its id. */
@@ -140,6 +143,7 @@ public final class ServiceCalls {
   /**
    * @param groups the Raft group, followed by the partitions
    * @param timerTime returns the time of timers in milliseconds; called by any thread
+   * @param rules returns the rules of the next records; called by any thread
    * @param isPreferred says whether this node leads the partition with a number and can start a
    *     call there at once; called by any thread
    * @param slots the most calls that one partition runs at the same time in a deployment
@@ -150,6 +154,7 @@ public final class ServiceCalls {
       List<Group> groups,
       Reader reader,
       LongSupplier timerTime,
+      Supplier<Rules> rules,
       IntPredicate isPreferred,
       int slots,
       int partBytes,
@@ -157,6 +162,7 @@ public final class ServiceCalls {
     readNanos = Math.max(SHORTEST_READ_NANOS, ELECTIONS_PER_READ * electionTimeoutNanos);
     deployNanos = readNanos * 8 / 3;
     this.timerTime = timerTime;
+    this.rules = rules;
     this.loop = loop;
     this.partBytes = partBytes;
     appender = new CommandAppender(loop, groups, () -> closed);
@@ -344,7 +350,9 @@ public final class ServiceCalls {
     return switch (command.getKindCase()) {
       case PUT_DEPLOYMENT, CHANGE_SERVICE -> deploy(command, timeoutNanos);
       case REMOVE_DEPLOYMENT ->
-          requireOkInAll(machine -> machine.planRemoval(command.getRemoveDeployment().getId()))
+          requireOkInAll(
+                  machine ->
+                      machine.planRemoval(command.getRemoveDeployment().getId(), rules.get()))
               .thenCompose(done -> deploy(command, timeoutNanos));
       case CLEAR_STATE ->
           requireOkInAll(machine -> machine.plan(command.getClearState()))

@@ -87,6 +87,11 @@ final class Manifest {
 
   /** The settings of a handler replace those of its service. */
   private static Handler handler(JsonNode service, JsonNode json) {
+    String retention =
+        json.path("ty").asString("").equals("WORKFLOW")
+            ? "workflowCompletionRetention"
+            : "idempotencyRetention";
+    JsonNode attempts = setting(service, json, "retryPolicyMaxAttempts");
     return Handler.newBuilder()
         .setName(name(json))
         .setType(
@@ -100,19 +105,16 @@ final class Manifest {
         .setInactivityTimeout(time(service, json, "inactivityTimeout"))
         .setAbortTimeout(time(service, json, "abortTimeout"))
         .setIngressPrivate(setting(service, json, "ingressPrivate").asBoolean(false))
-        .setRetention(
-            time(
-                service,
-                json,
-                json.path("ty").asString("").equals("WORKFLOW")
-                    ? "workflowCompletionRetention"
-                    : "idempotencyRetention"))
+        .setOwnIngressPrivate(json.path("ingressPrivate").asBoolean(false))
+        .setRetention(time(service, json, retention))
+        .setOwnRetention(json.hasNonNull(retention))
         .setRetryPolicy(
             RetryPolicy.newBuilder()
                 .setInitialInterval(time(service, json, "retryPolicyInitialInterval"))
                 .setFactor(setting(service, json, "retryPolicyExponentiationFactor").asDouble(0))
                 .setMaxInterval(time(service, json, "retryPolicyMaxInterval"))
-                .setMaxAttempts(setting(service, json, "retryPolicyMaxAttempts").asInt(0))
+                .setMaxAttempts(
+                    attempts.isNumber() ? Math.max(1, attempts.asInt(Integer.MAX_VALUE)) : 0)
                 .setKill(
                     setting(service, json, "retryPolicyOnMaxAttempts")
                         .asString("")
@@ -137,7 +139,7 @@ final class Manifest {
   }
 
   private static JsonNode setting(JsonNode service, JsonNode handler, String name) {
-    return handler.has(name) ? handler.path(name) : service.path(name);
+    return handler.hasNonNull(name) ? handler.path(name) : service.path(name);
   }
 
   private static String name(JsonNode json) {

@@ -216,8 +216,19 @@ final class Attempts {
             error.getMessage(),
             error.hasNextRetryDelay() ? Optional.of(error.getNextRetryDelay()) : Optional.empty());
       }
-      default -> commands.apply(invocation, frame);
+      default -> commands.apply(acknowledgeCancel(invocation, knownEntries), frame);
     }
+  }
+
+  /** Records that a handler has seen its cancellation, if it takes a step after receiving it. */
+  private Invocation acknowledgeCancel(Invocation invocation, int knownEntries) {
+    int pending = invocation.state().getPendingCancel();
+    if (pending == 0 || knownEntries < pending) {
+      return invocation;
+    }
+    Invocation informed = invocation.with(InvocationState.Builder::clearPendingCancel);
+    table.put(informed);
+    return informed;
   }
 
   private void requireRoom(Suspension suspension) throws RefusedCommandException {
@@ -242,7 +253,7 @@ final class Attempts {
       // The service's retry policy does not apply, because it could pause or kill a healthy call.
       int failures = invocation.state().getFailures() + 1;
       long delay = RetryDelays.afterFailures(RetryPolicy.getDefaultInstance(), failures);
-      invocations.retry(invocation, reason, delay);
+      invocations.retry(exempt(invocation), reason, delay);
       if (refused.lack() == Lack.ROOM_IN_JOURNALS) {
         invocations.queueForRoom(invocation);
       }
@@ -252,14 +263,31 @@ final class Attempts {
     return Replies.invalid(reason);
   }
 
+  /** Returns an invocation whose next failure does not count towards its handler's retry policy. */
+  private Invocation exempt(Invocation invocation) {
+    return invocations.rules().has(Rule.EXEMPTS_FAILURES_FROM_POLICY)
+        ? invocation.with(state -> state.setExemptFailures(state.getExemptFailures() + 1))
+        : invocation;
+  }
+
+  /**
+   * Retries, pauses or ends an invocation whose attempt has failed.
+   *
+   * @param delay present if the SDK applies a retry policy of its own, such as that of a step
+   */
   private void fail(Invocation invocation, int code, String error, Optional<Long> delay) {
     InvocationState state = invocation.state();
     RetryPolicy policy =
         deployments
             .handler(state.getDeployment(), state.getService(), state.getHandler())
             .getRetryPolicy();
-    int failures = state.getFailures() + 1;
+    int failures = invocation.countedFailures() + 1;
     String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH));
+    if (delay.isPresent() && invocations.rules().has(Rule.EXEMPTS_FAILURES_FROM_POLICY)) {
+      // The SDK counts these attempts, and turns the last failure into the result of the step.
+      invocations.retry(exempt(invocation), shortened, delay.get());
+      return;
+    }
     boolean last = RetryDelays.isLast(policy, failures);
     if (last && policy.getKill()) {
       invocations.end(invocation, Notifications.failedOutput(code, shortened));

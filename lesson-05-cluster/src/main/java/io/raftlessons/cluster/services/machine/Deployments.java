@@ -2,8 +2,11 @@ package io.raftlessons.cluster.services.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceDirectory.Entry;
+import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.wire.ChangeService;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
@@ -32,6 +35,17 @@ final class Deployments {
   String latest(String service, String otherwise) {
     Entry entry = directory.services().get(service);
     return entry == null ? otherwise : entry.deployment();
+  }
+
+  /**
+   * Returns the id of the deployment for a call without steps. This is the latest deployment of its
+   * service, unless a breaking change has taken away the call's handler or changed the use of keys.
+   */
+  String latestFor(InvocationState call) {
+    boolean fits =
+        directory.handler(call.getService(), call.getHandler()).isPresent()
+            && directory.isKeyed(call.getService()) != call.getKey().isEmpty();
+    return fits ? latest(call.getService(), call.getDeployment()) : call.getDeployment();
   }
 
   /** Returns the equal deployment if it already runs the new invocations of all its services. */
@@ -100,7 +114,7 @@ final class Deployments {
   }
 
   /** Changes the settings of a service, and returns its deployment; empty if it has none. */
-  Optional<Deployment> change(ChangeService change) {
+  Optional<Deployment> change(ChangeService change, Rules rules) {
     Entry entry = directory.services().get(change.getService());
     if (entry == null) {
       return Optional.empty();
@@ -109,26 +123,52 @@ final class Deployments {
         requireNonNull(directory.deployments().get(entry.deployment())).toBuilder();
     for (Service.Builder service : changed.getServicesBuilderList()) {
       if (service.getName().equals(change.getService())) {
-        service.getHandlersBuilderList().forEach(handler -> change(handler, change));
+        boolean keepsOptions = rules.has(Rule.KEEPS_OPTIONS_OF_HANDLERS);
+        if (keepsOptions) {
+          recoverPrivateHandlers(service);
+        }
+        service.getHandlersBuilderList().forEach(handler -> change(handler, change, keepsOptions));
       }
     }
     put(changed.build());
     return Optional.of(changed.build());
   }
 
-  private static void change(Handler.Builder handler, ChangeService change) {
+  private static void change(Handler.Builder handler, ChangeService change, boolean keepsOptions) {
     if (change.hasIngressPrivate()) {
-      handler.setIngressPrivate(change.getIngressPrivate());
+      boolean staysPrivate = keepsOptions && handler.getOwnIngressPrivate();
+      handler.setIngressPrivate(change.getIngressPrivate() || staysPrivate);
     }
-    if (change.hasIdempotencyRetention() && handler.getType() != Handler.Type.WORKFLOW) {
+    if (change.hasIdempotencyRetention()
+        && handler.getType() != Handler.Type.WORKFLOW
+        && !(keepsOptions && handler.getOwnRetention())) {
       handler.setRetention(Math.max(1, change.getIdempotencyRetention()));
     }
   }
 
+  /**
+   * Finds the handlers that are private by their own option, if a version before 0.9 has registered
+   * their service. Those versions change all handlers of a service alike, so a private handler
+   * beside a public one still has the setting of its code.
+   */
+  private static void recoverPrivateHandlers(Service.Builder service) {
+    boolean isOpen = !service.getHandlersList().stream().allMatch(Handler::getIngressPrivate);
+    for (Handler.Builder handler : service.getHandlersBuilderList()) {
+      if (!handler.hasOwnIngressPrivate()) {
+        handler.setOwnIngressPrivate(isOpen && handler.getIngressPrivate());
+      }
+    }
+  }
+
   void remove(String id) {
+    directory = without(id).directory;
+  }
+
+  /** Returns the deployments as they would be after a removal, and changes nothing. */
+  Deployments without(String id) {
     SortedMap<String, Deployment> rest = new TreeMap<>(directory.deployments());
     rest.remove(id);
-    directory = directoryOf(rest.values());
+    return new Deployments(directoryOf(rest.values()));
   }
 
   /** Returns a directory in which the highest revision of each service runs new invocations. */

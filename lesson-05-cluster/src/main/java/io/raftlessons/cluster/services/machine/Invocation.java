@@ -82,6 +82,11 @@ public record Invocation(InvocationState state, Journal journal) {
     return state.getNotBefore() == PAUSED;
   }
 
+  /** Returns the number of failures without progress that the handler's retry policy counts. */
+  int countedFailures() {
+    return state.getFailures() - state.getExemptFailures();
+  }
+
   boolean hasBegun() {
     return status() == Status.READY || status() == Status.SUSPENDED;
   }

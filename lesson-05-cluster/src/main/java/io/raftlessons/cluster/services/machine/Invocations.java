@@ -28,7 +28,6 @@ import io.raftlessons.cluster.services.protocol.wire.Header;
 import io.raftlessons.cluster.services.protocol.wire.InputCommand;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
 import io.raftlessons.cluster.services.protocol.wire.Value;
-import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.InvokeHeader;
@@ -77,6 +76,7 @@ final class Invocations {
   private final Waits waits;
   private final Messages messages;
   private final LongInputs inputs;
+  private final DeploymentChanges deploymentChanges;
 
   /** The highest order that an invocation or a deployment has received. */
   private long order;
@@ -105,6 +105,7 @@ final class Invocations {
     waits = new Waits(table);
     messages = new Messages(this, events, state);
     inputs = new LongInputs(this, limits.inputTimeoutMillis());
+    deploymentChanges = new DeploymentChanges(deployments, this);
     order = state.order();
     time = state.time();
     for (PersistentMap.Entry<String, EndedInvocation> ended : state.ended()) {
@@ -144,6 +145,10 @@ final class Invocations {
 
   LongInputs inputs() {
     return inputs;
+  }
+
+  DeploymentChanges deploymentChanges() {
+    return deploymentChanges;
   }
 
   Messages messages() {
@@ -492,15 +497,15 @@ final class Invocations {
   }
 
   private void ready(Invocation invocation) {
-    InvocationState old = invocation.state();
-    // As long as the service has added nothing to the journal, the journal fits any code.
-    String deployment =
-        invocation.journal().hasOnlyInput()
-            ? deployments.latest(old.getService(), old.getDeployment())
-            : old.getDeployment();
+    String deployment = deploymentChanges.ofNextAttempt(invocation);
     table.put(
         invocation.with(
-            state -> state.setStatus(Status.READY).setDeployment(deployment).clearAwaited()));
+            state ->
+                state
+                    .setStatus(Status.READY)
+                    .setDeployment(deployment)
+                    .clearAwaited()
+                    .clearPendingCancel()));
     events.accept(new ServiceEvent.Ready(invocation.id()));
   }
 
@@ -546,7 +551,9 @@ final class Invocations {
   /** Records that the service has added an entry to the journal. Failures count from here. */
   Invocation progress(Invocation invocation) {
     Invocation changed =
-        invocation.with(state -> state.setLastProgress(time).setFailures(0).clearLastError());
+        invocation.with(
+            state ->
+                state.setLastProgress(time).setFailures(0).clearExemptFailures().clearLastError());
     table.put(changed);
     return changed;
   }
@@ -592,9 +599,21 @@ final class Invocations {
     } else if (!NotificationId.isAwakeable(signal)
         || rules.accepts(invocation.journal().notifications(), notificationId)) {
       addNotification(invocation, Frame.of(MessageType.SIGNAL, signal), notificationId);
-      if (notificationId.equals(NotificationId.CANCEL) && invocation.isPaused()) {
-        resume(running(id), ""); // The handler must run to clean up.
+      if (notificationId.equals(NotificationId.CANCEL)) {
+        runCancelled(running(id));
       }
+    }
+  }
+
+  /**
+   * Lets the handler of an invocation that was just cancelled run soon, so that it can clean up.
+   */
+  private void runCancelled(Invocation cancelled) {
+    if (cancelled.isPaused()) {
+      resume(cancelled, "");
+    } else if (rules().has(Rule.CANCEL_ENDS_RETRY_DELAY)) {
+      table.put(cancelled.with(state -> state.setPendingCancel(cancelled.journal().size())));
+      wake(running(cancelled.id()));
     }
   }
 
@@ -633,11 +652,13 @@ final class Invocations {
   }
 
   /**
-   * Ends an attempt that has failed, and arranges the next one.
+   * Ends an attempt that has failed, and arranges the next one. If the attempt may have missed a
+   * cancellation, the next one begins at once.
    *
-   * @param delayMillis {@link Invocation#PAUSED} if an operator must arrange it
+   * @param wantedMillis the delay; {@link Invocation#PAUSED} if an operator must end it
    */
-  void retry(Invocation invocation, String error, long delayMillis) {
+  void retry(Invocation invocation, String error, long wantedMillis) {
+    long delayMillis = invocation.state().getPendingCancel() > 0 ? 0 : wantedMillis;
     boolean outOfAttempts =
         delayMillis == Invocation.PAUSED && rules().has(Rule.MARKS_OUT_OF_ATTEMPTS);
     stop(
@@ -737,6 +758,7 @@ final class Invocations {
                 state
                     .setNotBefore(0)
                     .setFailures(0)
+                    .clearExemptFailures()
                     .clearOutOfAttempts()
                     .setDeployment(deployment.isEmpty() ? state.getDeployment() : deployment)));
   }
@@ -855,47 +877,6 @@ final class Invocations {
         messages.send(Message.newBuilder().setInvocation(id).setKill(true));
       }
     }
-  }
-
-  void deploy(Deployment deployment) {
-    deployments.put(deployment);
-  }
-
-  /**
-   * Removes a deployment. A call that has reached the deployment since the check before the removal
-   * moves to another deployment if it can, and fails otherwise.
-   */
-  void undeploy(String deployment) {
-    deployments.remove(deployment);
-    for (String id = callOf(deployment); id != null; id = callOf(deployment)) {
-      Invocation call = running(id);
-      String latest = deployments.latest(call.state().getService(), "");
-      if (!canMove(call)) {
-        end(call, Notifications.failedOutput(404, "deployment " + deployment + " was removed"));
-      } else if (call.canRun(time)) {
-        resume(call, latest); // An attempt in the removed deployment must not add any step.
-      } else {
-        table.put(call.with(state -> state.setDeployment(latest)));
-      }
-    }
-  }
-
-  /** Returns whether a call has no step yet, and a registered deployment has its handler. */
-  private boolean canMove(Invocation call) {
-    InvocationState state = call.state();
-    return rules().has(Rule.MOVES_CALLS_WITHOUT_STEPS)
-        && call.journal().hasOnlyInput()
-        && deployments.directory().handler(state.getService(), state.getHandler()).isPresent();
-  }
-
-  /** Returns a running invocation that needs a deployment; null if there is none. */
-  @Nullable String callOf(String deployment) {
-    for (PersistentMap.Entry<String, Invocation> entry : table.running()) {
-      if (entry.value().state().getDeployment().equals(deployment)) {
-        return entry.key();
-      }
-    }
-    return null;
   }
 
   /** Returns an invocation that cannot have ended. */

@@ -95,8 +95,9 @@ final class Messages {
       case RESULT -> invocations.complete(message.getWaiter(), message.getResult());
       case SIGNAL -> invocations.signal(message.getInvocation(), message.getSignal());
       case KILL -> invocations.kill(message.getInvocation());
-      case DEPLOYMENT -> invocations.deploy(message.getDeployment());
-      case REMOVED_DEPLOYMENT -> invocations.undeploy(message.getRemovedDeployment());
+      case DEPLOYMENT -> invocations.deploymentChanges().deploy(message.getDeployment());
+      case REMOVED_DEPLOYMENT ->
+          invocations.deploymentChanges().undeploy(message.getRemovedDeployment());
       case KIND_NOT_SET -> {} // The first message of the Raft group only lets a partition begin.
     }
   }

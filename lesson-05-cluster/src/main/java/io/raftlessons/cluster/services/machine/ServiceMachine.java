@@ -252,7 +252,7 @@ public final class ServiceMachine {
     }
     // From the first deployment on, the machine is not empty.
     invocations.nextOrder();
-    deployments.put(deployment);
+    invocations.deploymentChanges().deploy(deployment);
     sendToPartitions(Message.newBuilder().setDeployment(deployment));
     return planned;
   }
@@ -290,7 +290,7 @@ public final class ServiceMachine {
   }
 
   private ServiceReply change(ChangeService change) {
-    Optional<Deployment> changed = deployments.change(change);
+    Optional<Deployment> changed = deployments.change(change, invocations.rules());
     if (changed.isEmpty()) {
       return Replies.refused(
           Status.NOT_FOUND, "service " + change.getService() + " is not registered");
@@ -303,17 +303,21 @@ public final class ServiceMachine {
     if (!deployments.directory().deployments().containsKey(id)) {
       return Replies.refused(Status.NOT_FOUND, "deployment " + id + " is not registered");
     }
-    ServiceReply planned = planRemoval(id);
+    ServiceReply planned = planRemoval(id, invocations.rules());
     if (planned.getStatus() == Status.OK) {
-      deployments.remove(id);
+      invocations.deploymentChanges().undeploy(id);
       sendToPartitions(Message.newBuilder().setRemovedDeployment(id));
     }
     return planned;
   }
 
-  /** Returns a refusal if an invocation of this machine needs a deployment, and changes nothing. */
-  public ServiceReply planRemoval(String deployment) {
-    String call = invocations.callOf(deployment);
+  /**
+   * Returns a refusal if an invocation of this machine needs a deployment, and changes nothing.
+   *
+   * @param removal the rules under which the deployment would be removed
+   */
+  public ServiceReply planRemoval(String deployment, Rules removal) {
+    String call = invocations.deploymentChanges().callThatNeeds(deployment, removal);
     return call == null
         ? Replies.OK
         : Replies.invalid(
@@ -627,7 +631,7 @@ public final class ServiceMachine {
         deployments.handler(state.getDeployment(), state.getService(), state.getHandler());
     // Earlier versions have not stored the reason of a pause, so the policy must tell it.
     return state.getOutOfAttempts()
-        || RetryDelays.isLast(handler.getRetryPolicy(), state.getFailures());
+        || RetryDelays.isLast(handler.getRetryPolicy(), invocation.countedFailures());
   }
 
   /**

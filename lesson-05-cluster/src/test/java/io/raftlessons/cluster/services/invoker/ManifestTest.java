@@ -90,6 +90,34 @@ class ManifestTest {
   }
 
   @Test
+  void handlerRecordsItsOwnOptionsAndNullIsNoOption() throws ServiceCallException {
+    Service service =
+        read(with(
+                "{'name':'A','ty':'SERVICE','ingressPrivate':true,'idempotencyRetention':5000,"
+                    + "'handlers':[{'name':'a','ingressPrivate':true,'idempotencyRetention':9000},"
+                    + "{'name':'b','ingressPrivate':null,'idempotencyRetention':null}]}"))
+            .getServices(0);
+
+    assertThat(service.getHandlersList())
+        .allMatch(Handler::hasOwnIngressPrivate)
+        .extracting(
+            Handler::getIngressPrivate,
+            Handler::getOwnIngressPrivate,
+            Handler::getRetention,
+            Handler::getOwnRetention)
+        .containsExactly(tuple(true, true, 9000L, true), tuple(true, false, 5000L, false));
+  }
+
+  @Test
+  void zeroAttemptsMeanNoRetryAndNotTheDefault() throws ServiceCallException {
+    Service service =
+        read(with(
+                "{'name':'A','ty':'SERVICE','retryPolicyMaxAttempts':0,'handlers':[{'name':'a'}]}"))
+            .getServices(0);
+    assertThat(service.getHandlers(0).getRetryPolicy().getMaxAttempts()).isEqualTo(1);
+  }
+
+  @Test
   void timeoutOfZeroIsNotTheDefault() throws ServiceCallException {
     Service service =
         read(with("{'name':'A','ty':'SERVICE','inactivityTimeout':0,'handlers':[{'name':'a'}]}"))
