@@ -73,6 +73,12 @@ final class Exchange {
     return path == null ? "" : path;
   }
 
+  /** Returns the path and the query as the client sent them. */
+  String pathAndQuery() {
+    String query = request.getHttpURI().getQuery();
+    return query == null ? path() : path() + "?" + query;
+  }
+
   /** Returns the decoded parts of the path. */
   List<String> pathParts() {
     return pathParts(path());

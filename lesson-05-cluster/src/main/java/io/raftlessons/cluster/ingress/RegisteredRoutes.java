@@ -32,9 +32,13 @@ final class RegisteredRoutes {
   private static final int MAX_KEY = 1024;
   private static final int LONG_OUTPUT = 64 << 10;
 
-  /** Headers that describe the connection and not the call. */
+  /** The header in which a handler finds the path and the query of the client's request. */
+  private static final String PATH_HEADER = "x-restate-ingress-path";
+
+  /** Headers that describe the connection and not the call, or that a client must not forge. */
   private static final Set<String> NOT_PASSED =
-      Set.of("connection", "keep-alive", "transfer-encoding", "upgrade", "te", "expect");
+      Set.of(
+          "connection", "keep-alive", "transfer-encoding", "upgrade", "te", "expect", PATH_HEADER);
 
   private static final Duration LONGEST_DELAY = Duration.ofDays(3650);
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST");
@@ -212,8 +216,7 @@ final class RegisteredRoutes {
             })
         .thenCompose(
             output -> {
-              Runnable answer =
-                  () -> answer(exchange, target.handler().getOutputContentType(), output);
+              Runnable answer = () -> answer(exchange, target.handler(), output);
               // Another thread is worth waking only if the output takes long to write.
               return CompletableFuture.runAsync(
                   answer,
@@ -279,6 +282,8 @@ final class RegisteredRoutes {
         }
       }
     }
+    invoke.addHeaders(
+        InvokeHeader.newBuilder().setKey(PATH_HEADER).setValue(exchange.pathAndQuery()));
   }
 
   /**
@@ -300,17 +305,17 @@ final class RegisteredRoutes {
   }
 
   /** Writes the output of an invocation, or its terminal error. */
-  static void answer(Exchange exchange, String contentType, ServiceCalls.Output found) {
+  static void answer(Exchange exchange, Handler handler, ServiceCalls.Output found) {
     RetentionHeaders.setExpiry(exchange, found.expiry());
     OutputCommand output = found.command();
     if (output.hasFailure()) {
       throw HttpError.ofInvocation(output.getFailure());
     }
     ByteString content = output.getValue().getContent();
-    if (content.isEmpty()) {
+    if (content.isEmpty() && !handler.getEmptyOutputHasType()) {
       exchange.contentType("");
-    } else if (!contentType.isEmpty()) {
-      exchange.contentType(contentType);
+    } else if (!handler.getOutputContentType().isEmpty()) {
+      exchange.contentType(handler.getOutputContentType());
     }
     exchange.result(content);
   }

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.services.machine.AwakeableId;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.Signal;
 import io.raftlessons.cluster.services.protocol.wire.Value;
+import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.SendSignal;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.util.List;
@@ -150,7 +151,15 @@ final class RestateRoutes {
               return how.equals("attach") ? calls.output(known) : present(known);
             })
         .thenAcceptAsync(
-            output -> RegisteredRoutes.answer(exchange, "application/json", output), executor);
+            output -> RegisteredRoutes.answer(exchange, handlerOf(output), output), executor);
+  }
+
+  /** Returns the latest version of an output's handler; the default handler if it was removed. */
+  private Handler handlerOf(ServiceCalls.Output output) {
+    return calls
+        .directory()
+        .handler(output.service(), output.handler())
+        .orElse(Handler.getDefaultInstance());
   }
 
   private CompletableFuture<ServiceCalls.Output> present(String id) {

@@ -40,7 +40,8 @@ public sealed interface ServiceEvent {
    *
    * @param output a serialized OutputCommand of the service protocol
    */
-  record Ended(String id, ByteString output) implements ServiceEvent {}
+  record Ended(String id, String service, String handler, ByteString output)
+      implements ServiceEvent {}
 
   /** The quorum time of the next timer has changed; Long.MAX_VALUE if there is no timer. */
   record NextDue(long quorumTimeMillis) implements ServiceEvent {}

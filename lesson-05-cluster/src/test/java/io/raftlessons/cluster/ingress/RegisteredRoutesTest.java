@@ -48,6 +48,11 @@ class RegisteredRoutesTest {
               Service.newBuilder()
                   .setName("Greeter")
                   .addHandlers(Handler.newBuilder().setName("greet"))
+                  .addHandlers(
+                      Handler.newBuilder()
+                          .setName("encode")
+                          .setOutputContentType("application/proto")
+                          .setEmptyOutputHasType(true))
                   .addHandlers(Handler.newBuilder().setName("whisper").setIngressPrivate(true)))
           .addServices(
               Service.newBuilder()
@@ -266,6 +271,25 @@ class RegisteredRoutesTest {
     String id = id(ingress.post("/Greeter/greet/send", "1"));
     ingress.services().finish("");
     assertThat(ingress.get("/restate/attach/" + id).headers().firstValue("content-type")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"attach, bytes", "output, bytes", "attach, ''"})
+  void storedOutputHasTheContentTypeOfItsHandler(String how, String output) {
+    String id = id(ingress.post("/Greeter/encode/send", ""));
+    ingress.services().finish(output);
+    assertThat(ingress.get("/restate/" + how + "/" + id).headers().firstValue("content-type"))
+        .contains("application/proto");
+  }
+
+  @Test
+  void serviceGetsTheRealPathAndQueryEvenIfTheClientSendsOthers() {
+    String path = "/Visits/a%2Fb/add/send?from=shop";
+    ingress.send(path, "POST", BodyPublishers.noBody(), "X-Restate-Ingress-Path", "/forged");
+    assertThat(ingress.services().input().getHeadersList())
+        .filteredOn(header -> header.getKey().equals("x-restate-ingress-path"))
+        .extracting(Header::getValue)
+        .containsExactly(path);
   }
 
   @Test

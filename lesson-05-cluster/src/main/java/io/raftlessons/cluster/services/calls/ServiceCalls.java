@@ -73,7 +73,7 @@ public final class ServiceCalls {
    *
    * @param expiry see {@link ServiceMachine#expiry}; 0 if the caller has waited for the end
    */
-  public record Output(OutputCommand command, long expiry) {}
+  public record Output(String service, String handler, OutputCommand command, long expiry) {}
 
   /** The shortest time limit of a read. It leaves room for a slow sync. */
   private static final long SHORTEST_READ_NANOS = 3_000_000_000L;
@@ -330,7 +330,7 @@ public final class ServiceCalls {
       } else if (event instanceof ServiceEvent.Ended ended) {
         // A client that has attached at another node gets the output with the next heartbeat.
         concernOthers |= !ownCalls.contains(ended.id());
-        loop.execute(() -> ended(ended.id(), ended.output(), 0));
+        loop.execute(() -> ended(ended, 0));
       } else if (event instanceof ServiceEvent.Sent) {
         concernOthers = true;
       }
@@ -588,7 +588,7 @@ public final class ServiceCalls {
             id,
             machine ->
                 new Found(
-                    machine.output(id),
+                    machine.endOf(id),
                     machine.isRunning(id),
                     machine.hasEnded(id),
                     machine.expiry(id)))
@@ -601,8 +601,8 @@ public final class ServiceCalls {
     }
     if (found == null) {
       loop.schedule(PAUSE_NANOS, () -> checkEnded(id)); // There is no leader at the moment.
-    } else if (found.output().isPresent()) {
-      ended(id, found.output().get(), found.expiry());
+    } else if (found.end().isPresent()) {
+      ended(found.end().get(), found.expiry());
     } else if (!found.isRunning()) {
       for (Caller caller : accepted) {
         forget(caller);
@@ -616,20 +616,22 @@ public final class ServiceCalls {
   }
 
   private record Found(
-      Optional<ByteString> output, boolean isRunning, boolean hasEnded, long expiry) {}
+      Optional<ServiceEvent.Ended> end, boolean isRunning, boolean hasEnded, long expiry) {}
 
-  private void ended(String id, ByteString output, long expiry) {
+  private void ended(ServiceEvent.Ended end, long expiry) {
+    String id = end.id();
     if (!waiting.containsKey(id)) {
       return;
     }
     OutputCommand parsed;
     try {
-      parsed = parseSharingMemory(output);
+      parsed = parseSharingMemory(end.output());
     } catch (InvalidProtocolBufferException e) {
       complete(id, answer -> answer.completeExceptionally(e));
       return;
     }
-    complete(id, answer -> answer.complete(new Output(parsed, expiry)));
+    complete(
+        id, answer -> answer.complete(new Output(end.service(), end.handler(), parsed, expiry)));
   }
 
   /** Parses an output. The callers of a long output hold the stored bytes, and no copy. */

@@ -102,6 +102,7 @@ final class Manifest {
             })
         .setInputContentType(json.path("input").path("contentType").asString(""))
         .setOutputContentType(json.path("output").path("contentType").asString(""))
+        .setEmptyOutputHasType(json.path("output").path("setContentTypeIfEmpty").asBoolean(false))
         .setInactivityTimeout(time(service, json, "inactivityTimeout"))
         .setAbortTimeout(time(service, json, "abortTimeout"))
         .setIngressPrivate(setting(service, json, "ingressPrivate").asBoolean(false))

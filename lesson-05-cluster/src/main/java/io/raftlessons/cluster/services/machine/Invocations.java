@@ -832,7 +832,8 @@ final class Invocations {
                       .clearWaiters()
                       .clearMissing()));
     }
-    events.accept(new ServiceEvent.Ended(invocation.id(), output));
+    events.accept(
+        new ServiceEvent.Ended(state.getId(), state.getService(), state.getHandler(), output));
     if (invocation.status() == Status.INBOXED) {
       locks.dequeue(invocation.object(), state.getOrder());
     } else if (invocation.holdsLock()) {

@@ -612,6 +612,13 @@ public final class ServiceMachine {
     return Optional.ofNullable(invocations.table().ended(id)).map(EndedInvocation::getOutput);
   }
 
+  /** Returns the event that has reported the end of an invocation, while its output is stored. */
+  public Optional<ServiceEvent.Ended> endOf(String id) {
+    return Optional.ofNullable(invocations.table().ended(id))
+        .map(
+            end -> new ServiceEvent.Ended(id, end.getService(), end.getHandler(), end.getOutput()));
+  }
+
   /**
    * Returns the log time at which the key of an ended invocation expires, or its output if it has
    * no key; 0 if the invocation has not ended or the key has expired.

@@ -153,9 +153,9 @@ class ServiceCallsTest {
     accept();
     assertThat(output).isNotDone();
     OutputCommand said = OutputCommand.newBuilder().setName("said").build();
-    calls.accept(List.of(new ServiceEvent.Ended(ID, said.toByteString())));
+    calls.accept(List.of(new ServiceEvent.Ended(ID, "Greeter", "greet", said.toByteString())));
     loop.advance(0);
-    assertThat(output).isCompletedWithValue(new ServiceCalls.Output(said, 0));
+    assertThat(output).isCompletedWithValue(new ServiceCalls.Output("Greeter", "greet", said, 0));
   }
 
   @Test

@@ -57,6 +57,17 @@ class ManifestTest {
   }
 
   @Test
+  void emptyOutputHasAContentTypeOnlyIfTheHandlerAsksForIt() {
+    String handlers = "{'name':'a','output':{'setContentTypeIfEmpty':true}},{'name':'b'}";
+    Service service =
+        read(with("{'name':'A','ty':'SERVICE','handlers':[" + handlers + "]}")).getServices(0);
+
+    assertThat(service.getHandlersList())
+        .extracting(Handler::getEmptyOutputHasType)
+        .containsExactly(true, false);
+  }
+
+  @Test
   void settingsOfAHandlerReplaceThoseOfItsService() throws ServiceCallException {
     Service service =
         read(with(

@@ -26,7 +26,9 @@ class PlainCallTest {
     replica.start(id);
     replica.tell(id, ServiceMessages.output("Hello"), ServiceMessages.END);
     assertThat(replica.events)
-        .containsExactly(new ServiceEvent.Ended(id, ServiceMessages.output("Hello").content()));
+        .containsExactly(
+            new ServiceEvent.Ended(
+                id, "Greeter", "greet", ServiceMessages.output("Hello").content()));
     assertThat(replica.textOf(id)).isEqualTo("Hello");
     assertThat(replica.machine.invocations(Integer.MAX_VALUE)).isEmpty();
   }
