@@ -441,6 +441,7 @@ final class Attempt {
                       .setId(start.id())
                       .setAttempt(number)
                       .setKnownEntries(knownEntries)
+                      .setDeployment(start.deployment().getId())
                       .setFrames(next)));
     } else if (failure != null) {
       append(failure);

@@ -59,11 +59,10 @@ final class Attempts {
       return Optional.empty();
     }
     InvocationState state = invocation.state();
+    String chosen = invocations.deploymentChanges().ofNextAttempt(invocation);
     // A deployment cannot be removed while an invocation needs it.
     Deployment deployment =
-        Objects.requireNonNull(
-            deployments.directory().deployments().get(state.getDeployment()),
-            state.getDeployment());
+        Objects.requireNonNull(deployments.directory().deployments().get(chosen), chosen);
     List<ByteString> frames = new ArrayList<>();
     frames.add(Frame.of(MessageType.START, startMessage(invocation)).toBytes());
     invocation.journal().entries().forEach(entry -> frames.add(entry.value().toBytes()));
@@ -73,7 +72,7 @@ final class Attempts {
         new AttemptStart(
             id,
             deployment,
-            deployments.handler(state.getDeployment(), state.getService(), state.getHandler()),
+            deployments.handler(chosen, state.getService(), state.getHandler()),
             "/invoke/" + state.getService() + "/" + state.getHandler(),
             ByteString.copyFrom(frames), // shares the memory of the journal
             invocation.journal().size(),
@@ -104,6 +103,10 @@ final class Attempts {
     ServiceReply refusal = refusal(told.getId(), told.getAttempt(), epoch);
     if (refusal != null) {
       return refusal;
+    }
+    String sender = told.getDeployment();
+    if (!invocations.deploymentChanges().pin(invocations.running(told.getId()), sender)) {
+      return Replies.invalid("deployment " + sender + " was removed");
     }
     table.journals().stepsOf(invocations.running(told.getId()));
     try {

@@ -34,15 +34,45 @@ final class DeploymentChanges {
     }
   }
 
-  /** Returns the deployment of the next attempt of a call that is about to become ready. */
-  String ofNextAttempt(Invocation call) {
+  /** Returns the deployment of a call that is about to become ready. */
+  String ofReadyCall(Invocation call) {
     InvocationState state = call.state();
-    if (!call.journal().hasOnlyInput()) {
-      return state.getDeployment();
-    }
+    return !invocations.rules().has(Rule.WAITING_CALLS_FOLLOW_DEPLOYMENTS)
+            && call.journal().hasOnlyInput()
+        ? deployments.latest(state.getService(), state.getDeployment())
+        : ofNextAttempt(call);
+  }
+
+  /**
+   * Returns the deployment for an attempt that starts now. The call may have waited for a slot
+   * since it became ready, so the result can differ from its stored deployment until {@link #pin}.
+   */
+  String ofNextAttempt(Invocation call) {
     return invocations.rules().has(Rule.WAITING_CALLS_FOLLOW_DEPLOYMENTS)
-        ? deployments.latestFor(state)
-        : deployments.latest(state.getService(), state.getDeployment());
+            && call.journal().hasOnlyInput()
+        ? deployments.latestFor(call.state())
+        : call.state().getDeployment();
+  }
+
+  /**
+   * Binds a call without steps to the deployment whose messages are about to enter its journal.
+   *
+   * @param sender empty if the record does not name the deployment
+   * @return false if that deployment was removed. The call then starts another attempt
+   */
+  boolean pin(Invocation call, String sender) {
+    if (sender.isEmpty()
+        || sender.equals(call.state().getDeployment())
+        || !invocations.rules().has(Rule.WAITING_CALLS_FOLLOW_DEPLOYMENTS)
+        || !call.journal().hasOnlyInput()) {
+      return true;
+    }
+    if (!deployments.directory().deployments().containsKey(sender)) {
+      invocations.resume(call, "");
+      return false;
+    }
+    table.put(call.with(state -> state.setDeployment(sender)));
+    return true;
   }
 
   /**

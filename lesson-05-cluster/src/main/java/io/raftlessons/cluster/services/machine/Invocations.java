@@ -497,7 +497,7 @@ final class Invocations {
   }
 
   private void ready(Invocation invocation) {
-    String deployment = deploymentChanges.ofNextAttempt(invocation);
+    String deployment = deploymentChanges.ofReadyCall(invocation);
     table.put(
         invocation.with(
             state ->

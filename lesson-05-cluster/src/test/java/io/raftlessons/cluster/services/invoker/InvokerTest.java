@@ -42,6 +42,13 @@ class InvokerTest {
   }
 
   @Test
+  void messagesOfAServiceNameTheDeploymentThatHasSentThem() {
+    test.callAndAccept().says(output("hello"), END);
+    test.run();
+    assertThat(test.proposals.element().command().getTold().getDeployment()).isEqualTo("dp_1");
+  }
+
+  @Test
   void endOfAnInvocationSendsTheCommitIndexToTheFollowersAtOnce() {
     ScriptedStream stream = test.callAndAccept();
     assertThat(test.commitIndexSent).isZero();

@@ -69,6 +69,34 @@ class DeploymentChangesTest {
     assertThat(remove("dp_1").getText()).contains(id + " needs deployment dp_1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"V0_8, dp_1", "V0_9, dp_2"})
+  void callThatHasWaitedForASlotBeginsWithTheNewDeploymentFrom09On(
+      RuleLevel level, String deployment) {
+    level.writeTo(replica.room);
+    String id = replica.call("Greeter/greet");
+    replica.register("dp_2");
+    assertThat(replica.start(id).deployment().getId()).isEqualTo(deployment);
+    replica.register("dp_3");
+    replica.tell(id, run(1));
+    replica.lead(2);
+    assertThat(replica.start(id).deployment().getId()).isEqualTo(deployment);
+  }
+
+  @Test
+  void attemptWhoseDeploymentIsRemovedBeforeItsFirstStepBeginsAgain() {
+    String id = replica.call("Greeter/greet");
+    replica.register("dp_2");
+    replica.start(id);
+    assertThat(remove("dp_2").getStatus()).isEqualTo(Status.OK);
+    replica.events.clear();
+
+    assertThat(replica.tell(id, run(1)).getText()).isEqualTo("deployment dp_2 was removed");
+    assertThat(replica.journalSize(id)).isEqualTo(1);
+    assertThat(replica.takeReady()).containsExactly(id);
+    assertThat(replica.start(id).deployment().getId()).isEqualTo("dp_1");
+  }
+
   @Test
   void delayedCallReturnsToTheEarlierDeploymentButKeepsTheLastOne() {
     replica.register("dp_2");

@@ -67,6 +67,7 @@ final class Replica {
   private final Map<String, Long> attempts = new TreeMap<>();
 
   private final Map<String, Integer> known = new TreeMap<>();
+  private final Map<String, String> deployments = new TreeMap<>();
   private int ids;
 
   /**
@@ -192,6 +193,7 @@ final class Replica {
     AttemptStart start = machine.start(id).orElseThrow();
     attempts.merge(id, 1L, Long::sum);
     known.put(id, start.journalSize());
+    deployments.put(id, start.deployment().getId());
     return start;
   }
 
@@ -216,6 +218,7 @@ final class Replica {
                 .setId(id)
                 .setAttempt(attempt)
                 .setKnownEntries(knownEntries)
+                .setDeployment(deployments.getOrDefault(id, ""))
                 .setFrames(bytes));
   }
 
