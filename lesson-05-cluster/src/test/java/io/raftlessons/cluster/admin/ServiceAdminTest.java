@@ -385,6 +385,20 @@ class ServiceAdminTest {
     assertThat(send("GET", "/invocations/" + id, "").body()).contains("paused", "dp_2");
   }
 
+  @ParameterizedTest
+  @CsvSource({"V0_8, true", "V0_9, false"})
+  void openingAServiceLeavesAPrivateHandlerPrivateFrom09On(RuleLevel level, boolean isPublic)
+      throws Exception {
+    level.writeTo(partitions.room).setRetention(60_000);
+    Service.Builder till = Service.newBuilder().setName("Till");
+    till.addHandlersBuilder().setName("refund").setIngressPrivate(true).setOwnIngressPrivate(true);
+    partitions.register(Deployment.newBuilder().setId("dp_1").addServices(till).build());
+
+    String[] json = {"content-type", "application/json"};
+    assertThat(send("PATCH", "/services/Till", "{\"public\":true}", json).body())
+        .contains("\"name\":\"refund\",\"public\":" + isPublic);
+  }
+
   private String callVisits() {
     Service visits =
         Service.newBuilder()

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.Rules;
+import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceEvent;
@@ -348,7 +349,14 @@ public final class ServiceCalls {
    */
   public CompletableFuture<ServiceReply> append(ServiceCommand command, long timeoutNanos) {
     return switch (command.getKindCase()) {
-      case PUT_DEPLOYMENT, CHANGE_SERVICE -> deploy(command, timeoutNanos);
+      case PUT_DEPLOYMENT -> deploy(command, timeoutNanos);
+      case CHANGE_SERVICE -> {
+        ServiceCommand.Builder change = command.toBuilder();
+        change
+            .getChangeServiceBuilder()
+            .setKeepsOptions(rules.get().has(Rule.KEEPS_OPTIONS_OF_HANDLERS));
+        yield deploy(change.build(), timeoutNanos);
+      }
       case REMOVE_DEPLOYMENT ->
           requireOkInAll(
                   machine ->

@@ -2,8 +2,6 @@ package io.raftlessons.cluster.services.machine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.raftlessons.cluster.log.Rules;
-import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceDirectory.Entry;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -114,7 +112,7 @@ final class Deployments {
   }
 
   /** Changes the settings of a service, and returns its deployment; empty if it has none. */
-  Optional<Deployment> change(ChangeService change, Rules rules) {
+  Optional<Deployment> change(ChangeService change) {
     Entry entry = directory.services().get(change.getService());
     if (entry == null) {
       return Optional.empty();
@@ -123,18 +121,18 @@ final class Deployments {
         requireNonNull(directory.deployments().get(entry.deployment())).toBuilder();
     for (Service.Builder service : changed.getServicesBuilderList()) {
       if (service.getName().equals(change.getService())) {
-        boolean keepsOptions = rules.has(Rule.KEEPS_OPTIONS_OF_HANDLERS);
-        if (keepsOptions) {
+        if (change.getKeepsOptions()) {
           recoverPrivateHandlers(service);
         }
-        service.getHandlersBuilderList().forEach(handler -> change(handler, change, keepsOptions));
+        service.getHandlersBuilderList().forEach(handler -> change(handler, change));
       }
     }
     put(changed.build());
     return Optional.of(changed.build());
   }
 
-  private static void change(Handler.Builder handler, ChangeService change, boolean keepsOptions) {
+  private static void change(Handler.Builder handler, ChangeService change) {
+    boolean keepsOptions = change.getKeepsOptions();
     if (change.hasIngressPrivate()) {
       boolean staysPrivate = keepsOptions && handler.getOwnIngressPrivate();
       handler.setIngressPrivate(change.getIngressPrivate() || staysPrivate);

@@ -290,7 +290,7 @@ public final class ServiceMachine {
   }
 
   private ServiceReply change(ChangeService change) {
-    Optional<Deployment> changed = deployments.change(change, invocations.rules());
+    Optional<Deployment> changed = deployments.change(change);
     if (changed.isEmpty()) {
       return Replies.refused(
           Status.NOT_FOUND, "service " + change.getService() + " is not registered");

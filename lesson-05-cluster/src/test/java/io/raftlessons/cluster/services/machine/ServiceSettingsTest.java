@@ -3,14 +3,12 @@ package io.raftlessons.cluster.services.machine;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.wire.ChangeService;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,10 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceSettingsTest {
   private final Replica replica = new Replica();
 
-  @BeforeEach
-  void useLatestRules() {
-    RuleLevel.LATEST.writeTo(replica.room).setRetention(60_000).setOutputBytes(1 << 20);
-  }
+  /** Whether the changes have the rules of 0.9. */
+  private boolean keepsOptions = true;
 
   @Test
   void privateHandlerStaysPrivateWhenItsServiceIsClosedAndOpened() {
@@ -57,9 +53,9 @@ class ServiceSettingsTest {
   @Test
   void rulesOf08OpenAPrivateHandlerUntilTheNextChangeUnderLaterRules() {
     register("dp_2", handler("price"), privateHandler("refund"));
-    RuleLevel.V0_8.writeTo(replica.room);
+    keepsOptions = false;
     assertThat(privateAfter(false)).isEmpty();
-    useLatestRules();
+    keepsOptions = true;
     assertThat(privateAfter(false)).containsExactly("refund");
   }
 
@@ -73,9 +69,9 @@ class ServiceSettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"V0_8, 1000", "V0_9, 9000"})
-  void retentionOfAServiceDoesNotReplaceThatOfAHandlerFrom09On(RuleLevel level, long own) {
-    level.writeTo(replica.room);
+  @CsvSource({"false, 1000", "true, 9000"})
+  void retentionOfAServiceDoesNotReplaceThatOfAHandlerFrom09On(boolean hasRulesOf09, long own) {
+    keepsOptions = hasRulesOf09;
     register(
         "dp_2",
         handler("price").setRetention(5_000),
@@ -99,7 +95,9 @@ class ServiceSettingsTest {
   }
 
   private void change(ChangeService.Builder change) {
-    replica.apply(ServiceCommand.newBuilder().setChangeService(change.setService("Till")));
+    replica.apply(
+        ServiceCommand.newBuilder()
+            .setChangeService(change.setService("Till").setKeepsOptions(keepsOptions)));
   }
 
   /** Closes or opens the service, and returns the names of its private handlers. */
