@@ -40,7 +40,7 @@ public final class Rules {
     /** A call that lacks room waits for it, whatever its retry policy says. */
     WAITS_FOR_ROOM(Mark.FIRST_ROOM),
 
-    /** Full journals accept a small result of a step. */
+    /** Full journals accept a small result of a step, until {@link #ALLOWANCE} applies. */
     SMALL_RESULT_PASSES(Mark.FIRST_ROOM),
 
     /** A key gets the retention that its client wants. */
@@ -79,7 +79,7 @@ public final class Rules {
     /** A call without steps moves from a removed deployment to a remaining one. */
     MOVES_CALLS_WITHOUT_STEPS(RuleLevel.V0_8),
 
-    /** Full journals accept a small signal of a handler. */
+    /** Full journals accept a small signal of a handler, until {@link #ALLOWANCE} applies. */
     SMALL_SIGNAL_OF_HANDLER_PASSES(RuleLevel.V0_8),
 
     /** Long journal entries of all partitions share one reserve. */
@@ -102,6 +102,9 @@ public final class Rules {
 
     /** A cancellation does not wait for the end of a retry delay. */
     CANCEL_ENDS_RETRY_DELAY(RuleLevel.V0_9),
+
+    /** One allowance, in place of the rules for small signals and results, admits small entries. */
+    ALLOWANCE(RuleLevel.V0_9),
     ;
 
     private final RuleLevel first;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.AttemptStart;
+import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.RefusedCommandException.Lack;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.protocol.Frame;
@@ -115,6 +116,7 @@ final class Attempts {
         if (invocation == null || invocation.state().getAttemptOver()) {
           return Replies.invalid("the service has sent a message after its last one");
         }
+        table.allowance().setOpen(false);
         apply(invocation, frame, told.getKnownEntries());
       }
       return Replies.OK;
@@ -140,7 +142,8 @@ final class Attempts {
     if (!decoder.rest().equals(partial)) {
       if (decoder.rest().size() > partial.size()) {
         objects.requireNotFull();
-        invocations.requireRoom(decoder.rest().size() - partial.size());
+        int size = decoder.rest().size();
+        invocations.requireRoom(Use.STEP, invocation, size, size - partial.size());
       }
       table.put(invocation.with(state -> state.setPartial(decoder.rest())));
     }

@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.machine;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.idempotency.Refusals;
 import io.raftlessons.cluster.log.Rules.Rule;
+import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.Waits.PromiseId;
 import io.raftlessons.cluster.services.machine.wire.Message;
 import io.raftlessons.cluster.services.machine.wire.Waiter;
@@ -121,11 +122,24 @@ final class Commands {
           "the journal is full: it has %d entries. Divide the work among several calls"
               .formatted(journal.size()));
     }
-    // If its result is refused, a closure runs again.
-    boolean isSmallResult = isResult && frame.content().size() <= JournalRoom.SMALL_RESULT_BYTES;
-    if (!isSmallResult || !invocations.rules().has(Rule.SMALL_RESULT_PASSES)) {
-      invocations.requireRoom(frame.content().size());
+    int size = frame.content().size();
+    boolean passesWithoutAllowance =
+        !invocations.rules().has(Rule.ALLOWANCE)
+            && invocations.rules().has(Rule.SMALL_RESULT_PASSES)
+            && isResult
+            && size <= JournalRoom.WithoutAllowance.SMALL_RESULT_BYTES;
+    if (!passesWithoutAllowance) {
+      invocations.requireRoom(useOf(frame), invocation, size, size);
     }
+  }
+
+  private static Use useOf(Frame frame) {
+    return switch (frame.type()) {
+      case MessageType.PROPOSE_RUN_COMPLETION -> Use.RESULT;
+      case MessageType.SEND_SIGNAL, MessageType.COMPLETE_AWAKEABLE, MessageType.COMPLETE_PROMISE ->
+          Use.SIGNAL;
+      default -> Use.STEP;
+    };
   }
 
   /** Stores the result of a closure. The service continues when it gets the stored result. */
@@ -167,14 +181,15 @@ final class Commands {
     long receivers =
         (long) invocations.waits().outputs.get(invocation.id()).size()
             + invocation.state().getWaitersCount();
-    invocations.requireRoom(receivers * output.content().size() - invocation.weight());
+    int size = output.content().size();
+    invocations.requireRoom(Use.RESULT, invocation, size, receivers * size - invocation.weight());
     invocations.end(invocation, output.content());
   }
 
   private void changeState(
       Invocation invocation, Frame command, UnaryOperator<VirtualObject> change)
       throws RefusedCommandException {
-    objects.change(invocation.object(), change);
+    objects.change(invocation.object(), change, false);
     invocations.append(invocation, command);
   }
 
@@ -262,7 +277,11 @@ final class Commands {
     Invoke call = messages.placed(invoke.build());
     boolean isHere = messages.isHere(call.getId());
     ServiceReply planned =
-        invocations.plan(call, bytes -> journals.admitsMessage(bytes, isHere, message.hasWaiter()));
+        invocations.plan(
+            call,
+            bytes ->
+                journals.admitsMessage(bytes, isHere, message.hasWaiter())
+                    || invocations.opensAllowanceFor(call));
     if (planned.getStatus() == Status.INVALID) {
       throw RefusedCommandException.terminal(400, planned.getText());
     }
@@ -294,15 +313,20 @@ final class Commands {
 
   private void signal(Invocation sender, Frame command, String receiver, Signal signal)
       throws RefusedCommandException {
-    // A signal without a value, such as a cancellation, must also pass when the journals are full.
-    if (!signal.hasVoid()
-        && !messages.isHere(receiver)
-        && !table
-            .journals()
-            .admitsSignalOfHandler(signal.getSerializedSize(), invocations.rules())) {
+    if (!messages.isHere(receiver) && !fitsIntoOutbox(sender, signal)) {
       throw table.journals().refusal(command.content().size());
     }
     storeAndSend(sender, command, Message.newBuilder().setInvocation(receiver).setSignal(signal));
+  }
+
+  private boolean fitsIntoOutbox(Invocation sender, Signal signal) {
+    JournalRoom journals = table.journals();
+    int bytes = signal.getSerializedSize();
+    return invocations.rules().has(Rule.ALLOWANCE)
+        ? journals.admitsMessage(bytes, false, false)
+            || table.allowance().opensFor(Use.SIGNAL, sender, bytes, bytes)
+        : signal.hasVoid()
+            || journals.withoutAllowance().admitsSignalOfHandler(bytes, invocations.rules());
   }
 
   private void sendSignal(Invocation invocation, Frame command)
@@ -380,10 +404,13 @@ final class Commands {
             : Notifications.value(complete.getCompletionValue());
     boolean isFirst = objects.get(workflow).promises().get(name) == null;
     if (isFirst) {
-      invocations.requireRoom(
-          invocations.waits().promises.get(new PromiseId(workflow, name)).size(),
-          command.content());
-      objects.change(workflow, object -> object.withPromise(name, result));
+      long waiters = invocations.waits().promises.get(new PromiseId(workflow, name)).size();
+      int size = command.content().size();
+      invocations.requireRoom(Use.SIGNAL, invocation, size, waiters * size);
+      // The journals of the waiting calls may be what fills the cluster.
+      boolean isApproval =
+          invocations.rules().has(Rule.ALLOWANCE) && waiters > 0 && size <= Allowance.SMALL_BYTES;
+      objects.change(workflow, object -> object.withPromise(name, result), isApproval);
     }
     invocations.append(invocation, command);
     invocations.complete(

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** An invocation, as it is or as it was when it ended. Immutable. */
 public record Invocation(InvocationState state, Journal journal) {
   /** About what an invocation needs in memory in addition to its journal and its keys. */
-  private static final int OVERHEAD = 512;
+  static final int OVERHEAD = 512;
 
   private static final int AWAITED_OVERHEAD = 64;
   private static final int WAITER_OVERHEAD = 128;

@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
@@ -33,6 +35,7 @@ final class InvocationTable {
       Comparator.comparingLong(EndedInvocation::getPinnedUntil).thenComparing(FIRST_TO_EXPIRE);
 
   private final JournalRoom journals;
+  private final Allowance allowance;
   private final CallKeys callKeys;
 
   /** The limits for the current command. */
@@ -75,6 +78,7 @@ final class InvocationTable {
     this.time = time;
     this.callKeys = callKeys;
     journals = new JournalRoom(limits);
+    allowance = new Allowance(limits);
     room = limits.share(1, Usage.getDefaultInstance());
   }
 
@@ -131,6 +135,10 @@ final class InvocationTable {
     return journals;
   }
 
+  Allowance allowance() {
+    return allowance;
+  }
+
   CallKeys callKeys() {
     return callKeys;
   }
@@ -164,8 +172,9 @@ final class InvocationTable {
     return pinnedWeight < room.pinned();
   }
 
-  void put(Invocation invocation) {
-    Invocation old = running.get(invocation.id());
+  void put(Invocation changed) {
+    Invocation old = running.get(changed.id());
+    Invocation invocation = allowance.charge(old, changed);
     if (old != null) {
       journals.remove(old);
     }
@@ -183,6 +192,7 @@ final class InvocationTable {
   }
 
   void remove(Invocation invocation) {
+    allowance.release(requireNonNull(running.get(invocation.id())));
     running = running.without(invocation.id());
     incomplete.remove(invocation.id());
     journals.remove(invocation);

@@ -13,6 +13,7 @@ import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceDirectory.Entry;
 import io.raftlessons.cluster.services.ServiceEvent;
+import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.Timers.Timer;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
@@ -266,6 +267,43 @@ final class Invocations {
 
   /** Creates the invocation of a client's call if there is room, or returns the existing one. */
   ServiceReply invokeForClient(Invoke call) {
+    ServiceReply reply = invokeWithinLimits(call);
+    boolean lacksRoom =
+        reply.getStatus() == ServiceReply.Status.BUSY
+            || reply.getStatus() == ServiceReply.Status.FULL;
+    return lacksRoom && isApproval(call) && opensAllowanceFor(call)
+        ? invoke(call, bytes -> true)
+        : reply;
+  }
+
+  /** Returns whether a client's call may let a waiting call continue, and so free its journal. */
+  private boolean isApproval(Invoke call) {
+    Entry entry = deployments.directory().services().get(call.getService());
+    Optional<Handler> handler =
+        deployments.directory().handler(call.getService(), call.getHandler());
+    if (entry == null || handler.isEmpty()) {
+      return false;
+    }
+    boolean isShared =
+        entry.service().getType() == Service.Type.WORKFLOW
+            ? handler.get().getType() != Handler.Type.WORKFLOW
+            : handler.get().getType() == Handler.Type.SHARED;
+    // Approvals get the keys that are kept for handlers only while calls need to end to make room.
+    boolean isFull = room.getRefuseCalls() || !table.journals().admitsClient(Allowance.SMALL_BYTES);
+    return isShared
+        && table.allowance().hasCall(new ObjectId(call.getService(), call.getKey()))
+        && (isFull || !(room.getRefuseKeys() && hasKey(call)))
+        && !lacksRoomForKey(call)
+        && (!call.getSend() || table.admitsSend());
+  }
+
+  /** Opens the {@link Allowance} for a new call, and returns false if the call does not fit. */
+  boolean opensAllowanceFor(Invoke call) {
+    return call.getMissing() == 0
+        && table.allowance().opensFor(call, input(call).content().size(), quorumTime());
+  }
+
+  private ServiceReply invokeWithinLimits(Invoke call) {
     JournalRoom journals = table.journals();
     if (!rules().has(Rule.ADMITS_BY_ROOM)) {
       return invoke(call, bytes -> journals.admitsMessage(bytes, true, false));
@@ -510,20 +548,18 @@ final class Invocations {
   }
 
   /**
-   * Checks that running invocations may add entries of this size to their journals.
+   * Checks that a step of an invocation may add entries to the journals.
    *
+   * @param size the size of the step's content in bytes
+   * @param bytes the growth of the journals, which may get several copies of the content
    * @throws RefusedCommandException if the journals are full. A later attempt may find room
    */
-  void requireRoom(long bytes) throws RefusedCommandException {
-    if (bytes > 0 && !table.journals().mayGrowBy(bytes)) {
+  void requireRoom(Use use, Invocation invocation, long size, long bytes)
+      throws RefusedCommandException {
+    if (bytes > 0
+        && !table.journals().mayGrowBy(bytes)
+        && !table.allowance().opensFor(use, invocation, size, bytes)) {
       throw table.journals().refusal(bytes);
-    }
-  }
-
-  /** Checks that a result may be copied into the journals of all invocations that wait for it. */
-  void requireRoom(int waiters, ByteString result) throws RefusedCommandException {
-    if (waiters > 0) {
-      requireRoom((long) waiters * result.size());
     }
   }
 

@@ -11,30 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who may add to the journals of one partition, so that accepted calls can end. Clients are
- * refused first, then the calls that handlers make, then the other steps of handlers.
+ * refused first, then the calls that handlers make, then the other steps of handlers. Beyond these
+ * limits, the journals have a reserve and an allowance.
  *
- * <p>That alone would not suffice: handlers with several calls could take all room with their first
- * ones, and none could make its last. So a refused invocation gets a ticket, and the one with the
- * lowest ticket may use a reserve, together with the calls for which it waits. It ends and frees
- * its journal, and the next one follows.
+ * <p><b>The reserve</b> lets invocations end one after the other. A refused invocation gets a
+ * ticket, and the lowest ticket of each partition may use the reserve, together with the calls for
+ * which it waits. Long entries count against one reserve for all partitions. Its second half is for
+ * the largest invocation, the holder of a lock for which a user of the reserve waits, and the
+ * innermost call of the largest of the {@link CallChains}. If all invocations wait for each other,
+ * the {@link DeadlockDetector} chooses one, which gets the rest of the reserve or fails.
  *
- * <p>Each partition has its own tickets, and a handler that waits loses its ticket. With long
- * entries, tickets alone could therefore fill the heap with unfinished calls. So long entries count
- * against one reserve for all partitions, and its second half belongs to the largest invocation. An
- * invocation that uses this half stays the largest one until it ends.
- *
- * <p>Nested calls are small one by one, but each caller keeps its journal while it waits. So the
- * innermost call of the largest chain may use the whole reserve too; see {@link CallChains}. Each
- * step makes that chain larger, which breaks ties.
- *
- * <p>The largest chain may itself wait for a lock or an attach, and many small chains can use up
- * the reserve. In such a deadlock, the {@link DeadlockDetector} chooses one invocation, which gets
- * the rest of the reserve or fails.
+ * <p><b>The {@link Allowance}</b> lets waiting invocations continue, even if they hold the whole
+ * reserve. It admits a small signal, a small call of a shared handler whose object has an
+ * unfinished call, and a small step of any accepted call. Callers of this class ask the allowance
+ * after a refusal.
  */
 final class JournalRoom {
-  /** A result up to this size needs less room than the invocation that it lets continue. */
-  static final int SMALL_RESULT_BYTES = 512;
-
   /** An entry above this size is long. Invocations that differ by less count as equally large. */
   private static final int SHORT_ENTRY_BYTES = 4 << 10;
 
@@ -218,10 +210,10 @@ final class JournalRoom {
   }
 
   /** Returns whether a client may send a signal of this size. */
-  boolean admitsSignal(int bytes) {
-    // If all calls wait, only a signal can let one of them end.
-    boolean isUrgent = bytes <= SMALL_RESULT_BYTES || runnable == 0;
-    return weight + bytes <= (isUrgent ? 2 * maxBytes : share.messages() + maxBytes / 8);
+  boolean admitsClientSignal(int bytes) {
+    // If all calls wait, none of them needs the reserve.
+    return weight + bytes <= share.messages() + maxBytes / 8
+        || (runnable == 0 && total() + bytes <= ceiling());
   }
 
   /**
@@ -242,16 +234,6 @@ final class JournalRoom {
         || ((isAwaited || bytes <= SHORT_ENTRY_BYTES) && admitsAsLargest(bytes + spare))
         || (isAwaited && admitsAsLargestChain(bytes))
         || admitsInDeadlock(bytes);
-  }
-
-  /** Returns whether a handler may send a signal of this size to another partition. */
-  boolean admitsSignalOfHandler(int bytes, Rules rules) {
-    // The calls that fill the journals may all wait for such signals, and then none would end.
-    boolean isUrgent =
-        rules.has(Rule.SMALL_SIGNAL_OF_HANDLER_PASSES) && bytes <= SMALL_RESULT_BYTES;
-    return isUrgent
-        ? weight + bytes <= share.messages() + maxBytes
-        : admitsMessage(bytes, false, false);
   }
 
   /** Returns whether running invocations may add entries of this size to their journals. */
@@ -351,5 +333,35 @@ final class JournalRoom {
   String full() {
     return "the journals of all running calls have reached the limit of %d bytes; wait until calls end, or kill some"
         .formatted(maxBytes);
+  }
+
+  WithoutAllowance withoutAllowance() {
+    return new WithoutAllowance();
+  }
+
+  /** Admits the signals of records that lack {@link Rule#ALLOWANCE}. */
+  final class WithoutAllowance {
+    /** The size in bytes up to which a signal or the result of a closure counts as small. */
+    static final int SMALL_RESULT_BYTES = 512;
+
+    /** Returns whether a client may send a signal of this size. */
+    boolean admitsSignal(int bytes, Rules rules) {
+      if (!rules.has(Rule.ADMITS_BY_ROOM)) {
+        return mayGrowBy(bytes);
+      }
+      // If all calls wait, only a signal can let one of them end.
+      boolean isUrgent = bytes <= SMALL_RESULT_BYTES || runnable == 0;
+      return weight + bytes <= (isUrgent ? 2 * maxBytes : share.messages() + maxBytes / 8);
+    }
+
+    /** Returns whether a handler may send a signal of this size to another partition. */
+    boolean admitsSignalOfHandler(int bytes, Rules rules) {
+      // The calls that fill the journals may all wait for such signals, and then none would end.
+      boolean isUrgent =
+          rules.has(Rule.SMALL_SIGNAL_OF_HANDLER_PASSES) && bytes <= SMALL_RESULT_BYTES;
+      return isUrgent
+          ? weight + bytes <= share.messages() + maxBytes
+          : admitsMessage(bytes, false, false);
+    }
   }
 }

@@ -58,7 +58,7 @@ final class Messages {
 
   /** Sends a message to the partition of the invocation that it is for. */
   void send(Message.Builder builder) {
-    Message message = builder.build();
+    Message message = builder.setUsesAllowance(table.allowance().isOpen()).build();
     int partition = partitionOf(message);
     if (isHere(partition)) {
       deliver(message);

@@ -37,9 +37,12 @@ final class Outboxes {
    */
   private long weight;
 
+  /** The part of {@link #weight} that is charged to the {@link Allowance}. */
+  private long allowanceWeight;
+
   Outboxes(List<Channel> channels) {
     this.channels = new ArrayList<>(channels);
-    channels.forEach(channel -> channel.outbox().forEach(entry -> weight += weight(entry.value())));
+    channels.forEach(channel -> channel.outbox().forEach(entry -> count(entry.value(), 1)));
   }
 
   void add(Place receiver, Message message) {
@@ -47,7 +50,7 @@ final class Outboxes {
     long number = old.sent() + 1;
     channels.set(
         receiver.number(), new Channel(number, old.received(), old.outbox().with(number, message)));
-    weight += weight(message);
+    count(message, 1);
   }
 
   /** Removes and returns the messages for a receiver up to this number. */
@@ -61,7 +64,7 @@ final class Outboxes {
       }
       taken.add(entry.value());
       rest = rest.without(entry.key());
-      weight -= weight(entry.value());
+      count(entry.value(), -1);
     }
     channels.set(receiver.number(), new Channel(old.sent(), old.received(), rest));
     return taken;
@@ -86,7 +89,13 @@ final class Outboxes {
     return weight;
   }
 
-  private static long weight(Message message) {
-    return OVERHEAD + message.getSerializedSize();
+  long allowanceWeight() {
+    return allowanceWeight;
+  }
+
+  private void count(Message message, int sign) {
+    long bytes = sign * (OVERHEAD + message.getSerializedSize());
+    weight += bytes;
+    allowanceWeight += message.getUsesAllowance() ? bytes : 0;
   }
 }

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceDirectory;
 import io.raftlessons.cluster.services.ServiceEvent;
+import io.raftlessons.cluster.services.machine.Allowance.Use;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
 import io.raftlessons.cluster.services.machine.wire.InvocationState;
 import io.raftlessons.cluster.services.machine.wire.Message;
@@ -165,6 +166,7 @@ public final class ServiceMachine {
     Limits.Share share = share(command.getOthers(), room);
     invocations.limit(share, room);
     invocations.table().journals().limit(share, command.getOthers(), invocations.rules());
+    invocations.table().allowance().limit(command.getOthers(), invocations.rules());
     objects.limit(share, command.getFull());
   }
 
@@ -203,7 +205,10 @@ public final class ServiceMachine {
   }
 
   void deliver(Message message) {
+    Allowance allowance = invocations.table().allowance();
+    allowance.setOpen(message.getUsesAllowance());
     invocations.messages().deliver(message);
+    allowance.setOpen(false);
   }
 
   private void sendToPartitions(Message.Builder message) {
@@ -357,9 +362,12 @@ public final class ServiceMachine {
     }
     JournalRoom journals = invocations.table().journals();
     int bytes = command.getSignal().size();
-    if (invocations.rules().has(Rule.ADMITS_BY_ROOM)
-        ? !journals.admitsSignal(bytes)
-        : !journals.mayGrowBy(bytes)) {
+    boolean fits =
+        invocations.rules().has(Rule.ALLOWANCE)
+            ? journals.admitsClientSignal(bytes)
+                || invocations.table().allowance().opensFor(Use.SIGNAL, invocation, bytes, bytes)
+            : journals.withoutAllowance().admitsSignal(bytes, invocations.rules());
+    if (!fits) {
       return Replies.refused(Status.BUSY, journals.full());
     }
     invocations.signal(command.getId(), signal);
@@ -516,6 +524,8 @@ public final class ServiceMachine {
         .setHistories(invocations.table().historyWeight())
         .setPinned(invocations.table().pinnedWeight())
         .setOutboxes(outboxes().weight())
+        .putAllAllowance(invocations.table().allowance().byHandler())
+        .setAllowanceInOutboxes(outboxes().allowanceWeight())
         .build();
   }
 

@@ -173,7 +173,12 @@ public final class ServiceMachines {
     for (int other = 0; other < all.size(); other++) {
       Usage one = all.get(other);
       sum.setOutboxes(sum.getOutboxes() + one.getOutboxes());
+      sum.setAllowanceInOutboxes(sum.getAllowanceInOutboxes() + one.getAllowanceInOutboxes());
       if (other != place.number()) {
+        one.getAllowanceMap()
+            .forEach(
+                (handler, bytes) ->
+                    sum.putAllowance(handler, sum.getAllowanceOrDefault(handler, 0) + bytes));
         sum.setState(sum.getState() + one.getState())
             .setJournals(sum.getJournals() + one.getJournals())
             .setLargestJournal(Math.max(sum.getLargestJournal(), one.getLargestJournal()))

@@ -61,10 +61,12 @@ final class VirtualObjects {
   /**
    * Changes an object.
    *
+   * @param isApproval whether the change lets a waiting call continue. A full cluster accepts it
    * @throws RefusedCommandException if this object or all objects together would become too large.
    *     Then nothing has changed
    */
-  void change(ObjectId id, UnaryOperator<VirtualObject> change) throws RefusedCommandException {
+  void change(ObjectId id, UnaryOperator<VirtualObject> change, boolean isApproval)
+      throws RefusedCommandException {
     VirtualObject object = get(id);
     VirtualObject changed = change.apply(object);
     long growth = weight(id, changed) - weight(id, object);
@@ -74,7 +76,7 @@ final class VirtualObjects {
           "the state of %s/%s would be larger than %d bytes; keep less in one object"
               .formatted(id.service(), id.key(), limits.maxObjectBytes()));
     }
-    if (growth > 0) {
+    if (growth > 0 && !isApproval) {
       requireNotFull();
     }
     if (growth > 0 && weight + growth > maxWeight) {

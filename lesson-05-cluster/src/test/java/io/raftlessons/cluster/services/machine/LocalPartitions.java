@@ -62,6 +62,9 @@ public final class LocalPartitions {
   /** What the leaders add to each record; empty for the rules of version 0.4. */
   public final Room.Builder room = Room.newBuilder();
 
+  /** Whether the leaders tell the partitions that the cluster is full. */
+  boolean isFull;
+
   private long attempts;
   private int ids;
 
@@ -147,7 +150,7 @@ public final class LocalPartitions {
   synchronized ServiceReply apply(Place place, ServiceCommand.Builder command) {
     machines.measure();
     if (!place.isGroup()) {
-      command.setOthers(machines.usageBeside(place));
+      command.setOthers(machines.usageBeside(place)).setFull(isFull || command.getFull());
     }
     return apply(new Logged(place, command.build(), time));
   }
