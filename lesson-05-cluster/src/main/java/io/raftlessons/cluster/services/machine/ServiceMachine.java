@@ -538,6 +538,11 @@ public final class ServiceMachine {
     return outboxes().weight() == 0;
   }
 
+  /** Returns the rules of the command that was applied last. */
+  public Rules rules() {
+    return invocations.rules();
+  }
+
   public Placement placement() {
     return placement;
   }

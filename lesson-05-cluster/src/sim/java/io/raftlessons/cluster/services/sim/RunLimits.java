@@ -37,8 +37,9 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
   private static Limits tinyServices(
       SimRandom random, boolean hasOldRules, boolean hasSmallJournals) {
     Limits usual = DEFAULTS.services();
+    // From 5,200 bytes on, the allowance holds a call without an input.
     long journals =
-        random.chance(0.6) ? random.between(5_000, 7_000) : random.between(7_000, 18_000);
+        random.chance(0.6) ? random.between(5_200, 7_000) : random.between(7_000, 18_000);
     return new Limits(
         usual.maxMessageBytes(),
         2 * PADDING.length(),

@@ -27,6 +27,7 @@ final class ServiceChecks {
   private final LateMessages late;
   private final SuspensionCheck suspensions;
   private final ObjectOrderCheck order;
+  private final ApprovalCheck approvals;
   private final AcceptanceCheck acceptance;
   private final LimitFailures failures;
 
@@ -52,6 +53,7 @@ final class ServiceChecks {
     this.late = late;
     suspensions = new SuspensionCheck(reach);
     order = new ObjectOrderCheck(reach);
+    approvals = new ApprovalCheck(reach);
   }
 
   void applied(
@@ -79,6 +81,7 @@ final class ServiceChecks {
       suspensions.checkNoLostWakeUp(running);
       order.check(index, running);
       acceptance.check(running);
+      approvals.check(command, reply, machine.rules(), running);
       running.forEach(call -> countLimits(command, call.state()));
       forgetEnded(command, reply, running);
     }

@@ -349,6 +349,9 @@ final class ServiceClients {
           }
           requireLackOfRoom(refusal);
           call.refused();
+          if (active && limits.hasSmallJournals()) {
+            approve(Target.random(1, random));
+          }
           // No key expires within a run.
           boolean isFinal = Refusals.KEYS_FULL.equals(refusal.getMessage());
           if (call.requestsInDoubt == 0 && (isFinal || random.chance(0.5))) {
@@ -440,6 +443,14 @@ final class ServiceClients {
       command.setSignal(SendSignal.newBuilder().setId(call.id).setSignal(signal.toByteString()));
     }
     request(server -> server.append(command.build(), TIMEOUT), done -> {}, refusal -> {});
+  }
+
+  /** Calls the shared handler of an object once, for the {@link ApprovalCheck}. */
+  private void approve(Target target) {
+    ServiceCommand command = command(invoke(newId(target), target, ScriptedHandler.READ));
+    unanswered++;
+    request(
+        server -> server.append(command, TIMEOUT), reply -> unanswered--, refusal -> unanswered--);
   }
 
   /** Reads the state of an object by a call of its handler. */

@@ -73,6 +73,7 @@ public class ServicesSimulationTest extends SimulationSuite {
     return List.of(
         "long input: discarded by INVOKE",
         "long input: discarded by DUE",
+        "full: approval gets in",
         "call answered",
         "call answered with a terminal error",
         "call that waits for its object",
