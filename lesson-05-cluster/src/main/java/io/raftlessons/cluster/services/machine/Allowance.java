@@ -97,11 +97,11 @@ final class Allowance {
    * @param size the size of the input with its headers, in bytes
    * @param now the quorum time in milliseconds
    */
-  boolean opensFor(Invoke call, int size, long now) {
+  boolean opensFor(Invoke call, long size, long now) {
     String account = account(call.getService(), call.getHandler(), call.getNotBefore() > now);
     long own = byKey.getOrDefault(account + "/" + call.getKey(), 0L);
     long bytes =
-        Invocation.OVERHEAD + call.getKey().length() + call.getIdempotencyKey().length() + size;
+        size + Invocation.OVERHEAD + call.getKey().length() + call.getIdempotencyKey().length();
     return opens(Use.CALL, account, own, size, bytes);
   }
 

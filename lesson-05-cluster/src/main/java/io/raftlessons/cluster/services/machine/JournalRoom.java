@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>The reserve</b> lets invocations end one after the other. A refused invocation gets a
  * ticket, and the lowest ticket of each partition may use the reserve, together with the calls for
  * which it waits. Long entries count against one reserve for all partitions. Its second half is for
- * the largest invocation, the holder of a lock for which a user of the reserve waits, and the
+ * the largest invocation, a callee that has inherited the reserve and holds a lock, and the
  * innermost call of the largest of the {@link CallChains}. If all invocations wait for each other,
  * the {@link DeadlockDetector} chooses one, which gets the rest of the reserve or fails.
  *
