@@ -6,8 +6,6 @@ import io.raftlessons.cluster.idempotency.KeyHash;
 import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.idempotency.KeyTable.Key;
 import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
-import io.raftlessons.cluster.services.wire.Handler;
-import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,39 +22,6 @@ final class CallKeys {
   CallKeys(Placement placement, KeyTable table) {
     this.placement = placement;
     this.table = table;
-  }
-
-  /**
-   * Returns the table of a state in which only the invocations have their keys, as in version 0.4.
-   *
-   * @param limits has the retention with which these invocations were stored
-   */
-  static KeyTable collect(MachineState state, Limits limits) {
-    long retention = limits.keyedRetentionMillis();
-    CallKeys keys =
-        new CallKeys(state.placement(), KeyTable.UNUSED.advance(state.time(), retention));
-    for (PersistentMap.Entry<String, EndedInvocation> entry : state.ended()) {
-      EndedInvocation ended = entry.value();
-      CallKey key = CallKey.of(ended);
-      long end = ended.getKeyExpires() > 0 ? ended.getKeyExpires() : ended.getExpires();
-      if (key != null && end > state.time()) {
-        long own =
-            state
-                .directory()
-                .handler(ended.getService(), ended.getHandler())
-                .map(Handler::getRetention)
-                .orElse(0L);
-        boolean isDefault = own == 0 && end - retention <= state.time();
-        keys.put(key, ended.getId(), isDefault ? Expiry.since(end - retention) : Expiry.at(end));
-      }
-    }
-    for (PersistentMap.Entry<String, Invocation> running : state.running()) {
-      CallKey key = CallKey.of(running.value().state());
-      if (key != null) {
-        keys.put(key, running.key(), Expiry.NEVER);
-      }
-    }
-    return keys.table;
   }
 
   KeyTable table() {

@@ -223,25 +223,6 @@ public record Limits(
         1);
   }
 
-  /** Returns these limits in an earlier version, for a log that has not reached the newest one. */
-  Limits inVersion(int version) {
-    return version > 0
-        ? this
-        : new Limits(
-            maxMessageBytes,
-            Integer.MAX_VALUE,
-            maxObjectBytes,
-            Long.MAX_VALUE / 2,
-            maxJournalEntries,
-            maxJournalBytes,
-            2 * maxOutputBytes,
-            maxDeployments,
-            outputRetentionMillis,
-            keyedRetentionMillis,
-            inputTimeoutMillis,
-            maxKeys);
-  }
-
   private static void atLeastOne(String name, long value) {
     if (value < 1) {
       throw new IllegalArgumentException(name + " is " + value + ", but must be at least 1");

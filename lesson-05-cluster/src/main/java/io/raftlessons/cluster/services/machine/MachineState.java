@@ -75,7 +75,7 @@ record MachineState(
         running,
         ended,
         histories,
-        keys.isInUse() ? keys : CallKeys.collect(this, defaults),
+        keys.isInUse() ? keys : OldStates.collectKeys(this, defaults),
         placement,
         place,
         channels);
@@ -174,7 +174,7 @@ record MachineState(
                 state ->
                     state.keys.isInUse()
                         ? state.keys
-                        : CallKeys.collect(state, defaults).advance(state.time, retention))
+                        : OldStates.collectKeys(state, defaults).advance(state.time, retention))
             .toList());
   }
 

@@ -84,7 +84,7 @@ public final class ServiceMachine {
   private void install(MachineState state) {
     limitsVersion = state.limits();
     heap = state.heap();
-    limits = newestLimits.inVersion(limitsVersion).forHeap(heap);
+    limits = OldStates.limits(newestLimits, limitsVersion).forHeap(heap);
     epoch = state.epoch();
     placement = state.placement();
     place = state.place();

@@ -146,7 +146,7 @@ class InterruptedInputTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"V0_7", "V0_8"})
+  @CsvSource({"V0_7", "V0_8", "V0_9"})
   void callWhoseInputHasTimedOutIsNotConfirmed(RuleLevel level) {
     cluster.use(level);
     cluster.node.room.clearOutputBytes(); // The journal of the failed call is evicted.

@@ -46,7 +46,7 @@ final class InterruptedPartitions {
   InterruptedPartitions(Limits limits) {
     node = new LocalPartitions(1, 2, limits);
     node.room.setRetention(3_600_000).setOutputBytes(1 << 20);
-    use(RuleLevel.V0_8);
+    use(RuleLevel.LATEST);
     node.register(Replica.deployment("dp_1"));
   }
 

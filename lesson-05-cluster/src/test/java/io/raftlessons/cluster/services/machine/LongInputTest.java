@@ -80,7 +80,7 @@ class LongInputTest {
 
   @Test
   void inputMayTakeLongerThanAMinuteWhileItsPartsArrive() {
-    RuleLevel.V0_8.writeTo(replica.room.setRetention(3_600_000));
+    RuleLevel.LATEST.writeTo(replica.room.setRetention(3_600_000));
     String id = begin();
     replica.passTo(replica.time + 59_000);
     add(id, 2, "cd", 0);

@@ -208,7 +208,7 @@ class MessagesTest {
 
   @Test
   void callsWithoutStepsMoveFromARemovedDeploymentToTheRemainingOne() {
-    RuleLevel.V0_8.writeTo(node.room).setRetention(60_000).setOutputBytes(1 << 20);
+    RuleLevel.LATEST.writeTo(node.room).setRetention(60_000).setOutputBytes(1 << 20);
     node.register(Replica.deployment("dp_2"));
     String withStep = node.call(a, "");
     node.says(withStep, ServiceMessages.sleep(1, 60_000));

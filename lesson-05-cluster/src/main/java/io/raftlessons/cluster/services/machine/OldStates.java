@@ -1,0 +1,64 @@
+package io.raftlessons.cluster.services.machine;
+
+import io.raftlessons.cluster.idempotency.Expiry;
+import io.raftlessons.cluster.idempotency.KeyTable;
+import io.raftlessons.cluster.services.machine.wire.EndedInvocation;
+import io.raftlessons.cluster.services.wire.Handler;
+import io.raftlessons.replication.keyvalue.PersistentMap;
+
+/** Supplies the key table and the limits for a state that version 0.4 or earlier has written. */
+final class OldStates {
+  private OldStates() {}
+
+  /**
+   * Returns the table of a state in which only the invocations have their keys, as in version 0.4.
+   *
+   * @param limits has the retention with which these invocations were stored
+   */
+  static KeyTable collectKeys(MachineState state, Limits limits) {
+    long retention = limits.keyedRetentionMillis();
+    CallKeys keys =
+        new CallKeys(state.placement(), KeyTable.UNUSED.advance(state.time(), retention));
+    for (PersistentMap.Entry<String, EndedInvocation> entry : state.ended()) {
+      EndedInvocation ended = entry.value();
+      CallKey key = CallKey.of(ended);
+      long end = ended.getKeyExpires() > 0 ? ended.getKeyExpires() : ended.getExpires();
+      if (key != null && end > state.time()) {
+        long own =
+            state
+                .directory()
+                .handler(ended.getService(), ended.getHandler())
+                .map(Handler::getRetention)
+                .orElse(0L);
+        boolean isDefault = own == 0 && end - retention <= state.time();
+        keys.put(key, ended.getId(), isDefault ? Expiry.since(end - retention) : Expiry.at(end));
+      }
+    }
+    for (PersistentMap.Entry<String, Invocation> running : state.running()) {
+      CallKey key = CallKey.of(running.value().state());
+      if (key != null) {
+        keys.put(key, running.key(), Expiry.NEVER);
+      }
+    }
+    return keys.table();
+  }
+
+  /** Returns the limits in an earlier version, for a log that has not reached the newest one. */
+  static Limits limits(Limits newest, int version) {
+    return version > 0
+        ? newest
+        : new Limits(
+            newest.maxMessageBytes(),
+            Integer.MAX_VALUE,
+            newest.maxObjectBytes(),
+            Long.MAX_VALUE / 2,
+            newest.maxJournalEntries(),
+            newest.maxJournalBytes(),
+            2 * newest.maxOutputBytes(),
+            newest.maxDeployments(),
+            newest.outputRetentionMillis(),
+            newest.keyedRetentionMillis(),
+            newest.inputTimeoutMillis(),
+            newest.maxKeys());
+  }
+}
