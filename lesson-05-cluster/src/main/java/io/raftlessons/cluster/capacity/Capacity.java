@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.capacity;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.Rules;
@@ -9,6 +10,7 @@ import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.cluster.services.wire.Usage;
 import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
@@ -36,23 +38,8 @@ public final class Capacity {
   /** The key under which the Raft group stores the heap of each node in bytes, as JSON. */
   public static final String HEAPS = "/heaps";
 
-  /** The heap that a node needs without any state, in bytes. */
-  private static final long EMPTY_NODE = 40 << 20;
-
-  /**
-   * The part of the remaining heap that the state may need. A node that replaces its state by a
-   * snapshot of another node has both in memory for a moment. Messages and garbage need the rest.
-   */
-  private static final double STATE_SHARE = 0.45;
-
   /** How full the cluster may be when operators get a warning. */
   private static final double WARNING = 0.8;
-
-  /**
-   * How full the cluster must be before calls of registered services are refused, too. Until then,
-   * handlers can delete the state of their objects.
-   */
-  private static final double FULL_FOR_CALLS = 1.1;
 
   /** How full the cluster must be before the outputs of calls give up most of their room. */
   private static final double FULL_FOR_OUTPUTS = 0.9;
@@ -173,7 +160,7 @@ public final class Capacity {
             .setRefuseKeys(keyRatio() >= 1)
             .setRefuseKeysOfHandlers(keys.count() >= FULL_FOR_HANDLERS * keys.limit(now.bytes(), 0))
             .setRefuseData(ratio >= 1)
-            .setRefuseCalls(ratio >= FULL_FOR_CALLS)
+            .setRefuseCalls(ratio >= MemoryBudget.FULL_FOR_CALLS)
             .setShrinkOutputs(
                 ratioWithoutRunningCalls(ratio) >= FULL_FOR_OUTPUTS
                     || ratio >= OVERFULL_FOR_OUTPUTS)
@@ -204,7 +191,26 @@ public final class Capacity {
       double ratio = ratio();
       // The journals must not keep their own handlers from ending.
       command.setHeap(smallest).setFull(ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL);
+      if (ratio >= MemoryBudget.FULL_FOR_CALLS) {
+        shrinkJournals(command.getOthersBuilder(), ratioWithoutRunningCalls(ratio));
+      }
     }
+  }
+
+  /**
+   * Counts the data that occupies the heap of the journals like the journals of another partition.
+   * Full journals beside full data would not fit into the heap.
+   */
+  private void shrinkJournals(Usage.Builder others, double dataRatio) {
+    Limit now = limit();
+    MemoryBudget smallest = new MemoryBudget(now.smallestHeap() << 20);
+    long taken = smallest.takenFromJournals((long) (dataRatio * now.bytes()));
+    others.setJournals(others.getJournals() + taken);
+  }
+
+  /** Returns the size of this node's state without its idempotency keys. */
+  public long stateBytes() {
+    return state.all().getAsLong();
   }
 
   private Limit limit() {
@@ -227,7 +233,7 @@ public final class Capacity {
     all.put(node, heap);
     Map.Entry<String, Long> smallest =
         Collections.min(all.entrySet(), Map.Entry.comparingByValue());
-    long bytes = Math.max(1, (long) ((smallest.getValue() - EMPTY_NODE) * STATE_SHARE));
+    long bytes = new MemoryBudget(smallest.getValue()).data();
     return new Limit(published, names, smallest.getKey(), bytes, smallestHeap);
   }
 
@@ -238,10 +244,10 @@ public final class Capacity {
    * @throws IOException if the state does not fit into the heap; the message says which heap does
    */
   public void requireRoom(long bytes) throws IOException {
-    if (bytes + EMPTY_NODE > heap) {
+    if (bytes + MemoryBudget.EMPTY_NODE > heap) {
       throw new IOException(
           "the data of this node does not fit into its heap of %d MiB: set 'heap' to %dm or more"
-              .formatted(heap >> 20, (long) (bytes / STATE_SHARE) + EMPTY_NODE >> 20));
+              .formatted(heap >> 20, MemoryBudget.heapFor(bytes) >> 20));
     }
   }
 
@@ -288,7 +294,7 @@ public final class Capacity {
                 .build()
                 .toByteArray());
       }
-      if (ratio >= FULL_FOR_CALLS
+      if (ratio >= MemoryBudget.FULL_FOR_CALLS
           && parsed.hasService()
           && ServiceCommand.parseFrom(parsed.getService()).hasInvoke()) {
         return Optional.of(

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.capacity;
 
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.idempotency.KeyTable;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.runtime.EventLoop;
@@ -15,9 +16,6 @@ import java.util.function.LongSupplier;
 public final class KeyCapacity {
   /** The key under which the Raft group stores the retention of each node in milliseconds. */
   public static final String RETENTIONS = "/retentions";
-
-  /** The room that keys have beside the data, as a part of the room for data. */
-  private static final double OWN_SHARE = 0.1;
 
   /** The most room that keys get, if the data leaves enough. */
   private static final double LARGEST_SHARE = 0.3;
@@ -71,13 +69,13 @@ public final class KeyCapacity {
    * @param data the bytes of data that it has
    */
   long limit(long room, long data) {
-    double share = OWN_SHARE + Math.max(0, FULLEST - (double) data / room);
+    double share = MemoryBudget.KEY_SHARE + Math.max(0, FULLEST - (double) data / room);
     long fitting = (long) (room * Math.min(share, LARGEST_SHARE) / KeyTable.KEY_BYTES);
     return Math.max(1, Math.min(fitting, maxKeys));
   }
 
   /** Returns the bytes that the keys take from this room for data. */
   long bytesTakenFrom(long room) {
-    return Math.max(0, count() * KeyTable.KEY_BYTES - (long) (room * OWN_SHARE));
+    return Math.max(0, count() * KeyTable.KEY_BYTES - (long) (room * MemoryBudget.KEY_SHARE));
   }
 }

@@ -1,8 +1,25 @@
 package io.raftlessons.cluster.config;
 
+import io.raftlessons.cluster.services.protocol.FrameDecoder;
+
 /**
- * The memory that a node may hold for calls in progress, in bytes. Each stage of a call has a share
- * of its own. With a common pool, new calls could take the memory that older calls need to finish.
+ * Derives all shares of a node's heap, in bytes.
+ *
+ * <p>The <em>state</em> is the same on all nodes, so its shares follow from the smallest heap of
+ * the cluster. Objects, outputs and journals are parts of the state, and do not add to {@link
+ * #largestState}. Each stage of a <em>call in progress</em> has a share of the node's own heap.
+ * With a common pool, new calls could take the memory that older calls need to finish.
+ *
+ * <p>From the default heap on, the sum of these shares, {@link #fullNode}, fits into the heap. A
+ * smaller heap has no room for the longest input and the journals' reserve at the same time. The
+ * sum leaves out:
+ *
+ * <ul>
+ *   <li>the second state of a node that catches up from a snapshot. Two states fit up to {@link
+ *       #fullState}, but not if the journals also use their reserve
+ *   <li>replaced values that a snapshot keeps alive while it is written
+ *   <li>the transport's queue of 16 MiB for each node, and the buffers of unread streams
+ * </ul>
  *
  * @param heapBytes the heap of the node
  */
@@ -10,22 +27,133 @@ public record MemoryBudget(long heapBytes) {
   public static final MemoryBudget OF_THIS_PROCESS =
       new MemoryBudget(Runtime.getRuntime().maxMemory());
 
+  /** The heap for classes, connections and the buffers of the logs. */
+  public static final long EMPTY_NODE = 40L << 20;
+
+  /** The limit for the state of all objects with the default heap; see {@link #growth}. */
+  public static final long OBJECTS = 48L << 20;
+
+  /** The limit for the outputs of ended calls with the default heap; see {@link #growth}. */
+  public static final long OUTPUTS = 32L << 20;
+
+  /**
+   * The limit for the journals with the default heap; see {@link #growth}. The steps of handlers
+   * may add a quarter, and then take turns with a reserve of another half. Small entries have an
+   * allowance of an eighth.
+   */
+  public static final long JOURNALS = 64L << 20;
+
+  /** The part of {@link #data} up to which clients may begin calls, which can delete state. */
+  public static final double FULL_FOR_CALLS = 1.1;
+
+  /** The room that idempotency keys have beside the data, as a part of {@link #data}. */
+  public static final double KEY_SHARE = 0.1;
+
+  /** The part of the heap beyond {@link #EMPTY_NODE} that is for data. Two states must fit. */
+  private static final double DATA_SHARE = 0.45;
+
+  /** The default heap of a node, in MiB. */
+  private static final double DEFAULT_HEAP = 256;
+
+  /**
+   * The heap that one byte of {@link #builtInCalls} may cost. The router keeps each call as a
+   * request and as a command, and partitions with few calls may double the share.
+   */
+  private static final int BUILT_IN_COST = 4;
+
+  /**
+   * Returns the factor for {@link #OBJECTS}, {@link #OUTPUTS} and {@link #JOURNALS}. The state
+   * machine applies old records with these values, so none of them may ever change.
+   *
+   * @param mebibytes the smallest heap of all nodes. Below the default heap, the factor stays 1,
+   *     because the state may already be that large
+   */
+  public static double growth(long mebibytes) {
+    return Math.max(1, mebibytes / DEFAULT_HEAP);
+  }
+
+  /** Returns the smallest heap whose {@link #data} is this large. */
+  public static long heapFor(long dataBytes) {
+    return (long) (dataBytes / DATA_SHARE) + EMPTY_NODE;
+  }
+
+  /** Returns the size of the state at which the cluster is full and accepts no more data. */
+  public long data() {
+    return Math.max(1, (long) ((heapBytes - EMPTY_NODE) * DATA_SHARE));
+  }
+
+  /** Returns the size of the state from which journals can grow only into their reserve. */
+  public long fullState() {
+    return (long) (data() * FULL_FOR_CALLS);
+  }
+
+  /** Returns the size of a full state whose journals have used up their reserve and allowance. */
+  public long largestState() {
+    return fullState() + journals() / 2 + journals() / 8;
+  }
+
+  /**
+   * Returns the part of the journals' limit that the rest of the state occupies. The journals keep
+   * their reserve, so that calls can end, and the state stays within {@link #largestState}.
+   *
+   * @param otherBytes the size of the state without the journals
+   */
+  public long takenFromJournals(long otherBytes) {
+    long left = Math.max(0, fullState() - otherBytes);
+    return Math.max(0, journals() + journals() / 4 - left);
+  }
+
+  private long journals() {
+    return (long) (JOURNALS * growth(heapBytes >> 20));
+  }
+
+  /**
+   * Returns the longest input or message that a node accepts from clients and services: 8 MiB with
+   * the default heap. The node needs several copies of it for a moment. The state machine must not
+   * use this limit, because nodes can have different heaps.
+   */
+  public int longestMessage() {
+    long heaps = Math.max(1, Math.round(heapBytes / DEFAULT_HEAP / (1 << 20)));
+    return (int) Math.min(FrameDecoder.MAX_CONTENT_BYTES, heaps * (8 << 20));
+  }
+
   /** Returns the share for request bodies that the cluster has not stored yet. */
   public long bodies() {
-    return heapBytes / 16;
+    return Math.max(heapBytes / 16, 2L * longestMessage());
+  }
+
+  /** Returns what partitions without a body in progress may add to {@link #bodies}. */
+  public long bodyReserve() {
+    return Math.min(heapBytes / 16, longestMessage());
+  }
+
+  /**
+   * Returns an equal share for built-in calls, queued records and answers. Together they get an
+   * eighteenth of the heap, and borrow the heap into which the state can still grow.
+   */
+  private long borrowed(long stateBytes) {
+    return (heapBytes / 18 + Math.max(0, largestState() - stateBytes)) / (BUILT_IN_COST + 2);
   }
 
   /** Returns the share for calls of built-in services. More than 32 MiB would only wait longer. */
-  public long builtInCalls() {
-    return Math.min(heapBytes / 6, 32L << 20);
+  public long builtInCalls(long stateBytes) {
+    return Math.min(borrowed(stateBytes), 32L << 20);
   }
 
   /** Returns the share for records that wait for room in the logs that this node leads. */
-  public long queuedRecords() {
-    return heapBytes / 8;
+  public long queuedRecords(long stateBytes) {
+    return borrowed(stateBytes);
   }
 
-  /** Returns the share for calls that wait to be sent to their leaders. */
+  /** Returns the share for answers that their clients have not read yet. */
+  public long answers(long stateBytes) {
+    return borrowed(stateBytes);
+  }
+
+  /**
+   * Returns the share for calls that wait to be sent to their leaders. It costs no further heap,
+   * because the senders of these calls count the same bytes in their own shares.
+   */
   public long forwarded() {
     return heapBytes / 8;
   }
@@ -38,8 +166,21 @@ public record MemoryBudget(long heapBytes) {
     return heapBytes / 32;
   }
 
-  /** Returns the share for answers that their clients have not read yet. */
-  public long answers() {
-    return heapBytes / 8;
+  /**
+   * Returns the heap that a node needs if all shares and their reserves are used up.
+   *
+   * @param stateBytes the size of the state, at most {@link #largestState}
+   */
+  long fullNode(long stateBytes) {
+    return EMPTY_NODE
+        + stateBytes
+        + (long) (data() * KEY_SHARE)
+        + bodies()
+        + bodyReserve()
+        + BUILT_IN_COST * builtInCalls(stateBytes)
+        + queuedRecords(stateBytes)
+        + answers(stateBytes)
+        + attempts()
+        + longestMessage(); // The oldest attempt may exceed the share of the attempts.
   }
 }

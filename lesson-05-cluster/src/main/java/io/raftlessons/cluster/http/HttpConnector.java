@@ -45,6 +45,8 @@ public final class HttpConnector {
     // Without a pool, direct buffers would be expensive to allocate.
     http.setUseInputDirectByteBuffers(false);
     http.setUseOutputDirectByteBuffers(false);
+    // Jetty's cache of header fields would take 100 KiB of heap for each connection.
+    http.setHeaderCacheSize(0);
     if (tls.isPresent()) {
       // Accept requests for host names that are not in the certificate, such as that of a load
       // balancer. Only the client has to check the name.

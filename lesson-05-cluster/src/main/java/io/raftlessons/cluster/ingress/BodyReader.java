@@ -50,18 +50,18 @@ final class BodyReader {
 
   /**
    * @param longest the longest body that a request may declare, in bytes
-   * @param budget the bytes of all slots without the reserve; raised to twice the longest body if
-   *     it is less
+   * @param budget the bytes of all slots without the reserve; at least twice the longest body
+   * @param reserve the bytes of the reserve of {@link BodySlots}
    * @param maxTime time in which the rest of a body, or {@value #SLOW_BYTES} more bytes, must
    *     arrive. For a large body that had to wait, the time starts again when it gets its slot
    * @param laneOf returns the lane of a large body in {@link BodySlots}
    */
-  BodyReader(int longest, long budget, Duration maxTime, ToIntFunction<Request> laneOf) {
+  BodyReader(
+      int longest, long budget, long reserve, Duration maxTime, ToIntFunction<Request> laneOf) {
     this.longest = longest;
     this.maxTime = maxTime;
     this.laneOf = laneOf;
-    int limit = Math.max(slots(budget), 2 * slots(longest));
-    allSlots = new BodySlots(limit, slots(Math.min(longest, budget)));
+    allSlots = new BodySlots(slots(budget), slots(reserve));
   }
 
   private static int slots(long bytes) {

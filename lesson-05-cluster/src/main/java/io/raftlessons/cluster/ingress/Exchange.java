@@ -289,7 +289,7 @@ final class Exchange {
     record Unread(int bytes, long since, Runnable giveUp) {}
 
     private final Duration maxTime;
-    private final long maxBytes;
+    private final LongSupplier maxBytes;
     private final LongSupplier nanoTime;
 
     /** The answers that were not read at once, oldest first. */
@@ -301,9 +301,9 @@ final class Exchange {
     /**
      * @param maxTime time after which the connection is closed if the client has not read its
      *     answer
-     * @param maxBytes size of the answers that may wait for their clients
+     * @param maxBytes returns the size of the answers that may wait for their clients
      */
-    AnswerWriter(Duration maxTime, long maxBytes, LongSupplier nanoTime) {
+    AnswerWriter(Duration maxTime, LongSupplier maxBytes, LongSupplier nanoTime) {
       this.maxTime = maxTime;
       this.maxBytes = maxBytes;
       this.nanoTime = nanoTime;
@@ -341,11 +341,12 @@ final class Exchange {
     Unread add(int size, Runnable giveUp) {
       long now = nanoTime.getAsLong();
       Unread added = new Unread(size, now, giveUp);
+      long limit = maxBytes.getAsLong();
       List<Unread> slow = new ArrayList<>();
       synchronized (this) {
         unread.add(added);
         bytes += size;
-        while (bytes > maxBytes && now - unread.element().since() > GRACE_NANOS) {
+        while (bytes > limit && now - unread.element().since() > GRACE_NANOS) {
           Unread oldest = unread.remove();
           bytes -= oldest.bytes();
           slow.add(oldest);

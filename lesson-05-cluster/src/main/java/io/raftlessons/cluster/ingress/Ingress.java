@@ -14,7 +14,6 @@ import io.raftlessons.cluster.ingress.Exchange.AnswerWriter;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.ServiceCallException;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
-import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -121,8 +121,7 @@ public final class Ingress implements AutoCloseable {
   private final Router client;
   private final Services builtIn;
   private final Optional<RegisteredRoutes> registered;
-  private final AnswerWriter writer =
-      new AnswerWriter(READ_ANSWER, MEMORY.answers(), System::nanoTime);
+  private final AnswerWriter writer;
   private final Server server = new Server(threads);
   private final ServerConnector connector;
   private final StallDetector stalls;
@@ -134,6 +133,7 @@ public final class Ingress implements AutoCloseable {
    *
    * @param client executes the calls of built-in services. This object closes it
    * @param keyRules returns how the cluster keeps idempotency keys; called by any thread
+   * @param stateBytes returns the size of this node's state; called by any thread
    * @param loop an event loop for timers; not closed by this class
    * @param registry receives the timer {@code raft.ingress.requests}, by service, handler and
    *     status
@@ -144,6 +144,7 @@ public final class Ingress implements AutoCloseable {
       Options options,
       Router client,
       Supplier<KeyRules> keyRules,
+      LongSupplier stateBytes,
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services) {
@@ -151,6 +152,7 @@ public final class Ingress implements AutoCloseable {
         options,
         client,
         keyRules,
+        stateBytes,
         loop,
         registry,
         services,
@@ -168,6 +170,7 @@ public final class Ingress implements AutoCloseable {
       Options options,
       Router client,
       Supplier<KeyRules> keyRules,
+      LongSupplier stateBytes,
       EventLoop loop,
       MeterRegistry registry,
       Optional<ServiceCalls> services,
@@ -176,6 +179,9 @@ public final class Ingress implements AutoCloseable {
     this.options = options;
     this.loop = loop;
     this.client = client;
+    writer =
+        new AnswerWriter(
+            READ_ANSWER, () -> MEMORY.answers(stateBytes.getAsLong()), System::nanoTime);
     timers = new RequestTimers(registry);
     threads.setName("ingress");
     RetentionHeaders retentions = new RetentionHeaders(keyRules);
@@ -259,7 +265,7 @@ public final class Ingress implements AutoCloseable {
   private Handler handler(Duration body) {
     BodyReader reader =
         new BodyReader(
-            Limits.longestMessage(MEMORY.heapBytes()), MEMORY.bodies(), body, this::laneOf);
+            MEMORY.longestMessage(), MEMORY.bodies(), MEMORY.bodyReserve(), body, this::laneOf);
     GracefulHandler graceful =
         new GracefulHandler(
             new Handler.Abstract.NonBlocking() {

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.capacity.ClusterVersion;
 import io.raftlessons.cluster.capacity.KeyCapacity;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.GroupMetadata;
@@ -222,7 +223,12 @@ public final class NodeBuilder {
 
     // The calls of clients
     Router calls =
-        new Router(host.loop("router"), partitions.groups(), division::of, setup.maxCalls());
+        new Router(
+            host.loop("router"),
+            partitions.groups(),
+            division::of,
+            setup.maxCalls(),
+            () -> MemoryBudget.OF_THIS_PROCESS.builtInCalls(capacity.stateBytes()));
     return new Node(
         log,
         machine,

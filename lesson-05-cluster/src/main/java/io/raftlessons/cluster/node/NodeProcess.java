@@ -328,6 +328,7 @@ final class NodeProcess implements AutoCloseable {
                 options.ingress(),
                 node.client(),
                 node.capacity()::keyRules,
+                node.capacity()::stateBytes,
                 host.loop("router"),
                 metrics.registry(),
                 Optional.of(node.services())));

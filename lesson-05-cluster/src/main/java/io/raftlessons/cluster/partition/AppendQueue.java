@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The records that wait, in order, for room in the leader's log. If the leader refused them, their
@@ -20,11 +21,13 @@ final class AppendQueue {
 
   /** The memory that the queues of all partitions of a node share. */
   static final class Memory {
-    /** The bytes that are left; negative if first records of queues have exceeded the limit. */
-    private long freeBytes;
+    private final LongSupplier limitBytes;
 
-    Memory(long limitBytes) {
-      freeBytes = limitBytes;
+    /** The size of all waiting records. The first records of queues may exceed the limit. */
+    private long usedBytes;
+
+    Memory(LongSupplier limitBytes) {
+      this.limitBytes = limitBytes;
     }
   }
 
@@ -49,13 +52,14 @@ final class AppendQueue {
   /** Adds a record, or fails its caller if the queue is full. */
   void add(ByteString record, CompletableFuture<byte[]> answer) {
     // An empty queue takes any record, so that a stalled partition cannot block the others.
-    boolean fits = waiting.isEmpty() || record.size() <= memory.freeBytes;
+    boolean fits =
+        waiting.isEmpty() || memory.usedBytes + record.size() <= memory.limitBytes.getAsLong();
     if (!fits || waiting.size() >= MAX_RECORDS) {
       answer.completeExceptionally(
           new CallException(Outcome.BUSY, "too many records wait for the log of the partition"));
     } else {
       waiting.add(new Waiting(record, answer));
-      memory.freeBytes -= record.size();
+      memory.usedBytes += record.size();
     }
   }
 
@@ -85,7 +89,7 @@ final class AppendQueue {
 
   private CompletableFuture<byte[]> remove() {
     Waiting first = waiting.remove();
-    memory.freeBytes += first.record().size();
+    memory.usedBytes -= first.record().size();
     return first.answer();
   }
 }

@@ -118,7 +118,8 @@ public final class Partitions implements Partition.Siblings {
     apply = new FailStopLoop(host.loop("apply"), failed);
     SendWindows windows = new SendWindows(options.windows());
     AppendQueue.Memory queues =
-        new AppendQueue.Memory(MemoryBudget.OF_THIS_PROCESS.queuedRecords());
+        new AppendQueue.Memory(
+            () -> MemoryBudget.OF_THIS_PROCESS.queuedRecords(context.capacity().stateBytes()));
     long firstRequest = random.nextLong() >>> 1;
     partitions =
         IntStream.range(0, options.count())

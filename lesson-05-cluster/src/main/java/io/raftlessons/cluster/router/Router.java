@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +49,6 @@ public final class Router {
 
   /** The default for the number of calls in progress. */
   public static final int MAX_CALLS = 512;
-
-  /** Limit on the total size of the operations in progress; see {@link #hasRoomFor}. */
-  private static final long MAX_BYTES = MemoryBudget.OF_THIS_PROCESS.builtInCalls();
 
   /** The pause after the first failed attempt. It doubles after each further one. */
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
@@ -204,6 +202,7 @@ public final class Router {
   private final List<Target> targets;
   private final ToIntFunction<Request> partitionOf;
   private final int maxCalls;
+  private final LongSupplier maxBytes;
   private final Set<Call> calls = new LinkedHashSet<>();
 
   /** The total size of {@link #calls}. */
@@ -216,18 +215,35 @@ public final class Router {
     this(loop, List.of(group), operation -> 0, MAX_CALLS);
   }
 
+  /** Creates a router for a node without state. */
+  public Router(
+      EventLoop loop, List<Group> partitions, ToIntFunction<Request> partitionOf, int maxCalls) {
+    this(
+        loop,
+        partitions,
+        partitionOf,
+        maxCalls,
+        () -> MemoryBudget.OF_THIS_PROCESS.builtInCalls(0));
+  }
+
   /**
    * @param loop runs all work of the router and completes all answers
    * @param partitionOf returns the place of an operation's partition in the list
    * @param maxCalls maximum number of calls in progress; further calls are refused, unless their
    *     partition has less than its share
+   * @param maxBytes returns the same limit for the total size of the calls in progress
    */
   public Router(
-      EventLoop loop, List<Group> partitions, ToIntFunction<Request> partitionOf, int maxCalls) {
+      EventLoop loop,
+      List<Group> partitions,
+      ToIntFunction<Request> partitionOf,
+      int maxCalls,
+      LongSupplier maxBytes) {
     this.loop = loop;
     this.targets = partitions.stream().map(Target::new).toList();
     this.partitionOf = partitionOf;
     this.maxCalls = maxCalls;
+    this.maxBytes = maxBytes;
   }
 
   /**
@@ -295,7 +311,7 @@ public final class Router {
   private boolean hasRoomFor(Call call) {
     return calls.isEmpty()
         || (fits(calls.size(), call.target.calls, maxCalls - 1)
-            && fits(bytes, call.target.bytes, MAX_BYTES - call.bytes));
+            && fits(bytes, call.target.bytes, maxBytes.getAsLong() - call.bytes));
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,12 @@ class HttpConnectorTest {
         "127.0.0.1",
         0,
         Optional.empty());
+  }
+
+  @Test
+  void connectionsHaveNoCacheOfHeaderFields() {
+    HttpConnectionFactory http = connector().getConnectionFactory(HttpConnectionFactory.class);
+    assertThat(http.getHttpConfiguration().getHeaderCacheSize()).isZero();
   }
 
   @Test

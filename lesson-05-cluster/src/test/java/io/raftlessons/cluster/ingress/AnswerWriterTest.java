@@ -32,7 +32,7 @@ class AnswerWriterTest {
     ServerConnector connector = new ServerConnector(server);
     connector.setHost("127.0.0.1");
     server.addConnector(connector);
-    AnswerWriter tested = new AnswerWriter(Duration.ofMillis(100), LARGE, System::nanoTime);
+    AnswerWriter tested = new AnswerWriter(Duration.ofMillis(100), () -> LARGE, System::nanoTime);
     server.setHandler(
         new Handler.Abstract() {
           @Override
@@ -60,7 +60,7 @@ class AnswerWriterTest {
   private final List<String> givenUp = new ArrayList<>();
   private long seconds;
   private final AnswerWriter answers =
-      new AnswerWriter(Duration.ZERO, 10, () -> seconds * 1_000_000_000);
+      new AnswerWriter(Duration.ZERO, () -> 10, () -> seconds * 1_000_000_000);
 
   private Unread add(String name, int size) {
     return answers.add(size, () -> givenUp.add(name));

@@ -25,7 +25,11 @@ class BodyReaderTest {
 
   private final BodyReader reader =
       new BodyReader(
-          2 * MIB, 4 * MIB, TIMEOUT, request -> (int) request.getHeaders().getLongField("lane"));
+          2 * MIB,
+          4 * MIB,
+          2 * MIB,
+          TIMEOUT,
+          request -> (int) request.getHeaders().getLongField("lane"));
   private final Server server = new Server();
   private final LocalConnector connector = new LocalConnector(server);
   private final BlockingQueue<CompletableFuture<Runnable>> handled = new LinkedBlockingQueue<>();

@@ -87,6 +87,7 @@ final class IngressFixture implements AutoCloseable {
                 List.of("http://shop.example")),
             router(64),
             () -> rules,
+            () -> 0,
             loop,
             registry,
             Optional.of(services.calls));
@@ -115,6 +116,7 @@ final class IngressFixture implements AutoCloseable {
                 "127.0.0.1", 0, "n1", maxConnections, deadline, Reads.LEADER, security, List.of()),
             router(maxConcurrent),
             () -> rules,
+            () -> 0,
             loop,
             registry,
             Optional.empty(),

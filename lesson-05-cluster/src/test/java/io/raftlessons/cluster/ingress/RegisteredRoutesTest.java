@@ -10,7 +10,6 @@ import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
-import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.FailureMetadata;
@@ -73,8 +72,8 @@ class RegisteredRoutesTest {
     LocalPartitions partitions = ingress.services().partitions;
     partitions.stalled.add(Place.of(0));
     MemoryBudget memory = MemoryBudget.OF_THIS_PROCESS;
-    byte[] longest = new byte[Limits.longestMessage(memory.heapBytes())];
-    long bodies = Math.max(2, memory.bodies() / longest.length);
+    byte[] longest = new byte[memory.longestMessage()];
+    long bodies = memory.bodies() / longest.length;
     String head =
         "POST /Visits/%s/add/send HTTP/1.1\r\nHost: n1\r\nContent-Length: %d\r\n\r\n"
             .formatted(partitions.keyAt("Visits", Place.of(0)), longest.length);

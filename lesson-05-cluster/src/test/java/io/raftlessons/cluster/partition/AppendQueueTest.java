@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the queues of two partitions that share 100 bytes. */
 class AppendQueueTest {
-  private final AppendQueue.Memory memory = new AppendQueue.Memory(100);
+  private final AppendQueue.Memory memory = new AppendQueue.Memory(() -> 100);
   private final AppendQueue first = newQueue();
   private final AppendQueue second = newQueue();
 

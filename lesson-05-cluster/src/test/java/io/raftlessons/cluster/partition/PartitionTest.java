@@ -137,7 +137,7 @@ class PartitionTest {
         context,
         host.loop("apply"),
         new SendWindows(),
-        new AppendQueue.Memory(32 << 20),
+        new AppendQueue.Memory(() -> 32 << 20),
         1,
         new NoSiblings());
   }

@@ -197,6 +197,7 @@ final class ReopenedCluster implements AutoCloseable {
                     "127.0.0.1", 0, name, 8, TIMEOUT, Reads.LEADER, HttpSecurity.NONE, List.of()),
                 node.client(),
                 node.capacity()::keyRules,
+                node.capacity()::stateBytes,
                 host.loop("router"),
                 new SimpleMeterRegistry(),
                 Optional.of(node.services()))));

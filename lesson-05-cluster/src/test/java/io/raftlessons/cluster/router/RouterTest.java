@@ -306,6 +306,22 @@ class RouterTest {
   }
 
   @Test
+  void callsAreRefusedOnceTheirMemoryLimitHasShrunk() {
+    long[] limit = {1 << 20};
+    Router router =
+        new Router(
+            loop, List.of(new Script(Fate.NO_ANSWER).again()), operation -> 0, 9, () -> limit[0]);
+    add(router, 1);
+    CompletableFuture<Reply> before = add(router, 1);
+    loop.advance(SECOND);
+    limit[0] = 1;
+    CompletableFuture<Reply> after = add(router, 1);
+    loop.advance(SECOND);
+    assertThat(before).isNotDone();
+    assertThat(failure(after).outcome()).isEqualTo(Outcome.BUSY);
+  }
+
+  @Test
   void callsOverTheMemoryLimitAreRefused() {
     Router router = router(new Script(Fate.NO_ANSWER).again());
     String large = "\"" + "x".repeat(20 << 20) + "\"";

@@ -35,7 +35,7 @@ public record AttemptOptions(
           Duration.ofMinutes(10),
           Duration.ofMillis(200),
           Duration.ofSeconds(10),
-          Limits.longestMessage(Runtime.getRuntime().maxMemory()),
+          MemoryBudget.OF_THIS_PROCESS.longestMessage(),
           1_000,
           Limits.PART_BYTES,
           MemoryBudget.OF_THIS_PROCESS.attempts());

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.machine;
 
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.wire.Usage;
@@ -56,9 +57,6 @@ public record Limits(
    */
   public static final int PART_BYTES = 1 << 20;
 
-  /** The default heap of a node, in MiB. */
-  private static final double DEFAULT_HEAP = 256;
-
   public Limits {
     atLeastOne("maxMessageBytes", maxMessageBytes);
     atLeastOne("maxKeyLength", maxKeyLength);
@@ -104,18 +102,17 @@ public record Limits(
   /**
    * Returns the default limits: 32 MiB for an input, 1 MiB for the state of an object, 1 024
    * characters for a key; 48 MiB for the state of all objects; 10 000 entries in a journal, 64 MiB
-   * in all journals; 32 MiB of outputs; 1 000 deployments; 10 minutes, and one day with a key. All
-   * of it fits into the default heap of a node.
+   * in all journals; 32 MiB of outputs; 1 000 deployments; 10 minutes, and one day with a key.
    */
   public static Limits defaults() {
     return new Limits(
         FrameDecoder.MAX_CONTENT_BYTES,
         1 << 10,
         1 << 20,
-        48L << 20,
+        MemoryBudget.OBJECTS,
         10_000,
-        64L << 20,
-        32L << 20,
+        MemoryBudget.JOURNALS,
+        MemoryBudget.OUTPUTS,
         1_000,
         Duration.ofMinutes(10).toMillis(),
         Duration.ofDays(1).toMillis());
@@ -125,11 +122,10 @@ public record Limits(
    * Returns these limits for nodes with another heap than the default one. The limits for all
    * objects, journals and outputs grow with the heap.
    *
-   * @param mebibytes the smallest heap of all nodes. Below the default heap, the limits stay as
-   *     they are, because the state may already be that large
+   * @param mebibytes the smallest heap of all nodes
    */
   Limits forHeap(long mebibytes) {
-    double factor = Math.max(1, mebibytes / DEFAULT_HEAP);
+    double factor = MemoryBudget.growth(mebibytes);
     return new Limits(
         maxMessageBytes,
         maxKeyLength,
@@ -143,19 +139,6 @@ public record Limits(
         keyedRetentionMillis,
         inputTimeoutMillis,
         maxKeys);
-  }
-
-  /**
-   * Returns the longest input or message that a node accepts from clients and services: 8 MiB with
-   * the default heap, and at most {@link FrameDecoder#MAX_CONTENT_BYTES}. The node needs several
-   * copies of it for a moment. The state machine must not use this limit, because nodes can have
-   * different heaps.
-   *
-   * @param heapBytes the heap of the node
-   */
-  public static int longestMessage(long heapBytes) {
-    long heaps = Math.max(1, Math.round(heapBytes / DEFAULT_HEAP / (1 << 20)));
-    return (int) Math.min(FrameDecoder.MAX_CONTENT_BYTES, heaps * (8 << 20));
   }
 
   /**
