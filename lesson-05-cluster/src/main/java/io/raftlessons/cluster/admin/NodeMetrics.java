@@ -17,8 +17,10 @@ import io.raftlessons.cluster.admin.Health.Disk;
 import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.Mode;
+import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.monitor.CallReport;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -122,6 +124,14 @@ public final class NodeMetrics implements AutoCloseable {
     }
     for (int partition = 0; partition < now.partitions().size(); partition++) {
       partition(node, partition);
+    }
+    for (AttemptQueue.Lack lack : AttemptQueue.Lack.values()) {
+      gauge(
+          "raft.service.waiting.attempts",
+          "attempts of this node that wait for a slot, a connection or memory",
+          () -> node.waitingAttempts(lack),
+          "reason",
+          lack.name().toLowerCase(Locale.ROOT));
     }
     for (String role : ROLES) {
       gauge(

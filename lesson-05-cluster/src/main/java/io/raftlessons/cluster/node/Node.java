@@ -9,6 +9,7 @@ import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
+import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.cluster.services.machine.SuspensionRules;
@@ -29,6 +30,7 @@ import java.util.function.Function;
  * @param group the Raft group, which any node can call
  * @param version stays at the rules of version 0.4 until the owner of the node raises it
  * @param monitor reports calls of registered services that fail, once it is started
+ * @param attempts the queue of the attempts that this node runs
  * @param client executes the calls of clients
  */
 public record Node(
@@ -41,6 +43,7 @@ public record Node(
     Partitions partitions,
     ServiceCalls services,
     CallMonitor monitor,
+    AttemptQueue attempts,
     Router client) {
   /** Name of the directory with the log of the Raft server, below the node's directory. */
   static final String LOG = "log";

@@ -20,7 +20,7 @@ import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.raft.RaftMember;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
-import io.raftlessons.cluster.services.invoker.AttemptMemory;
+import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.replication.SegmentedLogStore;
@@ -81,7 +81,7 @@ public final class NodeBuilder {
   private final Capacity capacity;
   private final NodeSnapshots snapshots;
   private final Raft raft;
-  private final AttemptMemory attemptMemory;
+  private final AttemptQueue attemptQueue;
 
   /**
    * Opens the stores of a node and starts its Raft server.
@@ -124,7 +124,7 @@ public final class NodeBuilder {
             division, setup.partitions().limits(), setup.services(), setup.suspensions());
     capacity = watchCapacity();
     requireRoom(capacity, files);
-    attemptMemory = new AttemptMemory(host.loop("services"), setup.attempts().memoryBytes());
+    attemptQueue = new AttemptQueue(host.loop("services"), setup.attempts().memoryBytes());
 
     snapshots = new NodeSnapshots(files, machine.keys()::lastWritten, archive);
     raft = Raft.create(setup.raft(), machine, log, stable, snapshots, transport.on(host));
@@ -171,8 +171,8 @@ public final class NodeBuilder {
     }
   }
 
-  public AttemptMemory attemptMemory() {
-    return attemptMemory;
+  public AttemptQueue attemptQueue() {
+    return attemptQueue;
   }
 
   public Raft raft() {
@@ -218,7 +218,7 @@ public final class NodeBuilder {
             machine.services(),
             client,
             setup.attempts(),
-            attemptMemory);
+            attemptQueue);
     open.add("Services", registered::close);
 
     // The calls of clients
@@ -239,6 +239,7 @@ public final class NodeBuilder {
         partitions,
         registered.calls(),
         registered.monitor(),
+        attemptQueue,
         calls);
   }
 

@@ -16,6 +16,7 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.partition.CatchUpStatus;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
+import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.monitor.CallReport;
 import io.raftlessons.core.Standing;
 import io.raftlessons.core.SyncWatch;
@@ -124,6 +125,11 @@ record RaftView(
   @Override
   public double keysFull() {
     return node.capacity().keyRatio();
+  }
+
+  @Override
+  public int waitingAttempts(AttemptQueue.Lack lack) {
+    return node.attempts().waiting(lack);
   }
 
   @Override

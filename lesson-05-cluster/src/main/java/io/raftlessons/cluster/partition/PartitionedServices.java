@@ -8,8 +8,8 @@ import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.ServiceEvent;
 import io.raftlessons.cluster.services.calls.ServiceCalls;
-import io.raftlessons.cluster.services.invoker.AttemptMemory;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
+import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.invoker.Invoker;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
@@ -80,7 +80,7 @@ public final class PartitionedServices {
       ServiceMachines machines,
       ServiceClient client,
       AttemptOptions options,
-      AttemptMemory memory) {
+      AttemptQueue queue) {
     long electionTimeoutNanos = all.electionTimeout().toNanos();
     this.raft = raft;
     this.machines = machines;
@@ -120,7 +120,7 @@ public final class PartitionedServices {
               client,
               () -> all.timerTime().orElseGet(host::wallClockMillis),
               options.withMaxAttempts(maxAttempts),
-              memory,
+              queue,
               electionTimeoutNanos);
       invoker.start();
       partition.handover().drains(invoker);

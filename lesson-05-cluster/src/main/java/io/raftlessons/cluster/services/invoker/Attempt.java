@@ -19,13 +19,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to run an invocation: a stream to the service. Everything that the service says is
- * appended to the log, and takes effect and is answered only when the log has it.
+ * One attempt to run an invocation: a place in the {@link AttemptQueue}, and then a stream to the
+ * service. Everything that the service says is appended to the log, and takes effect and is
+ * answered only when the log has it. {@link AttemptState} has a diagram.
  *
  * <p>All methods must be called on the invoker's loop, except those of the listener.
  */
@@ -44,30 +46,36 @@ final class Attempt {
   /** The pause before a refused command, which is certainly not in the log, is appended again. */
   private static final long AGAIN_NANOS = 50_000_000;
 
-  /**
-   * How long an attempt keeps its memory after the state machine has refused its messages. If the
-   * journals are full, the next attempts would only lose the results of their closures, too.
-   */
-  private static final long REFUSED_NANOS = 1_000_000_000;
+  /** The stream of an attempt that has not started. */
+  private static final ServiceClient.Stream NO_STREAM =
+      new ServiceClient.Stream() {
+        @Override
+        public void send(ByteString bytes) {
+          throw new IllegalStateException("the attempt has not started");
+        }
+
+        @Override
+        public void endRequest() {}
+
+        @Override
+        public void abort() {}
+      };
 
   private final EventLoop loop;
-  private final AttemptStart start;
-  private final long number;
   private final AttemptOptions options;
   private final Function<ServiceCommand.Builder, CompletableFuture<ServiceReply>> append;
-  private final Runnable accepted;
+  private final LongSupplier numbers;
   private final Consumer<Attempt> over;
   private final FrameDecoder decoder;
-  private final ServiceClient.Stream stream;
-  private final AttemptMemory.Account memory;
+  private final AttemptQueue.Ticket ticket;
+  private final AttemptMemory memory;
 
-  /** The bytes that were received and that the state machine has not applied yet. */
-  private long unappliedBytes;
+  private AttemptState state = AttemptState.QUEUED;
+  private AttemptStart start;
+  private ServiceClient.Stream stream = NO_STREAM;
 
-  /** The bytes that may arrive without a new reservation; negative if more have arrived. */
-  private long credit;
-
-  private EventLoop.Timer memoryTimer = () -> {};
+  /** The number of this attempt in the log; 0 until it is needed. */
+  private long number;
 
   /** Journal entries that the service has been sent. */
   private int knownEntries;
@@ -79,11 +87,16 @@ final class Attempt {
   private ServiceCommand.@Nullable Builder failure;
 
   private EventLoop.@Nullable Timer flush;
-  private EventLoop.@Nullable Timer timeout;
-  private final EventLoop.Timer hint;
+  private EventLoop.Timer timeout = () -> {};
 
-  /** Whether this attempt has appended a command that is not applied yet. */
-  private boolean appending;
+  /** Reports a silent service; null once the service has answered this or an earlier attempt. */
+  private EventLoop.@Nullable Timer silenceHint;
+
+  /** Reports a long wait in the queue. */
+  private EventLoop.Timer waitHint = () -> {};
+
+  /** The command that is appended and not applied yet; null if there is none. */
+  private ServiceCommand.@Nullable Builder inFlight;
 
   /** When the last message was sent or received, by the clock of the loop. */
   private long lastMessage;
@@ -91,70 +104,98 @@ final class Attempt {
   /** The number of closures that the service has announced and whose results it has not sent. */
   private int openClosures;
 
-  /** Whether the service must suspend as soon as it runs no closure. */
-  private boolean draining;
-
   /** Journal entries that a drain keeps from the service; empty if there is no drain. */
   private ByteString withheld = ByteString.EMPTY;
 
   /** The size of the journal with the {@link #withheld} entries. */
   private int entriesWithWithheld;
 
-  private boolean aborted;
-  private boolean lost;
-
-  /** Whether the state machine has refused messages of this attempt. */
-  private boolean refused;
-
-  private Runnable readMore = () -> {};
-  private boolean answered;
-  private boolean requestEnded;
+  /** Reads the next part of the answer; null while the attempt waits for that part. */
+  private @Nullable Runnable readMore;
 
   /** When the service was asked to suspend, by the clock of the loop. */
   private long askedAt;
 
-  /** Whether the service has sent Suspension, Error or End, or the attempt was given up. */
-  private boolean finished;
-
-  private boolean reported;
-  private boolean streamEnded;
+  /** Whether the invocation can run again, so that the next attempt follows this one at once. */
+  private boolean hasSuccessor;
 
   /**
-   * Opens the stream and sends the journal.
-   *
-   * @param memory holds the reservation for the replay; this attempt releases it
    * @param append appends a command as the leader
-   * @param accepted is called when the service has answered with status 200
+   * @param numbers returns a number that is higher than those of all earlier attempts
    * @param over is called once, when the attempt has ended and all its commands are applied
    */
   Attempt(
       EventLoop loop,
-      ServiceClient client,
       AttemptStart start,
-      long number,
       AttemptOptions options,
-      AttemptMemory.Account memory,
+      AttemptQueue queue,
       Function<ServiceCommand.Builder, CompletableFuture<ServiceReply>> append,
-      Runnable accepted,
+      LongSupplier numbers,
       Consumer<Attempt> over) {
     this.loop = loop;
     this.start = start.withoutFrames();
-    this.number = number;
     this.options = options;
     this.append = append;
-    this.accepted = accepted;
+    this.numbers = numbers;
     this.over = over;
-    this.memory = memory;
+    ticket = queue.newTicket(start);
+    memory = new AttemptMemory(loop, ticket, this::flushReceived);
     decoder = new FrameDecoder(options.longestMessage(), ByteString.EMPTY);
-    knownEntries = start.journalSize();
-    openClosures = closuresWithoutResult(start);
+  }
+
+  /**
+   * Enters the queue, and returns whether the attempt may {@link #open} its stream at once.
+   *
+   * @param load reads the journal again after a wait
+   */
+  boolean enqueue(AttemptQueue.Slots slots, ByteString replay, Runnable load) {
+    ticket.requestStart(
+        slots,
+        copiedBytes(replay),
+        () -> {
+          if (state == AttemptState.QUEUED) {
+            state = AttemptState.LOADING;
+            load.run();
+          }
+        });
+    if (ticket.isWaiting()) {
+      explainWaitLater();
+    }
+    return !ticket.isWaiting();
+  }
+
+  /** Returns the memory that a replay needs. Long entries share the memory of the journal. */
+  private static long copiedBytes(ByteString replay) {
+    // The Start message comes first, and has a copy of the object's state.
+    int stateBytes = replay.substring(4, Frame.HEADER_BYTES).asReadOnlyByteBuffer().getInt();
+    return Math.min(replay.size(), (long) stateBytes + ServiceClient.UNCOPIED_BYTES);
+  }
+
+  /** Opens the stream and sends the journal. */
+  void open(ServiceClient client, AttemptStart current) {
+    state = AttemptState.RUNNING;
+    start = current.withoutFrames();
+    number = numbers.getAsLong();
+    knownEntries = current.journalSize();
+    openClosures = closuresWithoutResult(current);
     stream = client.open(start.deployment(), start.path(), start.id(), new PostedListener());
-    stream.send(start.frames());
+    CompletableFuture<Void> sent = new CompletableFuture<>();
+    stream.send(current.frames(), () -> sent.complete(null));
+    if (sent.isDone()) {
+      ticket.holdReplay(0);
+    } else {
+      ticket.holdReplay(copiedBytes(current.frames()));
+      sent.thenRun(() -> loop.execute(() -> ticket.holdReplay(0)));
+    }
     if (start.deployment().getRequestResponse()) {
       endRequest();
     }
-    hint = loop.schedule(options.silence().toNanos(), this::hint);
-    keepMemory();
+    // A handler that repeats its steps with stored results says nothing until it reaches a new one.
+    if (start.journalSize() <= 1) {
+      silenceHint = loop.schedule(options.silence().toNanos(), this::explainSilence);
+    }
+    waitHint.cancel();
+    memory.started();
     active();
   }
 
@@ -184,27 +225,36 @@ final class Attempt {
     return start.deployment().getId();
   }
 
-  /**
-   * Returns whether the state machine does not know that this attempt is over: a command may be
-   * missing in the log, or the stream was cut for lack of memory.
-   */
-  boolean isLost() {
-    return lost;
+  AttemptState state() {
+    return state;
+  }
+
+  boolean hasSuccessor() {
+    return hasSuccessor;
+  }
+
+  /** Notes that the invocation can run. An attempt that has not started covers that run itself. */
+  void invocationReady() {
+    hasSuccessor = state.hasStarted();
   }
 
   void notified(List<Frame> entries, int journalSize) {
-    if (finished || requestEnded) {
+    if (!state.sends()) {
       return;
     }
     withheld = withheld.concat(ByteString.copyFrom(entries.stream().map(Frame::toBytes).toList()));
     entriesWithWithheld = journalSize;
-    if (!draining) {
+    if (state != AttemptState.DRAINING) {
       sendWithheld();
     }
   }
 
   private void sendWithheld() {
-    stream.send(withheld);
+    if (ticket.isSmall(withheld.size())) {
+      stream.send(withheld);
+    } else {
+      stream.send(withheld, memory.sending(withheld.size()));
+    }
     withheld = ByteString.EMPTY;
     knownEntries = entriesWithWithheld;
     active();
@@ -215,8 +265,10 @@ final class Attempt {
    * results, because the handler would begin its next closure with them.
    */
   void drain() {
-    draining = true;
-    suspendIfDrained();
+    if (state == AttemptState.RUNNING) {
+      state = AttemptState.DRAINING;
+      suspendIfDrained();
+    }
   }
 
   /**
@@ -224,39 +276,46 @@ final class Attempt {
    * closure and waits for something else, and the result of that closure would be lost.
    */
   private void suspendIfDrained() {
-    if (draining && openClosures == 0 && !finished) {
+    if (state == AttemptState.DRAINING && openClosures == 0) {
       endRequest();
     }
   }
 
   /** Returns whether a closure runs and the service has been silent for this time. */
   boolean runsClosureFor(Duration time) {
-    return openClosures > 0 && !finished && loop.now() - lastMessage >= time.toNanos();
+    return openClosures > 0 && state.receives() && loop.now() - lastMessage >= time.toNanos();
   }
 
   /** Lets the handler continue after a drain. If it was asked to suspend, a new attempt follows. */
   void resume() {
-    draining = false;
-    if (!withheld.isEmpty() && !finished && !requestEnded) {
-      sendWithheld();
+    if (state == AttemptState.DRAINING) {
+      state = AttemptState.RUNNING;
+      if (!withheld.isEmpty()) {
+        sendWithheld();
+      }
     }
   }
 
   /** Notes that the invocation has ended, and cuts the stream if the service still works on it. */
   void invocationEnded() {
-    if (!finished) {
+    if (state != AttemptState.STORING) {
       abort();
     }
   }
 
   /** Cuts the stream, because the invocation was killed or this node is no longer the leader. */
   void abort() {
-    aborted = true;
-    finish();
+    if (!state.isOver()) {
+      cut();
+      endIfStored();
+    }
+  }
+
+  private void cut() {
     collected = ByteString.EMPTY;
     failure = null;
     stream.abort();
-    reportIfOver();
+    stopReceiving(AttemptState.ABORTED);
   }
 
   /** Passes the calls of the client's threads to the loop. */
@@ -278,7 +337,7 @@ final class Attempt {
   }
 
   private void started(int status) {
-    if (finished) {
+    if (!state.receives()) {
       return;
     }
     if (status != 200) {
@@ -290,22 +349,17 @@ final class Attempt {
               + (status == 404 ? ", so it no longer has the handler " + start.path() : ""));
       return;
     }
-    accepted.run();
     active();
   }
 
   private void received(ByteString bytes, Runnable more) {
-    if (finished) {
+    if (!state.receives()) {
       more.run(); // to read the end of the stream
       return;
     }
-    if (!answered) {
-      releaseMemory(); // The service has read the replay.
-    }
-    answered = true;
+    cancelSilenceHint();
     active();
-    unappliedBytes += bytes.size();
-    credit -= bytes.size();
+    memory.received(bytes.size());
     decode(bytes, options.partBytes());
     suspendIfDrained();
     readMore = more;
@@ -328,67 +382,57 @@ final class Attempt {
   }
 
   private void readMoreIfPossible() {
-    if (finished || (reserveMemory() && !isFull())) {
-      Runnable more = readMore;
-      readMore = () -> {};
-      more.run();
+    Runnable more = readMore;
+    if (more == null || (state.receives() && !mayRead())) {
+      return;
     }
+    readMore = null;
+    more.run();
   }
 
-  /** Returns whether this attempt has the memory to read its current message to the end. */
-  private boolean reserveMemory() {
-    int awaited = decoder.awaitedBytes();
-    if (memory.isSmall(unappliedBytes + awaited)) {
-      return true;
-    }
-    if (credit < awaited && !memory.isWaiting()) {
-      long bytes = awaited + Math.min(-credit, unappliedBytes);
-      credit = awaited;
-      memory.reserveMessages(bytes, unappliedBytes + awaited, this::memoryGranted);
-      if (memory.isOneStreamTooMany()) {
-        lost = true;
+  /** Returns whether the queue and the log have room for the next part of the answer. */
+  private boolean mayRead() {
+    boolean hasWaited = ticket.isWaiting();
+    if (!memory.reserve(decoder.awaitedBytes(), this::admitted)) {
+      if (!hasWaited && ticket.isOneStreamTooMany()) {
+        hasSuccessor = true;
         abort();
         return true; // to read the end of the stream
       }
-      keepMemory();
+      if (!hasWaited) {
+        explainWaitLater();
+      }
+      return false;
     }
-    return !memory.isWaiting();
+    if (hasWaited) {
+      active();
+    }
+    int extraBytes = memory.widenWindow(decoder.awaitedBytes());
+    if (extraBytes > 0) {
+      stream.widenWindow(extraBytes);
+    }
+    return !isFull();
   }
 
-  private void memoryGranted() {
-    if (!finished) {
+  private void admitted() {
+    if (state.receives()) {
       active();
-      keepMemory();
       readMoreIfPossible();
     }
   }
 
-  private void keepMemory() {
-    memoryTimer.cancel();
-    if (memory.holdsMemory() && !memory.isWaiting()) {
-      memoryTimer = loop.schedule(memory.idleNanos(), this::releaseIdleMemory);
+  /** Appends even the beginning of a message. Returns false if the log is the bottleneck. */
+  private boolean flushReceived() {
+    if (!state.receives() || isFull()) {
+      return false;
     }
-  }
-
-  private void releaseIdleMemory() {
-    if (memory.isSmall(unappliedBytes)) {
-      releaseMemory();
-    } else if (!finished) {
-      // A service that hangs within a message must not block others, so its bytes go to the log.
-      decode(ByteString.EMPTY, 1);
-      appendNext();
-      keepMemory();
-    }
-  }
-
-  private void releaseMemory() {
-    memoryTimer.cancel();
-    credit = 0;
-    memory.release();
+    decode(ByteString.EMPTY, 1);
+    appendNext();
+    return true;
   }
 
   private void collect(Piece piece) {
-    if (finished) {
+    if (!state.receives()) {
       return; // The service must not send anything after its last message.
     }
     if (!MessageType.isFromService(piece.type())) {
@@ -403,7 +447,9 @@ final class Attempt {
     }
     boolean last = piece.isLast() && MessageType.endsAttempt(piece.type());
     if (last) {
-      finish();
+      stopReceiving(AttemptState.STORING);
+      // The service should end its half of the stream, too, or the connection is never reused.
+      timeout = loop.schedule(options.silence().toNanos(), stream::abort);
     }
     if (last || MessageType.needsAnswer(piece.type()) || isFull()) {
       appendNext();
@@ -427,7 +473,7 @@ final class Attempt {
    * that one and accepted the next, messages would be missing in the journal.
    */
   private void appendNext() {
-    if (appending) {
+    if (inFlight != null) {
       return;
     }
     cancelFlush();
@@ -450,7 +496,7 @@ final class Attempt {
   }
 
   private void append(ServiceCommand.Builder command) {
-    appending = true;
+    inFlight = command;
     append
         .apply(command)
         .whenComplete(
@@ -469,7 +515,7 @@ final class Attempt {
    * command may hold the result of a closure, which a new attempt would run again (JN-17).
    */
   private void appendAgain(ServiceCommand.Builder command, Throwable refusal) {
-    if (aborted) {
+    if (state == AttemptState.ABORTED) {
       appended(0, null, refusal);
     } else {
       append(command);
@@ -477,28 +523,29 @@ final class Attempt {
   }
 
   private void appended(int bytes, @Nullable ServiceReply reply, @Nullable Throwable refusal) {
-    appending = false;
-    lost |= reply == null;
-    unappliedBytes -= bytes;
-    if (!memory.isSmall(bytes)) {
-      keepMemory();
-    }
+    inFlight = null;
     if (reply != null && reply.getStatus() == ServiceReply.Status.OK) {
+      memory.applied(bytes);
       appendNext();
-      reportIfOver();
+      endIfStored();
     } else {
       // The machine has refused the messages, or the log may or may not contain them.
       LOG.debug("attempt {} of {} ends: {}", number, start.id(), refusal == null ? reply : refusal);
-      refused = reply != null;
-      abort();
+      cut();
+      if (reply == null) {
+        memory.close();
+        end(AttemptState.LOST);
+      } else {
+        memory.closeAfterRefusal();
+        end(AttemptState.ENDED);
+      }
     }
     readMoreIfPossible();
   }
 
   private void ended(String reason) {
-    streamEnded = true;
-    if (finished) {
-      cancelTimeout();
+    if (!state.receives()) {
+      timeout.cancel();
     } else {
       fail(
           reason.isEmpty()
@@ -513,22 +560,28 @@ final class Attempt {
   }
 
   private void fail(ServiceCommand.Builder command) {
-    finish();
     stream.abort();
+    stopReceiving(AttemptState.STORING);
     failure = command;
     appendNext();
   }
 
-  private void finish() {
-    finished = true;
-    hint.cancel();
+  private void stopReceiving(AttemptState next) {
+    endRequest();
+    state = next;
+    cancelSilenceHint();
     cancelFlush();
-    cancelTimeout();
+    waitHint.cancel();
+    timeout.cancel();
+    if (ticket.isWaiting()) {
+      ticket.stopWaiting();
+    }
   }
 
-  private void cancelTimeout() {
-    if (timeout != null) {
-      timeout.cancel();
+  private void cancelSilenceHint() {
+    if (silenceHint != null) {
+      silenceHint.cancel();
+      silenceHint = null;
     }
   }
 
@@ -540,28 +593,22 @@ final class Attempt {
   }
 
   private void endRequest() {
-    if (!requestEnded) {
-      requestEnded = true;
+    if (state.sends()) {
+      state = AttemptState.HALF_CLOSED;
       stream.endRequest();
     }
   }
 
-  private void reportIfOver() {
-    if (finished && !appending && collected.isEmpty() && failure == null && !reported) {
-      reported = true;
-      if (refused && memory.holdsMemory()) {
-        loop.schedule(REFUSED_NANOS, this::releaseMemory);
-      } else {
-        releaseMemory();
-      }
-      endRequest();
-      if (!streamEnded) {
-        // The service should end its half of the stream, too. While the stream is open, it
-        // occupies a slot that another attempt may need.
-        timeout = loop.schedule(options.silence().toNanos(), stream::abort);
-      }
-      over.accept(this);
+  private void endIfStored() {
+    if (!state.receives() && inFlight == null && collected.isEmpty() && failure == null) {
+      memory.close();
+      end(AttemptState.ENDED);
     }
+  }
+
+  private void end(AttemptState last) {
+    state = last;
+    over.accept(this);
   }
 
   /**
@@ -573,25 +620,17 @@ final class Attempt {
    */
   boolean suspendIfSilent(Duration time) {
     boolean silent =
-        hasBegun()
-            && !appending
-            && !memory.isWaiting()
+        silenceHint == null
+            && inFlight == null
+            && !ticket.isWaiting()
             && collected.isEmpty()
             && loop.now() - lastMessage >= time.toNanos();
-    if (!silent || finished || requestEnded) {
-      return requestEnded && loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
+    if (!silent || !state.sends()) {
+      return state.hasStarted() && !state.sends() && loop.now() - askedAt < SUSPENDS_WITHIN_NANOS;
     }
     // The service may be busy with a closure, so it gets as much time as without this request.
     askToSuspend(options.inactivity().plus(options.abort()));
     return true;
-  }
-
-  /**
-   * Returns whether the service has answered, now or in an earlier attempt. A handler that repeats
-   * its steps with stored results says nothing until it reaches a new one.
-   */
-  private boolean hasBegun() {
-    return answered || start.journalSize() > 1;
   }
 
   /** Restarts the inactivity timer, because a message has passed in one direction. */
@@ -604,20 +643,48 @@ final class Attempt {
    * Tells the operator that the service has accepted the call and says nothing, in the log of this
    * node and in the description of the invocation. The attempt goes on.
    */
-  private void hint() {
-    if (hasBegun()) {
-      return;
-    }
+  private void explainSilence() {
     String problem =
         "service %s has not answered %s for %d s. If it uses the TypeScript SDK, it needs Node 22"
             .formatted(start.deployment().getUri(), start.path(), options.silence().toSeconds());
     LOG.warn(problem);
+    describe(problem);
+  }
+
+  private void explainWaitLater() {
+    waitHint.cancel();
+    waitHint = loop.schedule(options.silence().toNanos(), this::explainWait);
+  }
+
+  /** Shows in the description of the invocation that the attempt waits in the queue. */
+  private void explainWait() {
+    AttemptQueue.Lack lack = ticket.lack();
+    if (lack == null) {
+      return;
+    }
+    if (!state.hasStarted()) {
+      number = numbers.getAsLong();
+    }
+    describe(
+        switch (lack) {
+          case SLOT ->
+              "waits until one of the %d calls that run in deployment %s has ended or is suspended"
+                  .formatted(options.maxAttempts(), deployment());
+          case CONNECTION ->
+              "waits until service %s has accepted the earlier calls of this handler. The service is overloaded or unreachable"
+                  .formatted(start.deployment().getUri());
+          case MEMORY ->
+              "waits for memory, which other calls use for long messages or replays. If this wait is common, raise 'heap' on all nodes";
+        });
+  }
+
+  private void describe(String problem) {
     append
         .apply(failed(problem, true, 0))
         .whenComplete(
             (reply, refusal) -> {
               if (refusal != null) {
-                LOG.debug("{} does not show that its service is silent", start.id(), refusal);
+                LOG.debug("the description of {} does not show its wait", start.id(), refusal);
               }
             });
   }
@@ -640,13 +707,14 @@ final class Attempt {
   }
 
   private void waitFor(Duration time, Runnable then) {
-    cancelTimeout();
+    timeout.cancel();
     timeout =
         loop.schedule(
             Math.max(0, time.toNanos()),
             () -> {
-              // A service is not silent while this node does not read. A grant restarts the timer.
-              if (!finished && !memory.isWaiting()) {
+              // A service is not silent while this node does not read. Admission restarts the
+              // timer.
+              if (state.receives() && !ticket.isWaiting()) {
                 then.run();
               }
             });

@@ -1,223 +1,171 @@
 package io.raftlessons.cluster.services.invoker;
 
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
-import io.raftlessons.cluster.services.AttemptStart;
-import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.runtime.EventLoop;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.BooleanSupplier;
 
 /**
- * Divides memory among the attempts of all partitions that a node leads, oldest call first.
+ * Counts the bytes of the messages that one attempt has read and that are not applied yet, and asks
+ * the {@link AttemptQueue} for more.
  *
- * <p>An attempt gets memory if the <em>other</em> attempts hold less than the limit. So the attempt
- * that got memory last can always get more and finish, and attempts never wait for each other in a
- * cycle. The total exceeds the limit by at most the memory of one attempt.
- *
- * <p>All state belongs to the loop of the invokers.
+ * <p>An attempt reserves the whole rest of a long message, because the journals would otherwise
+ * fill with the beginnings of many messages. The reservation is a lease. If the service does not
+ * send the bytes in time, the attempt appends what it has, and then holds nothing.
  */
-public final class AttemptMemory {
-  /** The most bytes that an attempt may hold without a reservation. */
-  private static final int MAX_UNRESERVED_BYTES = 16 << 10;
-
-  /** How many attempts start together when memory becomes free. */
-  private static final int STARTS_AT_ONCE = 8;
-
-  /** How many running attempts may wait for memory, however low the limit is. */
-  private static final int MIN_UNREAD_STREAMS = 256;
-
-  private static final Logger LOG = LoggerFactory.getLogger(AttemptMemory.class);
-
-  private static final long WARNING_NANOS = 60_000_000_000L;
-  private static final long SHORT_IDLE_NANOS = 2_000_000_000;
-  private static final long LONG_IDLE_NANOS = 10_000_000_000L;
+final class AttemptMemory {
+  /** How long bytes that have not arrived stay reserved, unless the log is the bottleneck. */
+  private static final long LEASE_NANOS = 1_000_000_000;
 
   private final EventLoop loop;
-  private final long limit;
+  private final AttemptQueue.Ticket ticket;
+  private final BooleanSupplier flush;
 
-  /** The bytes that all accounts hold together. */
-  private long used;
+  /** The bytes that were received and that the state machine has not applied yet. */
+  private long unappliedBytes;
 
-  /** The most running attempts that may wait. Their buffers take eight times the limit. */
-  private final long maxUnreadStreams;
+  /** The reserved bytes that have not arrived; negative if more than those have arrived. */
+  private long credit;
 
-  /** The earliest time of the next warning, by the clock of the loop. */
-  private long nextWarning = Long.MIN_VALUE;
+  /** The credit of the latest request; 0 if there was none. */
+  private long leasedBytes;
 
-  private long lastNumber;
-  private Runnable waitObserver = () -> {};
+  /** The most credit to ask for. It is low for the rest of a message whose lease has expired. */
+  private long maxCredit = Integer.MAX_VALUE;
 
-  private final Set<Account> waiting =
-      new TreeSet<>(
-          Comparator.comparingLong((Account account) -> account.since)
-              .thenComparingLong(account -> account.number));
+  /** The bytes by which the window of the stream is wider than usual. */
+  private long windowBytes;
 
-  /** The handler's path of each running attempt that waits. */
-  private final Multiset<String> waitingHandlers = TreeMultiset.create();
+  /** The bytes of long results that the service has not read yet. */
+  private long unreadBytes;
+
+  private EventLoop.Timer lease = () -> {};
 
   /**
-   * @param limit in bytes, at least 1
+   * @param flush appends all received bytes and returns true, or returns false if the attempt does
+   *     not read because it waits for the log
    */
-  public AttemptMemory(EventLoop loop, long limit) {
+  AttemptMemory(EventLoop loop, AttemptQueue.Ticket ticket, BooleanSupplier flush) {
     this.loop = loop;
-    this.limit = limit;
-    maxUnreadStreams = Math.max(MIN_UNREAD_STREAMS, limit / ServiceClient.WINDOW_BYTES * 8);
+    this.ticket = ticket;
+    this.flush = flush;
   }
 
-  /** Runs the observer whenever an attempt begins to wait for memory. */
-  public void observeWaits(Runnable observer) {
-    waitObserver = observer;
+  /** Begins the lease of the bytes that the queue has reserved at the start, if there are any. */
+  void started() {
+    credit = ticket.messageBytes();
+    renewLease();
   }
 
-  Account open(AttemptStart start) {
-    return new Account(start.path(), start.since());
+  /** Counts long results until the returned task runs. Any thread may run that task. */
+  Runnable sending(int bytes) {
+    countUnread(bytes);
+    return () -> loop.execute(() -> countUnread(-bytes));
   }
 
-  private void warnOfUnreadStreams() {
-    if (waitingHandlers.size() > maxUnreadStreams * 4 / 5 && loop.now() >= nextWarning) {
-      nextWarning = loop.now() + WARNING_NANOS;
-      LOG.warn(
-          "{} attempts wait for memory to send long messages. Beyond {}, this node cuts attempts and repeats their steps later. Give the nodes a larger heap",
-          waitingHandlers.size(),
-          maxUnreadStreams);
+  private void countUnread(int bytes) {
+    unreadBytes += bytes;
+    ticket.holdResults(unreadBytes);
+  }
+
+  void received(int bytes) {
+    unappliedBytes += bytes;
+    credit -= bytes;
+    returnWindow(Math.min(bytes, windowBytes));
+  }
+
+  void applied(int bytes) {
+    unappliedBytes -= bytes;
+    freeUnused();
+  }
+
+  /**
+   * Returns whether the attempt may read on. Otherwise the attempt waits in the queue.
+   *
+   * @param awaited the bytes of the current message that have not arrived
+   * @param admitted runs when the wait is over
+   */
+  boolean reserve(int awaited, Runnable admitted) {
+    if (awaited == 0) {
+      maxCredit = Integer.MAX_VALUE;
+    }
+    if (ticket.isSmall(unappliedBytes + awaited)) {
+      if (ticket.isWaiting()) {
+        credit = 0;
+        ticket.stopWaiting();
+      }
+      return true;
+    }
+    long needed = Math.min(awaited, maxCredit);
+    if (!ticket.isWaiting() && credit < (needed < awaited ? 1 : needed)) {
+      credit = needed;
+      leasedBytes = needed;
+      maxCredit = Math.min(2 * maxCredit, Integer.MAX_VALUE);
+      ticket.requestMessages(
+          unappliedBytes + needed,
+          () -> {
+            renewLease();
+            admitted.run();
+          });
+      freeUnused();
+      renewLease();
+    }
+    return !ticket.isWaiting();
+  }
+
+  /** Returns by how many bytes the window must grow for a distant service to send at full speed. */
+  int widenWindow(int awaited) {
+    long wanted = Math.min(Math.min(awaited, maxCredit), ticket.widestWindow());
+    if (wanted <= ServiceClient.WINDOW_BYTES / 2 || windowBytes >= wanted / 2) {
+      return 0;
+    }
+    long taken = ticket.takeWindow(wanted - windowBytes);
+    windowBytes += taken;
+    return (int) taken;
+  }
+
+  private void returnWindow(long bytes) {
+    windowBytes -= bytes;
+    ticket.returnWindow(bytes);
+  }
+
+  private void freeUnused() {
+    ticket.keepMessages(unappliedBytes + (ticket.isWaiting() ? 0 : Math.max(0, credit)));
+  }
+
+  private void renewLease() {
+    lease.cancel();
+    if (ticket.messageBytes() > 0) {
+      lease = loop.schedule(LEASE_NANOS, this::leaseExpired);
     }
   }
 
-  /** The memory of one attempt. */
-  final class Account {
-    private final String handler;
-    private final long since;
-    private final long number = ++lastNumber;
-    private long held;
-    private boolean hasStarted;
-
-    /** The bytes for which this account waits; 0 if it does not wait. */
-    private long wanted;
-
-    private Runnable whenGranted = () -> {};
-
-    private Account(String handler, long since) {
-      this.handler = handler;
-      this.since = since;
-    }
-
-    /** Returns whether an attempt may hold this many bytes without a reservation. */
-    boolean isSmall(long bytes) {
-      return bytes <= Math.max(Frame.HEADER_BYTES, Math.min(MAX_UNRESERVED_BYTES, limit / 8));
-    }
-
-    boolean isWaiting() {
-      return wanted > 0;
-    }
-
-    /** Returns whether this attempt must end, because too many streams buffer unread bytes. */
-    boolean isOneStreamTooMany() {
-      // Only a waiting attempt of the same handler holds back the next start; see reserveStart.
-      // Without one, the call would repeat its closure and be cut again, many times a second.
-      return isWaiting()
-          && waitingHandlers.size() > maxUnreadStreams
-          && waitingHandlers.count(handler) > 1;
-    }
-
-    /**
-     * Returns how long an attempt keeps its memory after its last long message. A handler with
-     * several long steps thus ends before younger calls fill the journals, but a handler that waits
-     * for a younger call does not block that call. Large holders get more time, because a few dozen
-     * of them fill the journals.
-     */
-    long idleNanos() {
-      return held > limit / STARTS_AT_ONCE ? LONG_IDLE_NANOS : SHORT_IDLE_NANOS;
-    }
-
-    boolean holdsMemory() {
-      return held > 0;
-    }
-
-    /**
-     * Reserves the memory for a replay, like {@link #reserve}. A short replay waits only behind
-     * calls of the same handler, because its attempt would probably send long messages, too.
-     */
-    void reserveStart(int replayBytes, Runnable granted) {
-      if (waitingHandlers.contains(handler)) {
-        reserve(Math.max(replayBytes, limit / STARTS_AT_ONCE), granted);
-      } else if (!isSmall(replayBytes)) {
-        reserve(replayBytes, granted);
+  private void leaseExpired() {
+    if (ticket.messageBytes() > 0 && flush.getAsBoolean() && !ticket.isWaiting() && credit > 0) {
+      if (leasedBytes > 0) {
+        // A slow service would otherwise reserve all memory again with its next byte.
+        maxCredit = Math.max(ServiceClient.WINDOW_BYTES, leasedBytes - credit);
       }
+      credit = 0;
+      ticket.expectLess();
+      freeUnused();
     }
+    renewLease();
+  }
 
-    /**
-     * Reserves the memory for further messages, like {@link #reserve}. Most messages reuse the
-     * memory of those that are applied. Very long ones add up, so that few calls at a time fill
-     * their journals with them.
-     *
-     * @param unappliedBytes the size of all messages that are not applied, with the new ones
-     */
-    void reserveMessages(long newBytes, long unappliedBytes, Runnable granted) {
-      hasStarted = true;
-      long bytes = newBytes > limit / STARTS_AT_ONCE ? newBytes : unappliedBytes - held;
-      if (bytes > 0) {
-        reserve(bytes, granted);
-      }
-      if (isWaiting()) {
-        waitingHandlers.add(handler);
-        warnOfUnreadStreams();
-      }
-    }
+  /** Frees everything, because the attempt has ended. */
+  void close() {
+    lease.cancel();
+    returnWindow(windowBytes);
+    ticket.close();
+    ticket.keepMessages(0);
+  }
 
-    /**
-     * Reserves more memory, or begins to wait for it. The account must not be waiting yet.
-     *
-     * @param granted runs when the memory is reserved, but only if the account had to wait
-     */
-    private void reserve(long bytes, Runnable granted) {
-      if (mayGrow()) {
-        add(bytes);
-        return;
-      }
-      wanted = bytes;
-      whenGranted = granted;
-      waitObserver.run();
-      waiting.add(this);
-    }
-
-    /** Stops waiting, and passes all memory of this account to the oldest calls that wait. */
-    void release() {
-      stopWaiting();
-      if (held == 0) {
-        return;
-      }
-      add(-held);
-      for (Account next : List.copyOf(waiting)) {
-        if (next.mayGrow()) {
-          next.add(next.wanted);
-          next.stopWaiting();
-          loop.execute(next.whenGranted);
-        }
-      }
-    }
-
-    private boolean mayGrow() {
-      return used - held < limit;
-    }
-
-    private void add(long bytes) {
-      held += bytes;
-      used += bytes;
-    }
-
-    private void stopWaiting() {
-      if (isWaiting()) {
-        wanted = 0;
-        waiting.remove(this);
-        if (hasStarted) {
-          waitingHandlers.remove(handler);
-        }
-      }
-    }
+  /**
+   * Frees the slot at once, and the memory after one more lease. If the journals have refused this
+   * attempt's messages, the next attempts would only lose the results of their closures, too.
+   */
+  void closeAfterRefusal() {
+    lease.cancel();
+    ticket.close();
+    loop.schedule(LEASE_NANOS, this::close);
   }
 }

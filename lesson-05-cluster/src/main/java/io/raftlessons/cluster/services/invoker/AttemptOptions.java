@@ -18,7 +18,7 @@ import java.time.Duration;
  *     sends a longer one ends
  * @param maxAttempts the most attempts that run at the same time in one deployment
  * @param partBytes the most bytes of an input or of messages in one command of the log
- * @param memoryBytes the limit of the {@link AttemptMemory} of a node
+ * @param memoryBytes the limit of the {@link AttemptQueue} of a node
  */
 public record AttemptOptions(
     Duration inactivity,

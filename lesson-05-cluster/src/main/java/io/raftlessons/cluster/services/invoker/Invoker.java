@@ -6,25 +6,20 @@ import io.raftlessons.cluster.services.AttemptStart;
 import io.raftlessons.cluster.services.Leadership;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.ServiceEvent;
-import io.raftlessons.cluster.services.wire.AttemptFailed;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,8 +68,7 @@ public final class Invoker {
   private final LongSupplier quorumTime;
 
   private final AttemptOptions options;
-  private final AttemptMemory memory;
-  private final SlowStart slowStart;
+  private final AttemptQueue queue;
 
   /** Added to the limit of a drain, so that a closure that ends just in time is still stored. */
   private final long storeNanos;
@@ -86,30 +80,18 @@ public final class Invoker {
   private boolean leads;
 
   private long lastAttempt;
-  private final Map<String, Attempt> running = new TreeMap<>();
 
-  /** Invocations that can run again, but whose last attempt is not over yet. */
-  private final Set<String> again = new TreeSet<>();
+  /** The attempt of each invocation that has one, by the invocation's id. */
+  private final Map<String, Attempt> current = new TreeMap<>();
 
-  /** Invocations whose start was requested from the state machine. */
-  private final Set<String> starting = new TreeSet<>();
-
-  /** Attempts that wait for a slot, by deployment. */
-  private final Map<String, Deque<String>> waiting = new TreeMap<>();
-
-  /** The accounts of invocations that have had to wait for memory and have no attempt yet. */
-  private final Map<String, AttemptMemory.Account> reservations = new TreeMap<>();
-
-  private final Map<String, Integer> slots = new TreeMap<>();
+  /** The slots of each deployment, by the deployment's id. */
+  private final Map<String, AttemptQueue.Slots> slots = new TreeMap<>();
 
   /** Whether {@link #makeRoom} is scheduled in this epoch. */
   private boolean makingRoom;
 
   /** Completes when the drain is over; null while attempts may begin. */
   private @Nullable CompletableFuture<Void> drained;
-
-  /** Invocations that can run but wait for the end of the drain, in the order of their arrival. */
-  private final Set<String> deferred = new LinkedHashSet<>();
 
   /** Until when {@link #tryDrain} delays no calls, by the clock of the loop. */
   private long pauseEnd = Long.MIN_VALUE;
@@ -125,7 +107,7 @@ public final class Invoker {
 
   /**
    * @param quorumTime returns about the quorum time that a command gets now, in milliseconds
-   * @param memory shared by all invokers of this node
+   * @param queue shared by all invokers of this node
    * @param storeNanos how long the log may take to commit a command
    */
   public Invoker(
@@ -135,7 +117,7 @@ public final class Invoker {
       ServiceClient client,
       LongSupplier quorumTime,
       AttemptOptions options,
-      AttemptMemory memory,
+      AttemptQueue queue,
       long storeNanos) {
     this.loop = loop;
     this.leadership = leadership;
@@ -144,8 +126,7 @@ public final class Invoker {
     this.quorumTime = quorumTime;
     this.storeNanos = storeNanos;
     this.options = options;
-    this.memory = memory;
-    slowStart = new SlowStart(loop, this::ready);
+    this.queue = queue;
   }
 
   public void start() {
@@ -179,12 +160,12 @@ public final class Invoker {
     loop.execute(
         () -> {
           drained = done;
-          if (!running.isEmpty()) {
+          if (started().findAny().isPresent()) {
             LOG.info(
                 "waiting up to {} s for running handlers to finish their steps: {}",
                 DRAIN_LIMIT.toSeconds(),
                 describeRunning());
-            running.values().forEach(Attempt::drain);
+            current.values().forEach(Attempt::drain);
             loop.schedule(DRAIN_LIMIT.toNanos() + storeNanos, () -> giveUp(done));
           }
           completeDrainIfIdle();
@@ -204,7 +185,7 @@ public final class Invoker {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     loop.execute(
         () -> {
-          if (running.values().stream()
+          if (started()
               .anyMatch(attempt -> loop.now() < pauseEnd || attempt.runsClosureFor(BRIEF_DRAIN))) {
             result.complete(false);
             return;
@@ -212,7 +193,7 @@ public final class Invoker {
           CompletableFuture<Void> done = new CompletableFuture<>();
           drained = done;
           done.thenRun(() -> result.complete(true));
-          running.values().forEach(Attempt::drain);
+          current.values().forEach(Attempt::drain);
           completeDrainIfIdle();
           loop.schedule(
               BRIEF_DRAIN.toNanos() + storeNanos,
@@ -246,12 +227,16 @@ public final class Invoker {
   }
 
   private String describeRunning() {
-    String first = running.keySet().iterator().next();
-    return running.size() == 1 ? first : "%s and %d more".formatted(first, running.size() - 1);
+    List<String> ids = started().map(Attempt::id).toList();
+    return ids.size() == 1 ? ids.get(0) : "%s and %d more".formatted(ids.get(0), ids.size() - 1);
+  }
+
+  private Stream<Attempt> started() {
+    return current.values().stream().filter(attempt -> attempt.state().hasStarted());
   }
 
   private void completeDrainIfIdle() {
-    if (drained != null && running.isEmpty()) {
+    if (drained != null && started().findAny().isEmpty()) {
       drained.complete(null);
     }
   }
@@ -263,10 +248,9 @@ public final class Invoker {
 
   private void endDrain() {
     drained = null;
-    running.values().forEach(Attempt::resume);
-    List<String> ids = List.copyOf(deferred);
-    deferred.clear();
-    ids.forEach(this::ready);
+    current.values().forEach(Attempt::resume);
+    queue.admit();
+    makeRoomLater();
   }
 
   public void close() {
@@ -303,16 +287,11 @@ public final class Invoker {
     pauseNanos = FIRST_PAUSE.toNanos();
     due.cancel();
     dueAt = Long.MAX_VALUE;
-    again.clear();
-    starting.clear();
-    waiting.clear();
-    slowStart.clear();
-    List.copyOf(reservations.keySet()).forEach(this::cancelReservation);
     makingRoom = false;
-    List.copyOf(running.values()).forEach(Attempt::abort);
-    running.clear();
+    List<Attempt> aborted = List.copyOf(current.values());
+    current.clear();
     slots.clear();
-    deferred.clear();
+    aborted.forEach(Attempt::abort);
     completeDrainIfIdle();
   }
 
@@ -328,17 +307,17 @@ public final class Invoker {
     } else if (event instanceof ServiceEvent.Ready ready) {
       ready(ready.id());
     } else if (event instanceof ServiceEvent.Notified news) {
-      Attempt attempt = running.get(news.id());
+      Attempt attempt = current.get(news.id());
       if (attempt != null) {
         attempt.notified(news.entries(), news.journalSize());
       }
     } else if (event instanceof ServiceEvent.Ended ended) {
-      Attempt attempt = running.get(ended.id());
+      Attempt attempt = current.get(ended.id());
       if (attempt != null) {
         attempt.invocationEnded();
       }
     } else if (event instanceof ServiceEvent.Stopped stopped) {
-      Attempt attempt = running.get(stopped.id());
+      Attempt attempt = current.get(stopped.id());
       if (attempt != null) {
         attempt.abort();
       }
@@ -357,112 +336,56 @@ public final class Invoker {
   }
 
   private void ready(String id) {
-    if (running.containsKey(id)) {
-      again.add(id);
-    } else if (drained != null) {
-      deferred.add(id);
-      cancelReservation(id);
-    } else if (starting.add(id)) {
-      long asked = epoch;
-      attempts.start(
-          id,
-          start -> {
-            if (epoch == asked && starting.remove(id)) {
-              start.ifPresentOrElse(
-                  this::runOrWait,
-                  () -> {
-                    cancelReservation(id);
-                    fillSlots();
-                  });
-            }
-          });
-    }
-  }
-
-  private void runOrWait(AttemptStart start) {
-    if (drained != null) {
-      deferred.add(start.id()); // The drain has begun while the state machine was read.
-      cancelReservation(start.id());
+    Attempt attempt = current.get(id);
+    if (attempt != null) {
+      attempt.invocationReady();
       return;
     }
-    String deployment = start.deployment().getId();
-    if (slots.getOrDefault(deployment, 0) >= options.maxAttempts()) {
-      // The state may change until there is a slot, so it is read again then.
-      waiting.computeIfAbsent(deployment, key -> new ArrayDeque<>()).add(start.id());
-      String id = start.id();
-      long of = epoch;
-      loop.schedule(options.silence().toNanos(), () -> explainIfWaiting(deployment, id, of));
-      makeRoomLater();
-      cancelReservation(id);
-      return;
-    }
-    String id = start.id();
-    if (!reservations.containsKey(id) && !slowStart.admit(id, start.path())) {
-      fillSlots();
-      return;
-    }
-    AttemptMemory.Account account = reserve(start);
-    if (account.isWaiting()) {
-      slowStart.release(id);
-      reservations.put(start.id(), account);
-      fillSlots();
-      return;
-    }
-    slots.merge(deployment, 1, Integer::sum);
-    long of = epoch;
-    running.put(
-        start.id(),
-        new Attempt(
-            loop,
-            client,
-            start,
-            ++lastAttempt,
-            options.of(start.handler()),
-            account,
-            this::append,
-            () -> slowStart.answered(id),
-            attempt -> onAttemptEnded(attempt, of)));
-  }
-
-  /** Returns the account for an attempt. If it must wait, the state is read again afterwards. */
-  private AttemptMemory.Account reserve(AttemptStart start) {
-    String id = start.id();
-    AttemptMemory.Account earlier = reservations.remove(id);
-    if (earlier != null) {
-      return earlier;
-    }
-    AttemptMemory.Account account = memory.open(start);
-    account.reserveStart(
-        start.frames().size(),
-        () -> {
-          if (reservations.containsKey(id)) {
-            ready(id);
+    long asked = epoch;
+    attempts.start(
+        id,
+        start -> {
+          if (epoch == asked && !current.containsKey(id)) {
+            start.ifPresent(this::enqueue);
           }
         });
-    return account;
   }
 
-  private void cancelReservation(String id) {
-    slowStart.release(id);
-    AttemptMemory.Account account = reservations.remove(id);
-    if (account != null) {
-      account.release();
+  private void enqueue(AttemptStart start) {
+    Attempt attempt =
+        new Attempt(
+            loop,
+            start,
+            options.of(start.handler()),
+            queue,
+            this::append,
+            () -> ++lastAttempt,
+            this::onAttemptEnded);
+    current.put(attempt.id(), attempt);
+    AttemptQueue.Slots ofDeployment =
+        slots.computeIfAbsent(
+            attempt.deployment(),
+            id -> new AttemptQueue.Slots(() -> drained == null ? options.maxAttempts() : 0));
+    Runnable load = () -> attempts.start(attempt.id(), latest -> loaded(attempt, latest));
+    if (attempt.enqueue(ofDeployment, start.frames(), load)) {
+      attempt.open(client, start);
+    } else {
+      makeRoomLater();
     }
   }
 
-  /** Shows in the description of an invocation that it has been waiting for a slot. */
-  private void explainIfWaiting(String deployment, String id, long of) {
-    if (epoch == of && waiting.getOrDefault(deployment, new ArrayDeque<>()).contains(id)) {
-      append(
-          ServiceCommand.newBuilder()
-              .setAttemptFailed(
-                  AttemptFailed.newBuilder()
-                      .setId(id)
-                      .setAttempt(++lastAttempt)
-                      .setReason(
-                          "waits until one of the %d calls that run in deployment %s has ended or is suspended"
-                              .formatted(options.maxAttempts(), deployment))
-                      .setWaiting(true)));
+  /** Starts an attempt that has waited, unless its admission is out of date. */
+  private void loaded(Attempt attempt, Optional<AttemptStart> latest) {
+    if (attempt.state() != AttemptState.LOADING) {
+      return;
+    }
+    if (drained == null
+        && latest.isPresent()
+        && latest.get().deployment().getId().equals(attempt.deployment())) {
+      attempt.open(client, latest.get());
+    } else {
+      attempt.abort();
+      latest.ifPresent(this::enqueue);
     }
   }
 
@@ -486,45 +409,37 @@ public final class Invoker {
    */
   private void makeRoom() {
     makingRoom = false;
-    waiting.forEach(
-        (deployment, ids) -> {
-          int needed = ids.size();
-          for (Attempt attempt : running.values()) {
+    if (drained != null) {
+      return;
+    }
+    slots.forEach(
+        (deployment, ofDeployment) -> {
+          int needed = ofDeployment.missing();
+          for (Attempt attempt : needed == 0 ? List.<Attempt>of() : current.values()) {
             if (needed > 0
                 && attempt.deployment().equals(deployment)
                 && attempt.suspendIfSilent(SILENCE_IF_FULL)) {
               needed--;
             }
           }
-          if (!ids.isEmpty()) {
+          if (ofDeployment.hasWaiting()) {
             makeRoomLater();
           }
         });
   }
 
-  private void onAttemptEnded(Attempt attempt, long of) {
-    if (epoch != of || !running.remove(attempt.id(), attempt)) {
+  private void onAttemptEnded(Attempt attempt) {
+    if (!current.remove(attempt.id(), attempt)) {
       return;
     }
-    slowStart.release(attempt.id());
-    slots.merge(attempt.deployment(), -1, Integer::sum);
-    if (again.remove(attempt.id())) {
+    if (attempt.hasSuccessor()) {
       ready(attempt.id());
-    } else if (attempt.isLost()) {
+    } else if (attempt.state() == AttemptState.LOST) {
       // The state machine reports no invocation twice whose attempt has not failed in the log.
+      long of = epoch;
       loop.schedule(AGAIN_NANOS, () -> readyIn(of, attempt.id()));
     }
-    fillSlots();
     completeDrainIfIdle();
-  }
-
-  private void fillSlots() {
-    waiting.forEach(
-        (deployment, ids) -> {
-          if (!ids.isEmpty() && slots.getOrDefault(deployment, 0) < options.maxAttempts()) {
-            ready(ids.remove());
-          }
-        });
   }
 
   private void setTimer() {

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +28,10 @@ import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.transport.HttpClientConnectionFactory;
 import org.eclipse.jetty.client.transport.HttpClientTransportDynamic;
 import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.http2.HTTP2Session;
 import org.eclipse.jetty.http2.client.HTTP2Client;
 import org.eclipse.jetty.http2.client.transport.ClientConnectionFactoryOverHTTP2;
+import org.eclipse.jetty.http2.client.transport.internal.HttpConnectionOverHTTP2;
 import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.Callback;
@@ -57,9 +61,6 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
 
   /** How long it may take to connect to a service. */
   private static final long CONNECT_MILLIS = 5_000;
-
-  /** The size from which copying is worse than sending several small frames. */
-  private static final int LONG_BYTES = 256 << 10;
 
   /**
    * The time between two pings, long enough for a service that is only busy. A connection is closed
@@ -141,7 +142,9 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
     ClientConnector connector = new ClientConnector();
     connector.setSslContextFactory(new LazySslContextFactory());
     HTTP2Client http2 = new HTTP2Client(connector);
-    http2.setInitialSessionRecvWindow(WINDOW_BYTES);
+    // A connection has one stream at a time, so the window of the stream limits the memory.
+    http2.setInitialSessionRecvWindow(4 * MAX_EXTRA_WINDOW_BYTES);
+    http2.setFlowControlStrategyFactory(StreamWindows::new);
     http2.setInitialStreamRecvWindow(WINDOW_BYTES);
     HttpClientTransport transport =
         new HttpClientTransportDynamic(
@@ -321,14 +324,32 @@ public final class JettyServiceClient implements ServiceClient, AutoCloseable {
       implements Stream {
     @Override
     public void send(ByteString bytes) {
-      if (bytes.size() < LONG_BYTES) {
-        body.write(bytes.asReadOnlyByteBuffer(), Callback.NOOP);
-      } else {
-        // The buffers share the memory of the journal. One buffer for all bytes would be a copy.
-        bytes.asReadOnlyByteBufferList().forEach(part -> body.write(part, Callback.NOOP));
-      }
+      send(bytes, () -> {});
+    }
+
+    @Override
+    public void send(ByteString bytes, Runnable sent) {
+      // The buffers share the memory of the journal. One buffer for all bytes is a copy, which is
+      // better than many small frames only if it is short.
+      List<ByteBuffer> parts =
+          bytes.size() < UNCOPIED_BYTES
+              ? List.of(bytes.asReadOnlyByteBuffer())
+              : bytes.asReadOnlyByteBufferList();
+      int last = parts.size() - 1;
+      parts.subList(0, last).forEach(part -> body.write(part, Callback.NOOP));
+      body.write(parts.get(last), Callback.from(InvocationType.NON_BLOCKING, sent));
       if (!isSent.getAndSet(true)) {
         request.send(whenEnded);
+      }
+    }
+
+    @Override
+    public void widenWindow(int bytes) {
+      // With HTTP/1.1, TCP adapts its own window.
+      if (request.getConnection() instanceof HttpConnectionOverHTTP2 connection
+          && connection.getSession() instanceof HTTP2Session session
+          && session.getFlowControlStrategy() instanceof StreamWindows windows) {
+        session.getStreams().forEach(stream -> windows.widen(stream, bytes));
       }
     }
 

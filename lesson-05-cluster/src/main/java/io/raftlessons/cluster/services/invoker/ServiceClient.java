@@ -8,6 +8,12 @@ public interface ServiceClient {
   /** How many bytes a service may send on a stream before this node has read them. */
   int WINDOW_BYTES = 64 << 10;
 
+  /** The most bytes by which {@link Stream#widenWindow} may have widened a window at a time. */
+  int MAX_EXTRA_WINDOW_BYTES = 4 << 20;
+
+  /** The size from which a client sends bytes without copying them into one buffer. */
+  int UNCOPIED_BYTES = 256 << 10;
+
   /**
    * Opens a stream. The caller must then {@link Stream#send} the first bytes of the request.
    *
@@ -20,6 +26,23 @@ public interface ServiceClient {
   /** The request's half of a stream. */
   interface Stream {
     void send(ByteString bytes);
+
+    /**
+     * Sends bytes and reports when the client no longer holds them. The default is for streams
+     * without flow control.
+     *
+     * @param sent is called on any thread, unless the stream ends first
+     */
+    default void send(ByteString bytes, Runnable sent) {
+      send(bytes);
+      sent.run();
+    }
+
+    /**
+     * Lets the service send this many bytes beyond the window, once. A window limits a stream to
+     * its size per round trip: 64 KiB allow about 1 MB/s at a distance of 40 ms.
+     */
+    default void widenWindow(int bytes) {}
 
     /** Ends the request. The service may still answer. */
     void endRequest();

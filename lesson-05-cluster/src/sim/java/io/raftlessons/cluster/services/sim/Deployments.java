@@ -40,6 +40,12 @@ final class Deployments {
     return deployment("second");
   }
 
+  /** Returns a deployment whose attempts may be silent for minutes. */
+  ServiceCommand patient() {
+    useDefaultTimeouts();
+    return deployment("patient");
+  }
+
   private ServiceCommand deployment(String name) {
     Deployment.Builder deployment =
         Deployment.newBuilder()

@@ -61,6 +61,13 @@ record RunLimits(AttemptOptions attempts, SendWindows.Sizes windows, Limits serv
     return !equals(DEFAULTS);
   }
 
+  /** Returns whether calls compete for the memory of attempts, but not for slots or journals. */
+  boolean lacksOnlyMemory() {
+    return attempts.memoryBytes() < DEFAULTS.attempts().memoryBytes()
+        && attempts.maxAttempts() == DEFAULTS.attempts().maxAttempts()
+        && !hasSmallJournals();
+  }
+
   boolean hasSmallJournals() {
     return services.maxJournalBytes() < DEFAULTS.services().maxJournalBytes();
   }

@@ -15,6 +15,7 @@ final class ServiceStream {
 
   private final SimulatedServices services;
   private final String server;
+  private final String path;
   private final ServiceClient.Listener listener;
   private final SimRandom random;
   private final ServiceSession session;
@@ -30,6 +31,9 @@ final class ServiceStream {
   /** Whether the server has not asked for the next part of the answer yet. */
   private boolean reading;
 
+  /** The rest of the answer during a stall of the service; empty at other times. */
+  private final Deque<Runnable> stalled = new ArrayDeque<>();
+
   private boolean broken;
   private boolean endedAtService;
   private boolean endedAtServer;
@@ -43,6 +47,7 @@ final class ServiceStream {
       SimRandom random) {
     this.services = services;
     this.server = server;
+    this.path = path;
     this.listener = listener;
     this.random = random;
     session = new ServiceSession(uri, path, new Answer(), random.split());
@@ -91,6 +96,12 @@ final class ServiceStream {
   void crash() {
     endedAtService = true;
     cut();
+  }
+
+  void endStall() {
+    while (!stalled.isEmpty()) {
+      toServer(stalled.remove());
+    }
   }
 
   private void toService(Runnable arrival) {
@@ -162,6 +173,14 @@ final class ServiceStream {
   private final class Answer implements ServiceSession.Process {
     @Override
     public void send(ByteString bytes) {
+      if (services.isStalled(path)) {
+        int sent = stalled.isEmpty() ? (int) random.between(1, bytes.size() - 1L) : 0;
+        if (sent > 0) {
+          toServer(() -> receive(bytes.substring(0, sent)));
+        }
+        stalled.add(() -> receive(bytes.substring(sent)));
+        return;
+      }
       int first = random.chance(0.2) ? random.nextInt(bytes.size()) : 0;
       if (first > 0) {
         toServer(() -> receive(bytes.substring(0, first)));
@@ -186,7 +205,11 @@ final class ServiceStream {
 
     @Override
     public void end() {
-      toServer(() -> endAtServer(""));
+      if (stalled.isEmpty()) {
+        toServer(() -> endAtServer(""));
+      } else {
+        stalled.add(() -> endAtServer(""));
+      }
       endedAtService = true;
     }
 

@@ -198,7 +198,7 @@ public final class ServicesScenario implements Scenario {
                       ? Optional.of("a member runs version 0.7")
                       : Optional.empty());
       builder
-          .attemptMemory()
+          .attemptQueue()
           .observeWaits(() -> world.reach().count("full: attempt waits for memory"));
       hosts.put(host.id(), host);
       servers.put(host.id(), node);
@@ -260,8 +260,21 @@ public final class ServicesScenario implements Scenario {
       clients.stop();
       finish("calls", () -> registered && clients.allAnswered() && isIdle());
       new FinalState(clients, failures, world).check(this::finish);
+      if (limits.lacksOnlyMemory()) {
+        checkHeadOfLine();
+      }
       finish("servers", this::haveConverged);
       demandEqualSnapshots();
+    }
+
+    private void checkHeadOfLine() {
+      registered = false;
+      clients.request(
+          server -> server.append(deployments.patient(), 1_000 * MILLI),
+          done -> registered = true,
+          ServiceClients::unexpected);
+      finish("registrations", () -> registered);
+      new HeadOfLineCheck(world, services, clients).check(this::finish);
     }
 
     private void playFaults() {

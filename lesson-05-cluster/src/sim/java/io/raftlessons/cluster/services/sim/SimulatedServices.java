@@ -41,6 +41,9 @@ final class SimulatedServices {
   /** For each invocation, the completion ids of the closures that began since its last error. */
   private final Map<String, Set<Integer>> closures = new TreeMap<>();
 
+  /** The service whose answers stop before their end; empty if there is none. */
+  private String stalledService = "";
+
   SimulatedServices(SimWorld world, SimRandom random, RunLimits limits) {
     this.limits = limits;
     this.world = world;
@@ -113,6 +116,20 @@ final class SimulatedServices {
   /** Breaks the streams of a server that has crashed. */
   void serverCrashed(String server) {
     streams.stream().filter(stream -> stream.server().equals(server)).forEach(ServiceStream::cut);
+  }
+
+  /** Stops each further answer of this service before its end, until {@link #endStall}. */
+  void stall(String service) {
+    stalledService = service;
+  }
+
+  boolean isStalled(String path) {
+    return !stalledService.isEmpty() && path.contains("/" + stalledService + "/");
+  }
+
+  void endStall() {
+    stalledService = "";
+    streams.forEach(ServiceStream::endStall);
   }
 
   void connectAll() {

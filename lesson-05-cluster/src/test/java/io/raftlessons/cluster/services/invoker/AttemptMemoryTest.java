@@ -49,26 +49,57 @@ class AttemptMemoryTest {
   }
 
   @Test
-  void callThatFillsTheMemoryTakesItsNextStep() {
+  void appliedResultFreesItsMemoryWhileTheHandlerKeepsWorking() {
     holder.says(rest);
-    test.settle();
-    beginStep(holder, 2);
-    assertThat(holder.unread).isZero();
+    test.run();
     assertThat(oldest.unread).isOne();
-  }
-
-  @Test
-  void handlerThatWaitsAfterALongStepGivesItsMemoryBack() {
-    holder.says(rest);
-    test.pass(Duration.ofSeconds(11));
+    test.settle();
     assertThat(oldest.unread).isZero();
     assertThat(holder.aborted).isFalse();
   }
 
   @Test
+  void waitForMemoryShowsInTheDescriptionAndInTheCount() {
+    String queued = test.call();
+    assertThat(test.queue.waiting(AttemptQueue.Lack.MEMORY)).isEqualTo(3);
+    holder.says(rest);
+    test.loop.advance(Duration.ofSeconds(11).toNanos()); // The log applies nothing meanwhile.
+    test.settle();
+    for (String id : List.of(oldest.id, queued)) {
+      assertThat(test.status(id).getLastError()).startsWith("waits for memory");
+      assertThat(test.status(id).getFailures()).isZero();
+    }
+  }
+
+  @Test
+  void onlyAStreamThatIsReadGetsAWideWindow() {
+    assertThat(holder.widenedBytes).isEqualTo(InvokerFixture.MEMORY_BYTES / 4);
+    assertThat(oldest.widenedBytes).isZero();
+  }
+
+  @Test
+  void windowsOfStalledStreamsTogetherStayWithinTheLimit() {
+    Stream.generate(() -> test.callService("Mailer")).limit(6).toList();
+    test.service.streams.subList(3, 9).forEach(stream -> beginStep(stream.answers(200), 1));
+    test.pass(Duration.ofSeconds(10));
+    assertThat(test.service.streams).allMatch(stream -> stream.unread == 0);
+    assertThat(test.service.streams.stream().mapToInt(stream -> stream.widenedBytes).sum())
+        .isEqualTo(InvokerFixture.MEMORY_BYTES);
+  }
+
+  @Test
+  void backlogBehindLongMessagesStartsInGrowingGroups() {
+    test.fillSlots(40);
+    Stream.of(holder, oldest, middle).forEach(stream -> test.kill(stream.id));
+    assertThat(test.service.streams).hasSize(3 + 8);
+    test.pass(Duration.ofSeconds(2));
+    assertThat(test.service.streams).hasSize(3 + 40);
+  }
+
+  @Test
   void serviceThatHangsWithinAMessageGivesItsMemoryBackAndCanContinue() {
     holder.says(rest.substring(0, 100_000));
-    test.pass(Duration.ofSeconds(21));
+    test.pass(Duration.ofSeconds(1));
     assertThat(oldest.unread).isZero();
     holder.says(rest.substring(100_000));
     holder.says(output("done"), END);
@@ -103,7 +134,7 @@ class AttemptMemoryTest {
     ByteString beginning =
         run(1).toBytes().concat(proposal(1, RESULT).toBytes()).substring(0, FIRST_BYTES);
     streams.forEach(stream -> stream.says(beginning));
-    crowd.pass(Duration.ofSeconds(1));
+    crowd.pass(Duration.ofMillis(500));
     ScriptedStream last = streams.get(513);
     assertThat(streams).filteredOn(stream -> stream.aborted).containsExactly(last);
 

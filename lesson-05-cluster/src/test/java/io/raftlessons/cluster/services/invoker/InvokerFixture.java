@@ -3,6 +3,7 @@ package io.raftlessons.cluster.services.invoker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.group.CallException.Outcome;
@@ -53,6 +54,7 @@ final class InvokerFixture implements Leadership {
   private static final long FIRST_MILLIS = 1_000_000;
 
   final VirtualLoop loop = new VirtualLoop();
+  final AttemptQueue queue = new AttemptQueue(loop, MEMORY_BYTES);
   final ScriptedClient service = new ScriptedClient();
   final Deque<Proposal> proposals = new ArrayDeque<>();
 
@@ -102,7 +104,7 @@ final class InvokerFixture implements Leadership {
             service,
             this::millis,
             AttemptOptions.DEFAULTS.withMaxAttempts(maxAttempts),
-            new AttemptMemory(loop, MEMORY_BYTES),
+            queue,
             Duration.ofMillis(300).toNanos());
     invoker.start();
     Service greeter = Service.newBuilder().setName("Greeter").addHandlers(handler).build();
@@ -253,21 +255,29 @@ final class InvokerFixture implements Leadership {
 
   /** Calls the handler of "Greeter" or "Mailer", and returns the id of the invocation. */
   String callService(String name) {
+    return callService(name, 0);
+  }
+
+  String callService(String name, int inputBytes) {
     byte[] unique = ByteBuffer.allocate(InvocationIds.UNIQUE_BYTES).putInt(++calls).array();
     String id = InvocationIds.create(name, "", unique);
     String handler =
         requireNonNull(machine.directory().services().get(name)).service().getHandlers(0).getName();
-    Invoke invoke = Invoke.newBuilder().setId(id).setService(name).setHandler(handler).build();
+    Invoke invoke =
+        Invoke.newBuilder()
+            .setId(id)
+            .setService(name)
+            .setHandler(handler)
+            .setInput(ByteString.copyFrom(new byte[inputBytes]))
+            .build();
     assertThat(apply(ServiceCommand.newBuilder().setInvoke(invoke).build()).getCreated()).isTrue();
     settle();
     return id;
   }
 
-  /** Makes this many calls, and lets the slow start reach 64 attempts. Returns the ids. */
+  /** Makes this many calls, and returns their ids. */
   List<String> fillSlots(int calls) {
-    List<String> ids = Stream.generate(this::call).limit(calls).toList();
-    pass(Duration.ofSeconds(3));
-    return ids;
+    return Stream.generate(this::call).limit(calls).toList();
   }
 
   void kill(String id) {

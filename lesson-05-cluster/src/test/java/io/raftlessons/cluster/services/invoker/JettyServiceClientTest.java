@@ -31,6 +31,7 @@ class JettyServiceClientTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
   private static final int SETTINGS = 4;
+  private static final int WINDOW_UPDATE = 8;
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
 
@@ -177,6 +178,41 @@ class JettyServiceClientTest {
         assertThat(ended.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
             .isEqualTo("the service has not answered a ping for 20000 ms");
         dead.getInputStream().readAllBytes(); // returns only when the client has closed
+      }
+    }
+  }
+
+  @Test
+  void widenedWindowAdmitsItsBytesOnceAndThenHasItsUsualSize() throws Exception {
+    int frameBytes = 16 << 10;
+    int extraBytes = 16 * frameBytes;
+    ServiceClient.Stream stream = open(client, reason -> {});
+    try (Socket socket = acceptRequest()) {
+      socket.getOutputStream().write(http2Frame(HEADERS, END_HEADERS, 1, STATUS_200));
+      stream.widenWindow(extraBytes);
+      assertThat(nextWindowUpdate(socket)).isEqualTo(extraBytes);
+
+      // Only the last three frames count towards the next update.
+      for (int sent = 0; sent < extraBytes + 3 * frameBytes; sent += frameBytes) {
+        socket.getOutputStream().write(http2Frame(DATA, 0, 1, new int[frameBytes]));
+      }
+      assertThat(nextWindowUpdate(socket)).isBetween(2 * frameBytes, 3 * frameBytes);
+      stream.widenWindow(1);
+      assertThat(nextWindowUpdate(socket)).isOne();
+    }
+  }
+
+  /** Skips frames up to the next update of a stream's window, and returns its bytes. */
+  private static int nextWindowUpdate(Socket socket) throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    while (true) {
+      int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+      int type = in.readUnsignedByte();
+      in.readUnsignedByte(); // the flags
+      int stream = in.readInt();
+      byte[] payload = in.readNBytes(length);
+      if (type == WINDOW_UPDATE && stream != 0) {
+        return ByteBuffer.wrap(payload).getInt();
       }
     }
   }

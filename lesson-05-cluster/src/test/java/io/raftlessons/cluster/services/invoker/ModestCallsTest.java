@@ -38,6 +38,7 @@ class ModestCallsTest {
       test.call();
     }
     large.forEach(call -> test.kill(call.id));
+    test.pass(Duration.ofSeconds(1));
 
     String id = test.call();
     assertThat(test.service.latest().id).isEqualTo(id);

@@ -8,7 +8,9 @@ import io.raftlessons.cluster.services.protocol.FrameDecoder;
 import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /** Opens streams to a service whose answers the test writes. */
@@ -16,9 +18,12 @@ final class ScriptedClient implements ServiceClient {
   /** All streams that were opened, in this order. */
   final List<ScriptedStream> streams = new ArrayList<>();
 
+  /** Whether the service does not read the requests of further streams. */
+  boolean isBusy;
+
   @Override
   public Stream open(Deployment deployment, String path, String id, Listener listener) {
-    ScriptedStream stream = new ScriptedStream(id, listener);
+    ScriptedStream stream = new ScriptedStream(id, listener, isBusy);
     streams.add(stream);
     return stream;
   }
@@ -38,10 +43,18 @@ final class ScriptedClient implements ServiceClient {
     /** How many parts of the answer the attempt has not asked for yet. */
     int unread;
 
+    /** The bytes by which the window was widened, in all. */
+    int widenedBytes;
+
+    /** A task for each part of the request that a busy service has not read. It reads that part. */
+    final Deque<Runnable> unsent = new ArrayDeque<>();
+
+    private final boolean isBusy;
     private final Listener listener;
     private final FrameDecoder decoder = new FrameDecoder();
 
-    private ScriptedStream(String id, Listener listener) {
+    private ScriptedStream(String id, Listener listener, boolean isBusy) {
+      this.isBusy = isBusy;
       this.id = id;
       this.listener = listener;
     }
@@ -54,6 +67,21 @@ final class ScriptedClient implements ServiceClient {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
+    }
+
+    @Override
+    public void send(ByteString bytes, Runnable sent) {
+      send(bytes);
+      if (isBusy) {
+        unsent.add(sent);
+      } else {
+        sent.run();
+      }
+    }
+
+    @Override
+    public void widenWindow(int bytes) {
+      widenedBytes += bytes;
     }
 
     @Override

@@ -65,6 +65,7 @@ public class ServicesSimulationTest extends SimulationSuite {
         "full: handler waits for room for state",
         "full: client gives up",
         "full: handler waits for room",
+        "full: call passes stalled calls",
         "full: attempt waits for memory");
   }
 
