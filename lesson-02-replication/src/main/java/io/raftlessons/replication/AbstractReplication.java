@@ -470,6 +470,11 @@ public abstract class AbstractReplication implements Replication {
   }
 
   @Override
+  public boolean awaitsClocks(Step step) {
+    return step.role() == Role.LEADER && clock.ahead().isEmpty();
+  }
+
+  @Override
   public OptionalLong quorumTimeAhead() {
     return clock.quorumAhead();
   }

@@ -36,7 +36,8 @@ public abstract class AbstractReplicationNode {
 
   /**
    * Proposes a command. The future completes when the command is committed and this server's state
-   * machine has applied it.
+   * machine has applied it. A leader that does not know {@link #logTime} yet appends the command
+   * when a quorum has answered.
    *
    * @param command at most {@link ReplicationConfig#maxEntryBytes} bytes
    * @return a future that fails with a {@link RaftException}. After {@link

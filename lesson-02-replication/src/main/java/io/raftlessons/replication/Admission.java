@@ -15,6 +15,9 @@ import java.util.Optional;
  * own disk have the same limit.
  */
 final class Admission {
+  /** The text of a refusal that ends when a quorum has answered the leader. */
+  static final String NO_LOG_TIME = "this leader waits for the clocks of a quorum";
+
   /**
    * Approximate memory that a caller takes while it waits for its entry to be applied, in bytes.
    */
@@ -114,10 +117,7 @@ final class Admission {
               + " bytes of committed commands");
     }
     if (!clock.isReady()) {
-      return refused(
-          step,
-          Reason.BUSY,
-          "this leader's clock is far ahead of the log; it waits for the clocks of other servers");
+      return refused(step, Reason.BUSY, NO_LOG_TIME);
     }
     return gate.proposalRefused(step)
         .flatMap(closed -> refused(step, reason(closed.why()), closed.text()));

@@ -234,7 +234,7 @@ final class ClientCalls {
 
   /**
    * Lets waiting proposals try again, because something was committed, written or applied. Also
-   * called when this server is no longer the leader.
+   * called when this server has learned log time, or is no longer the leader.
    */
   void retryWaitingProposals() {
     if (proposals.anyWaiting()) {

@@ -3,7 +3,6 @@ package io.raftlessons.replication;
 import io.raftlessons.core.Electorate;
 import io.raftlessons.core.Step;
 import io.raftlessons.wire.Entry;
-import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -21,19 +20,12 @@ import java.util.function.LongSupplier;
  * <p>Every message of a leader contains its log time, and the next leader continues from there.
  * After a restart of all servers, no server knows log time. Then the leader sets it once to the
  * time on which the clocks of a quorum agree. This can be a large jump, because the group may have
- * been stopped for a month.
+ * been stopped for a month. The leader takes no commands until a quorum has answered.
  *
  * <p>This class also tracks quorum time: the time on the clocks of a quorum, with all their jumps.
  * Timers need quorum time, because log time takes days to make up for a night's suspend.
  */
 final class LogClock {
-  /**
-   * How far a leader that does not know log time may advance it by its own clock alone, in
-   * milliseconds. If its clock is further ahead, it accepts no commands until it has the clocks of
-   * a quorum.
-   */
-  private static final long MOST_UNCONFIRMED = Duration.ofMinutes(10).toMillis();
-
   /**
    * How long {@link #time} and {@link #target} are used before they are renewed, in milliseconds.
    * Without renewals, the eighth by which log time may run faster would add up, and log time could
@@ -69,7 +61,7 @@ final class LogClock {
 
   /**
    * How far the clock that log time follows is ahead of the raft loop's clock, in milliseconds. Log
-   * time follows the clocks of a quorum, or this server's own clock until a quorum has answered.
+   * time follows the clocks of a quorum. Until a quorum has answered, it follows no wall clock.
    */
   private long target;
 
@@ -88,8 +80,8 @@ final class LogClock {
   /** Whether the last message of a leader contained log time. */
   private boolean leaderKnows;
 
-  /** Whether the log had no entry with a time when this server became leader. */
-  private boolean newGroup;
+  /** Whether the log had no entry with a time when this server started. */
+  private final boolean newGroup;
 
   /** Whether the last entry that this leader has appended is a part of a restore (lesson 4). */
   private boolean lastIsPart;
@@ -98,27 +90,29 @@ final class LogClock {
     this.log = log;
     this.electorate = electorate;
     wallClock = wallClockMillis;
+    newGroup = log.lastTime() == 0;
   }
 
   /** Starts a term in which this server is the leader. */
   void newTerm(Step step) {
     wallClocks.clear();
     lastIsPart = false;
-    long logTime = log.lastTime();
-    newGroup = logTime == 0;
-    renewTarget(step);
+    if (wallClock instanceof SharedWallClock) {
+      long own = wallClock.getAsLong() - step.now() / 1_000_000;
+      electorate.members().forEach(member -> wallClocks.put(member, own));
+    }
     if (known) {
-      set(step, Math.max(logTime, read(step)));
-    } else if (!newGroup && wallClock.getAsLong() - logTime <= MOST_UNCONFIRMED) {
-      set(step, Math.max(logTime, wallClock.getAsLong()));
+      renewTarget(step);
+      set(step, Math.max(log.lastTime(), read(step)));
     } else {
       adoptQuorumClock(step);
     }
   }
 
   /**
-   * Returns whether a leader may accept commands. In a new group it may do so before it knows log
-   * time, because there is no session and no key that could expire too early.
+   * Returns whether the core may append a command. In a new group it may do so before it knows log
+   * time, so that a test of the paper's rules needs no clocks. The commands of clients wait in a
+   * new group too; see {@link ProposalCalls}.
    */
   boolean isReady() {
     return known || newGroup;
@@ -155,6 +149,7 @@ final class LogClock {
     if (leaderKnows) {
       quorumAhead = OptionalLong.of(logTime + lag - step.now() / 1_000_000);
       set(step, logTime);
+      target = ahead.orElseThrow();
     }
   }
 
@@ -174,24 +169,24 @@ final class LogClock {
   /**
    * Notes the time in a follower's answer.
    *
-   * @param clock 0 if the follower runs a version that does not send it. This leader's own clock is
-   *     used instead
+   * @param clock 0 if the follower runs a version before 0.2, which sends none. This leader's own
+   *     clock is used instead, or a group with such followers could never take a command
    */
   void answered(Step step, String follower, long clock) {
     long ahead = (clock > 0 ? clock : wallClock.getAsLong()) - step.now() / 1_000_000;
     Long previous = wallClocks.put(follower, ahead);
-    if (previous == null) {
+    if (!known) {
+      adoptQuorumClock(step);
+    } else if (previous == null) {
       renewTarget(step);
     } else if (Math.abs(ahead - previous) > JITTER) {
       renewQuorumTime(step);
     }
-    if (!known) {
-      adoptQuorumClock(step);
-    }
   }
 
   private void renewTarget(Step step) {
-    target = quorumClock(step).orElseGet(wallClock) - step.now() / 1_000_000;
+    OptionalLong clock = quorumClock(step);
+    target = clock.isPresent() ? clock.getAsLong() - step.now() / 1_000_000 : ahead.orElseThrow();
     renewQuorumTime(step);
   }
 
@@ -201,7 +196,7 @@ final class LogClock {
    */
   private void renewQuorumTime(Step step) {
     OptionalLong reached = quorumClock(step);
-    if (!known || reached.isEmpty()) {
+    if (reached.isEmpty()) {
       return;
     }
     long now = step.now() / 1_000_000;
@@ -226,7 +221,11 @@ final class LogClock {
   }
 
   private void adoptQuorumClock(Step step) {
-    quorumClock(step).ifPresent(clock -> set(step, Math.max(clock, log.lastTime())));
+    OptionalLong clock = quorumClock(step);
+    if (clock.isPresent()) {
+      set(step, Math.max(clock.getAsLong(), log.lastTime()));
+      renewTarget(step);
+    }
   }
 
   /**

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  * The calls that propose log entries. If the leader is busy, a call can wait until there is room
  * for its entry. When the entry is in the log, its caller waits until it is applied. Used on the
  * raft loop; futures complete on the callbacks executor.
+ *
+ * <p>Every call waits while the leader does not know log time, which takes one round trip. Log time
+ * never goes back, so an entry must not get its time from one clock.
  */
 final class ProposalCalls {
   private static final int MAX_WAITING = 20_000;
@@ -42,6 +45,9 @@ final class ProposalCalls {
   private final Map<ProposalCall, Runnable> waiting = new LinkedHashMap<>();
 
   private long waitingBytes;
+
+  /** Whether the call that was tried last has to wait for log time, and not for room. */
+  private boolean awaitsClocks;
 
   /** The callers whose entries are in the log and not yet applied, by increasing index. */
   private final ArrayDeque<Caller> callers = new ArrayDeque<>();
@@ -108,10 +114,10 @@ final class ProposalCalls {
     }
 
     void make(Step step) {
-      if (anyWaiting() && deadline.isEmpty()) {
+      if (anyWaiting() && deadline.isEmpty() && !awaitsClocks) {
         future.fail(new RaftException.Busy("other proposals are already waiting"));
       } else if (anyWaiting() || !isDone(step)) {
-        waitForRoom(this, deadline.orElseThrow());
+        waitForRoom(this, deadline.orElse(Long.MAX_VALUE));
       }
     }
 
@@ -125,11 +131,17 @@ final class ProposalCalls {
         timeOut();
         return true;
       }
+      awaitsClocks = replication.awaitsClocks(step);
+      if (awaitsClocks) {
+        return false;
+      }
       Proposal answer = replication.propose(step, type, data, extensions);
       if (answer instanceof Proposal.Accepted accepted) {
         waitUntilApplied(accepted.index(), accepted.term(), future);
       } else if (answer instanceof Proposal.Refused refused) {
-        if (refused.reason() == Proposal.Reason.BUSY && deadline.isPresent()) {
+        // Students' solutions for version 0.2 report the wait for log time only by a refusal.
+        awaitsClocks = refused.why().equals(Admission.NO_LOG_TIME);
+        if (awaitsClocks || (refused.reason() == Proposal.Reason.BUSY && deadline.isPresent())) {
           return false;
         }
         future.fail(RaftException.of(refused));

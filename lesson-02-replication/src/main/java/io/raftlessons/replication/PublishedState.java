@@ -19,14 +19,23 @@ final class PublishedState implements StepObserver {
   private final Replication replication;
   private final Reads reads;
   private final StepObserver next;
+  private final Runnable learnedLogTime;
+  private boolean knowsLogTime;
   private volatile Indexes indexes = new Indexes(0, 0, 0, 0);
   private volatile OptionalLong leaderHeardAt = OptionalLong.empty();
   private volatile Reads.Counts readCounts = new Reads.Counts(0, 0);
 
   /**
    * @param next is called after this observer, for every step
+   * @param learnedLogTime runs once, after the step in which this server has learned log time
    */
-  PublishedState(RaftLog log, Replication replication, Reads reads, StepObserver next) {
+  PublishedState(
+      RaftLog log,
+      Replication replication,
+      Reads reads,
+      StepObserver next,
+      Runnable learnedLogTime) {
+    this.learnedLogTime = learnedLogTime;
     this.log = log;
     this.replication = replication;
     this.reads = reads;
@@ -42,6 +51,10 @@ final class PublishedState implements StepObserver {
       leaderHeardAt = OptionalLong.of(core.leaderHeardAt());
     }
     readCounts = reads.counts();
+    if (!knowsLogTime && logTimeAhead().isPresent()) {
+      knowsLogTime = true;
+      learnedLogTime.run();
+    }
     next.stepped(core, input, effects);
   }
 

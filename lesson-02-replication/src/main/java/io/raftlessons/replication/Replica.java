@@ -122,7 +122,9 @@ public final class Replica extends AbstractReplicationNode {
     long now = host.loop("raft").now();
     replication = setup.replication();
     standing = new Standing(stored.hardState().getCurrentTerm(), host.callbacks());
-    published = new PublishedState(stored.log(), replication, setup.reads(), setup.observer());
+    published =
+        new PublishedState(
+            stored.log(), replication, setup.reads(), setup.observer(), this::learnedLogTime);
     RaftCore core = new RaftCore(setup.config(), stored.hardState(), setup.parts(), now);
     driver = new Driver(host, core, setup.config(), published, this::failed);
     raft = driver.raftLoop();
@@ -167,6 +169,10 @@ public final class Replica extends AbstractReplicationNode {
     driver.on(LogEffect.LoadLog.class, load -> io.execute(() -> load(logStore, load)));
     driver.on(ReadEffect.ReadReady.class, reads::ready);
     driver.on(ReadEffect.ReadFailed.class, reads::failed);
+  }
+
+  private void learnedLogTime() {
+    calls.retryWaitingProposals();
   }
 
   private void persisted(Step step, LogWrite write) {

@@ -89,6 +89,11 @@ public interface Replication extends Part {
     return OptionalLong.empty();
   }
 
+  /** Returns whether this server is the leader and needs the clocks of a quorum for log time. */
+  default boolean awaitsClocks(Step step) {
+    return false;
+  }
+
   /** Returns the same as {@link #logTimeAhead} for the time on the wall clocks of a quorum. */
   default OptionalLong quorumTimeAhead() {
     return logTimeAhead();

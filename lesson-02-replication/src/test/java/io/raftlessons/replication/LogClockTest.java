@@ -127,7 +127,19 @@ class LogClockTest {
     f.receive(heartbeat(7, START + HOUR));
     f.now += 8 * SECOND * MS;
     f.lead();
-    assertThat(f.log.get(2).getTime()).isEqualTo(START + HOUR + 9 * SECOND);
+    assertThat(f.log.get(2).getTime()).isEqualTo(START + HOUR + 8 * SECOND);
+  }
+
+  @Test
+  void ownClockDoesNotChangeTheSpeedOfLogTimeWhileThereIsNoLeader() {
+    for (long error : List.of(MONTH, -MONTH)) {
+      ReplicationFixture f = restarted(3, START);
+      f.clockMillis = START + error;
+      f.receive(heartbeat(7, START));
+      f.pass(HOUR);
+      f.receive(heartbeat(8, 0));
+      assertThat(f.timeInReply()).isEqualTo(START + HOUR);
+    }
   }
 
   @Test
@@ -151,12 +163,24 @@ class LogClockTest {
 
   @Test
   void oneWrongClockDoesNotMoveLogTimeAfterARestartOfAllServers() {
-    ReplicationFixture f = restarted(3, START);
-    f.clockMillis = START + TWO_YEARS;
+    for (long error : List.of(SECOND, 540 * SECOND, TWO_YEARS)) {
+      ReplicationFixture f = restarted(3, START);
+      f.clockMillis = START + SECOND + error;
+      f.lead();
+      assertThat(f.log.get(2).getTime()).isEqualTo(START);
+      assertThat(f.replication.quorumTimeAhead()).isEmpty();
+      clockOf(f, "s2", START + SECOND);
+      assertThat(timeAfter(f, 0)).isEqualTo(START + SECOND);
+    }
+  }
+
+  @Test
+  void quorumTimeStartsFromTheClocksIfTheLogIsAheadOfThem() {
+    ReplicationFixture f = restarted(3, START + HOUR);
+    f.clockMillis = START;
     f.lead();
-    assertThat(f.log.get(2).getTime()).isEqualTo(START);
-    clockOf(f, "s2", START + HOUR);
-    assertThat(timeAfter(f, 0)).isEqualTo(START + HOUR);
+    clockOf(f, "s2", START);
+    assertThat(lag(f)).isEqualTo(-HOUR);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.raftlessons.course.trace.RunRecorder;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MembershipNode;
 import io.raftlessons.replication.SegmentedLogStore;
+import io.raftlessons.replication.SharedWallClock;
 import io.raftlessons.runtime.FileStableStore;
 import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SimHost;
@@ -80,7 +81,7 @@ public final class SnapshotTraces implements LessonTraces {
               ours.bounds(),
               bounds,
               ours.election(),
-              ours.replication(),
+              SharedWallClock.in(ours.replication()),
               ours.reads(),
               ours.readOptions(),
               ours.membership(),

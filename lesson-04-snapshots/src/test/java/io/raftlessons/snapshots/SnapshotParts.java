@@ -6,6 +6,7 @@ import io.raftlessons.course.exercise.Implementation;
 import io.raftlessons.election.ElectionParts;
 import io.raftlessons.membership.MembershipParts;
 import io.raftlessons.membership.ReadOptions;
+import io.raftlessons.replication.Replication;
 import io.raftlessons.replication.ReplicationConfig;
 import io.raftlessons.replication.ReplicationParts;
 import io.raftlessons.snapshots.sim.SnapshotScenario;
@@ -27,12 +28,21 @@ public final class SnapshotParts {
 
   /** Returns the setup of a server with this part and those of the earlier lessons. */
   public static Raft.Setup setup(RaftConfig config, SnapshotConfig bounds, StepObserver observer) {
+    return setup(config, bounds, ReplicationParts.REPLICATION, observer);
+  }
+
+  /** Returns the same setup with another replication. */
+  public static Raft.Setup setup(
+      RaftConfig config,
+      SnapshotConfig bounds,
+      Replication.Factory replication,
+      StepObserver observer) {
     return new Raft.Setup(
         config,
         ReplicationConfig.defaults(),
         bounds,
         ElectionParts.ELECTION,
-        ReplicationParts.REPLICATION,
+        replication,
         MembershipParts.READS,
         ReadOptions.DEFAULTS,
         MembershipParts.MEMBERSHIP,

@@ -9,6 +9,7 @@ import io.raftlessons.replication.Applied;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.ReplicationNode;
 import io.raftlessons.replication.ReplicationParts;
+import io.raftlessons.replication.SharedWallClock;
 import io.raftlessons.replication.sim.LogChecks;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.InmemStableStore;
@@ -46,7 +47,7 @@ final class ReplicationServer extends LogServer {
             bounds(),
             voters,
             ElectionParts.ELECTION,
-            ReplicationParts.REPLICATION,
+            SharedWallClock.in(ReplicationParts.REPLICATION),
             ReplicationParts.READS,
             checked(config.localId(), store, observer));
     node = ReplicationNode.start(setup, stable, store, newMachine(), host);

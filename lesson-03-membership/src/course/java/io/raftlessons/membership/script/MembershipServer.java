@@ -10,6 +10,7 @@ import io.raftlessons.membership.MembershipParts;
 import io.raftlessons.membership.ReadOptions;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.ReplicationParts;
+import io.raftlessons.replication.SharedWallClock;
 import io.raftlessons.replication.sim.LogChecks;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.InmemStableStore;
@@ -78,7 +79,7 @@ final class MembershipServer extends GroupServer {
             config,
             bounds(),
             ElectionParts.ELECTION,
-            ReplicationParts.REPLICATION,
+            SharedWallClock.in(ReplicationParts.REPLICATION),
             MembershipParts.READS,
             ReadOptions.DEFAULTS,
             MembershipParts.MEMBERSHIP,

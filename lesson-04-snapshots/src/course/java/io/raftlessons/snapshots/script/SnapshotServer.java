@@ -9,6 +9,8 @@ import io.raftlessons.core.StepObserver;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.script.GroupServer;
 import io.raftlessons.replication.InmemLogStore;
+import io.raftlessons.replication.ReplicationParts;
+import io.raftlessons.replication.SharedWallClock;
 import io.raftlessons.replication.sim.LogChecks;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.runtime.InmemStableStore;
@@ -74,7 +76,8 @@ final class SnapshotServer extends GroupServer {
         };
     raft =
         Raft.create(
-            SnapshotParts.setup(config, BOUNDS, checkedRestores),
+            SnapshotParts.setup(
+                config, BOUNDS, SharedWallClock.in(ReplicationParts.REPLICATION), checkedRestores),
             newMachine(),
             log,
             stable,
