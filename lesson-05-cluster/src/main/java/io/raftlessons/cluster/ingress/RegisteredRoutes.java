@@ -177,9 +177,8 @@ final class RegisteredRoutes {
             .setKey(key(target.key()))
             .setInput(exchange.takeRaw())
             .setIdempotencyKey(idempotencyKey(exchange))
-            .setSend(target.send())
-            .setNotBefore(
-                notBefore(exchange.queryParameter("delay"), target.send(), calls.timerTime()));
+            .setSend(target.send());
+    long delay = delayMillis(exchange.queryParameter("delay"), target.send());
     addHeaders(exchange, invoke);
     boolean workflow = target.handler().getType() == Handler.Type.WORKFLOW;
     if (workflow && !invoke.getIdempotencyKey().isEmpty()) {
@@ -187,12 +186,25 @@ final class RegisteredRoutes {
           "a workflow runs once for each key, so its calls must have no idempotency-key");
     }
     if (!workflow && invoke.getIdempotencyKey().isEmpty()) {
-      return submit(exchange, target, invoke.build());
+      return submit(exchange, target, invoke.build(), delay);
     }
     return retentions.withRetention(
         exchange,
         target.handler().getRetention(),
-        retention -> submit(exchange, target, invoke.setRetention(retention).build()));
+        retention -> submit(exchange, target, invoke.setRetention(retention).build(), delay));
+  }
+
+  private CompletableFuture<Void> submit(
+      Exchange exchange, Target target, Invoke invoke, long delayMillis) {
+    if (delayMillis == 0) {
+      return submit(exchange, target, invoke);
+    }
+    return calls
+        .timerTime(acceptNanos)
+        .thenCompose(
+            now ->
+                submit(
+                    exchange, target, invoke.toBuilder().setNotBefore(now + delayMillis).build()));
   }
 
   private CompletableFuture<Void> submit(Exchange exchange, Target target, Invoke invoke) {
@@ -247,12 +259,11 @@ final class RegisteredRoutes {
   }
 
   /**
-   * Returns the time before which the call does not start, in milliseconds since 1970; 0 if there
-   * is no delay.
+   * Returns the delay of a call in milliseconds; 0 if it has none.
    *
    * @param send whether the client does not wait for the output; only such calls can have a delay
    */
-  static long notBefore(@Nullable String text, boolean send, long now) {
+  static long delayMillis(@Nullable String text, boolean send) {
     if (text == null) {
       return 0;
     }
@@ -266,7 +277,7 @@ final class RegisteredRoutes {
       throw HttpError.badRequest(
           "the delay must be between 0 and " + LONGEST_DELAY.toDays() + " days");
     }
-    return delay.isZero() ? 0 : now + delay.toMillis();
+    return delay.isZero() ? 0 : Math.max(1, delay.toMillis());
   }
 
   private static void addHeaders(Exchange exchange, Invoke.Builder invoke) {

@@ -105,6 +105,9 @@ public final class Rules {
 
     /** One allowance, in place of the rules for small signals and results, admits small entries. */
     ALLOWANCE(RuleLevel.V0_9),
+
+    /** A client's delay that was stored in log time keeps its length when quorum time begins. */
+    CONVERTS_DELAYS(RuleLevel.V0_9),
     ;
 
     private final RuleLevel first;

@@ -118,7 +118,8 @@ public final class PartitionedServices {
                         loop.execute(() -> then.accept(start));
                       }),
               client,
-              () -> all.timerTime().orElseGet(host::wallClockMillis),
+              // Without a time, the invoker asks at once, and the machine decides what is due.
+              () -> all.timerTime().orElse(Long.MAX_VALUE),
               options.withMaxAttempts(maxAttempts),
               queue,
               electionTimeoutNanos);
@@ -132,7 +133,7 @@ public final class PartitionedServices {
             host.loop("router"),
             groups,
             this::read,
-            () -> all.timerTime().orElseGet(host::wallClockMillis),
+            () -> all.timerTime().orElse(0),
             partitions.get(0).stamps().capacity()::rules,
             this::isPreferred,
             maxAttempts,

@@ -28,6 +28,11 @@ record RecordStamps(
         : room;
   }
 
+  private Room withConversion(Room room) {
+    boolean converts = machine.services().at(Place.of(partition)).mustConvertDelays(room);
+    return converts ? room.toBuilder().setConvertsDelays(true).build() : room;
+  }
+
   ByteString record(byte[] command, long logTimeMillis) {
     byte[] stored = command;
     Optional<ServiceCommand> service = ServiceCommands.decode(command);
@@ -41,6 +46,7 @@ record RecordStamps(
     capacity
         .room()
         .map(room -> withQuorumTime(room, quorumTimeMillis.getAsLong()))
+        .map(room -> service.isPresent() ? withConversion(room) : room)
         .ifPresent(record::setRoom);
     return record
         .setTime(logTimeMillis)

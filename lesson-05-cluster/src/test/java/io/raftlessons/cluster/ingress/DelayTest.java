@@ -10,8 +10,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reading the delay of a call. */
 class DelayTest {
-  private static final long LOG_TIME = 5_000;
-
   @ParameterizedTest
   @CsvSource({
     "500ms, 500",
@@ -28,16 +26,15 @@ class DelayTest {
     "P1DT1S, 86401000",
     "3650d, 315360000000"
   })
-  void delayIsAddedToLogTime(String text, long millis) {
-    long notBefore = RegisteredRoutes.notBefore(text, true, LOG_TIME);
-    assertThat(notBefore).isEqualTo(LOG_TIME + millis);
+  void delayIsReadInMilliseconds(String text, long millis) {
+    assertThat(RegisteredRoutes.delayMillis(text, true)).isEqualTo(millis);
   }
 
   @Test
   void callWithoutDelayStartsAtOnce() {
-    assertThat(RegisteredRoutes.notBefore(null, true, LOG_TIME)).isZero();
-    assertThat(RegisteredRoutes.notBefore(null, false, LOG_TIME)).isZero();
-    assertThat(RegisteredRoutes.notBefore("0s", true, LOG_TIME)).isZero();
+    assertThat(RegisteredRoutes.delayMillis(null, true)).isZero();
+    assertThat(RegisteredRoutes.delayMillis(null, false)).isZero();
+    assertThat(RegisteredRoutes.delayMillis("0s", true)).isZero();
   }
 
   @ParameterizedTest
@@ -57,7 +54,7 @@ class DelayTest {
       })
   void otherTextIsRefusedWithAnExample(String text) {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.notBefore(text, true, LOG_TIME))
+        .isThrownBy(() -> RegisteredRoutes.delayMillis(text, true))
         .withMessage("the delay must be like 10s, 500ms or PT10S");
   }
 
@@ -65,14 +62,14 @@ class DelayTest {
   @ValueSource(strings = {"PT-5S", "3651d", "999999999d", "P99999999D"})
   void negativeAndVeryLongDelaysAreRefused(String text) {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.notBefore(text, true, LOG_TIME))
+        .isThrownBy(() -> RegisteredRoutes.delayMillis(text, true))
         .withMessage("the delay must be between 0 and 3650 days");
   }
 
   @Test
   void callThatWaitsForItsOutputCannotHaveADelay() {
     assertThatExceptionOfType(HttpError.class)
-        .isThrownBy(() -> RegisteredRoutes.notBefore("10s", false, LOG_TIME))
+        .isThrownBy(() -> RegisteredRoutes.delayMillis("10s", false))
         .withMessage("a delay needs /send at the end of the path");
   }
 }

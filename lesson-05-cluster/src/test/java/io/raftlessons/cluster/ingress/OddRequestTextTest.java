@@ -14,7 +14,7 @@ class OddRequestTextTest {
     OddTexts.check(
         HEAD,
         HttpError.class,
-        text -> RegisteredRoutes.notBefore(text, true, 1),
+        text -> RegisteredRoutes.delayMillis(text, true),
         "1 day 2h 3 min 4s 5ms",
         "10s",
         "P1DT2H3M4.5S");

@@ -143,7 +143,8 @@ public final class ServiceCalls {
 
   /**
    * @param groups the Raft group, followed by the partitions
-   * @param timerTime returns the time of timers in milliseconds; called by any thread
+   * @param timerTime returns the time of timers in milliseconds, or 0 while it is unknown; called
+   *     by any thread
    * @param rules returns the rules of the next records; called by any thread
    * @param isPreferred says whether this node leads the partition with a number and can start a
    *     call there at once; called by any thread
@@ -183,9 +184,25 @@ public final class ServiceCalls {
 
   /**
    * Returns the time of timers in milliseconds, which a wrong clock of this node cannot falsify.
+   * After a restart, the future waits until this node has learned the time from the Raft leader.
+   *
+   * @param timeoutNanos time after which the future fails with a {@link ServiceCallException}
    */
-  public long timerTime() {
-    return timerTime.getAsLong();
+  public CompletableFuture<Long> timerTime(long timeoutNanos) {
+    long time = timerTime.getAsLong();
+    if (time > 0) {
+      return CompletableFuture.completedFuture(time);
+    }
+    if (timeoutNanos <= 0) {
+      return CompletableFuture.failedFuture(
+          new ServiceCallException(
+              503,
+              "this node does not know the cluster's time yet, so the call was not stored. Try again when a majority of the nodes runs"));
+    }
+    CompletableFuture<Long> pause = new CompletableFuture<>();
+    loop.execute(
+        () -> loop.schedule(PAUSE_NANOS, () -> pause.complete(timeoutNanos - PAUSE_NANOS)));
+    return pause.thenCompose(this::timerTime);
   }
 
   /** Returns the services that this node knows to be registered. */

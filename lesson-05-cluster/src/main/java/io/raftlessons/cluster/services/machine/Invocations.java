@@ -198,6 +198,9 @@ final class Invocations {
   void advance(long logTimeMillis) {
     // The timers need a time that never goes back, even if the caller is faulty.
     time = Math.max(time, logTimeMillis);
+    if (room.getConvertsDelays()) {
+      LogTimeDelays.convert(this);
+    }
     keys.advance(time, room.getRetention());
     table.expire(time).forEach(this::deleted);
     while (waits.timers.hasDue(time, quorumTime())) {

@@ -70,6 +70,12 @@ public final class ServiceMachine {
   private Attempts attempts;
 
   /**
+   * Whether the last command had no quorum time; false if there was none since a restore. Snapshots
+   * lack this field, so only a leader reads it, and it never decides the effect of a command.
+   */
+  private volatile boolean delaysUseLogTime;
+
+  /**
    * Creates a machine without services.
    *
    * @param limits the limits in their newest version
@@ -120,6 +126,7 @@ public final class ServiceMachine {
     }
     limit(command, room);
     invocations.advance(logTimeMillis);
+    delaysUseLogTime = room.getQuorumTime() == 0;
     if (command.getEpoch() < 1 && isOfLeader(command)) {
       return Replies.invalid("only a leader appends such a command, but the epoch is missing");
     }
@@ -188,6 +195,9 @@ public final class ServiceMachine {
    * outputs.
    */
   boolean isOutdated(long logTimeMillis, Room room, Usage others) {
+    if (mustConvertDelays(room)) {
+      return true;
+    }
     // The invoker waits on the monotonic clock, so it does not notice a jump of quorum time.
     if (Rules.of(room).has(Rule.QUORUM_TIME)
         && invocations.waits().timers.hasDue(logTimeMillis, room.getQuorumTime())) {
@@ -197,6 +207,14 @@ public final class ServiceMachine {
         ? keys().isOutdated(logTimeMillis, room.getRetention())
             || invocations.table().hasOutputsToDelete(share(others, room), logTimeMillis)
         : invocations.table().ended().size() > 0;
+  }
+
+  /**
+   * Returns whether the next command with this room must convert the stored delays; see {@link
+   * LogTimeDelays}. May be called on any thread.
+   */
+  public boolean mustConvertDelays(Room room) {
+    return delaysUseLogTime && room.getQuorumTime() > 0 && Rules.of(room).has(Rule.CONVERTS_DELAYS);
   }
 
   /** Returns whether this is the machine of the Raft group, and it has only the deployments. */
@@ -707,6 +725,7 @@ public final class ServiceMachine {
 
   void restore(MachineState state) {
     install(state);
+    delaysUseLogTime = false;
     events.clear();
     events.add(new ServiceEvent.Restored());
     reportedDue = -1;

@@ -47,12 +47,15 @@ class ServiceCallsTest {
           loop,
           List.of(new PendingGroup(), new PendingGroup()),
           machine,
-          () -> 0,
+          () -> this.timerTime,
           () -> Rules.of(RuleLevel.LATEST),
           partition -> false,
           1,
           Limits.PART_BYTES,
           SECOND / 2);
+
+  /** The time of timers in milliseconds; 0 while the node does not know it. */
+  private long timerTime;
 
   /** The time limit of the last attempt to append a command. */
   private long limitNanos;
@@ -98,6 +101,24 @@ class ServiceCallsTest {
   private void accept() {
     appended.complete(ServiceReply.newBuilder().setId(ID).setCreated(true).build().toByteArray());
     loop.advance(0);
+  }
+
+  @Test
+  void delayWaitsUntilTheNodeKnowsTheTime() {
+    CompletableFuture<Long> time = calls.timerTime(2 * SECOND);
+    loop.advance(SECOND);
+    assertThat(time).isNotDone();
+    timerTime = 5_000;
+    loop.advance(SECOND);
+    assertThat(time).isCompletedWithValue(5_000L);
+  }
+
+  @Test
+  void delayFailsIfTheNodeDoesNotLearnTheTime() {
+    CompletableFuture<Long> time = calls.timerTime(SECOND);
+    loop.advance(2 * SECOND);
+    assertThat(time.handle((none, failure) -> failure.getMessage()).getNow(""))
+        .contains("does not know the cluster's time");
   }
 
   private CompletableFuture<ServiceReply> kill() {
