@@ -10,7 +10,6 @@ import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
-import io.raftlessons.cluster.services.wire.Usage;
 import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.replication.keyvalue.wire.Request;
@@ -191,21 +190,7 @@ public final class Capacity {
       double ratio = ratio();
       // The journals must not keep their own handlers from ending.
       command.setHeap(smallest).setFull(ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL);
-      if (ratio >= MemoryBudget.FULL_FOR_CALLS) {
-        shrinkJournals(command.getOthersBuilder(), ratioWithoutRunningCalls(ratio));
-      }
     }
-  }
-
-  /**
-   * Counts the data that occupies the heap of the journals like the journals of another partition.
-   * Full journals beside full data would not fit into the heap.
-   */
-  private void shrinkJournals(Usage.Builder others, double dataRatio) {
-    Limit now = limit();
-    MemoryBudget smallest = new MemoryBudget(now.smallestHeap() << 20);
-    long taken = smallest.takenFromJournals((long) (dataRatio * now.bytes()));
-    others.setJournals(others.getJournals() + taken);
   }
 
   /** Returns the size of this node's state without its idempotency keys. */

@@ -7,7 +7,7 @@ import io.raftlessons.cluster.services.protocol.FrameDecoder;
  *
  * <p>The <em>state</em> is the same on all nodes, so its shares follow from the smallest heap of
  * the cluster. Objects, outputs and journals are parts of the state, and do not add to {@link
- * #largestState}. Each stage of a <em>call in progress</em> has a share of the node's own heap.
+ * #budgetedState}. Each stage of a <em>call in progress</em> has a share of the node's own heap.
  * With a common pool, new calls could take the memory that older calls need to finish.
  *
  * <p>From the default heap on, the sum of these shares, {@link #fullNode}, fits into the heap. A
@@ -15,6 +15,8 @@ import io.raftlessons.cluster.services.protocol.FrameDecoder;
  * sum leaves out:
  *
  * <ul>
+ *   <li>a state beyond {@link #budgetedState}. The limit of the journals does not shrink when data
+ *       is added, so full journals beside more than a quarter of {@link #data} exceed it
  *   <li>the second state of a node that catches up from a snapshot. Two states fit up to {@link
  *       #fullState}, but not if the journals also use their reserve
  *   <li>replaced values that a snapshot keeps alive while it is written
@@ -82,25 +84,16 @@ public record MemoryBudget(long heapBytes) {
     return Math.max(1, (long) ((heapBytes - EMPTY_NODE) * DATA_SHARE));
   }
 
-  /** Returns the size of the state from which journals can grow only into their reserve. */
+  /** Returns the size of the state from which clients can begin no calls. */
   public long fullState() {
     return (long) (data() * FULL_FOR_CALLS);
   }
 
-  /** Returns the size of a full state whose journals have used up their reserve and allowance. */
-  public long largestState() {
-    return fullState() + journals() / 2 + journals() / 8;
-  }
-
   /**
-   * Returns the part of the journals' limit that the rest of the state occupies. The journals keep
-   * their reserve, so that calls can end, and the state stays within {@link #largestState}.
-   *
-   * @param otherBytes the size of the state without the journals
+   * Returns the largest state for which the sum has room: a full one, and the journals' reserves.
    */
-  public long takenFromJournals(long otherBytes) {
-    long left = Math.max(0, fullState() - otherBytes);
-    return Math.max(0, journals() + journals() / 4 - left);
+  public long budgetedState() {
+    return fullState() + journals() / 2 + journals() / 8;
   }
 
   private long journals() {
@@ -132,7 +125,7 @@ public record MemoryBudget(long heapBytes) {
    * eighteenth of the heap, and borrow the heap into which the state can still grow.
    */
   private long borrowed(long stateBytes) {
-    return (heapBytes / 18 + Math.max(0, largestState() - stateBytes)) / (BUILT_IN_COST + 2);
+    return (heapBytes / 18 + Math.max(0, budgetedState() - stateBytes)) / (BUILT_IN_COST + 2);
   }
 
   /** Returns the share for calls of built-in services. More than 32 MiB would only wait longer. */
@@ -169,7 +162,7 @@ public record MemoryBudget(long heapBytes) {
   /**
    * Returns the heap that a node needs if all shares and their reserves are used up.
    *
-   * @param stateBytes the size of the state, at most {@link #largestState}
+   * @param stateBytes the size of the state, at most {@link #budgetedState}
    */
   long fullNode(long stateBytes) {
     return EMPTY_NODE

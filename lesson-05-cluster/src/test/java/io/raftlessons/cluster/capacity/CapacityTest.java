@@ -58,30 +58,6 @@ class CapacityTest {
   }
 
   @Test
-  void dataCountsAgainstTheJournalsOnceClientsAreRefused() {
-    assertThat(journalsOfOthers(90, 16)).as("109 % full").isEqualTo(5);
-    assertThat(journalsOfOthers(90, 18)).as("111 % full").isEqualTo(5 + 63);
-    assertThat(journalsOfOthers(20, 100)).as("with little data").isEqualTo(5);
-  }
-
-  /** Returns the MiB that a command names if the journals of other partitions have 5 MiB. */
-  private long journalsOfOthers(long data, long journals) {
-    Capacity capacity =
-        new Capacity(
-            "node-1",
-            256 * MIB,
-            new Capacity.State(() -> (data + journals) * MIB, () -> journals * MIB, () -> 0, 3),
-            new KeyCapacity("node-1", Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
-    capacity.publish(group, () -> List.of("node-1"), loop);
-    loop.advance(Duration.ofSeconds(5).toNanos());
-    capacity.heapsChanged(group.value());
-    ServiceCommand.Builder command = ServiceCommand.newBuilder();
-    command.getOthersBuilder().setJournals(5 * MIB);
-    capacity.describeTo(command);
-    return command.getOthers().getJournals() / MIB;
-  }
-
-  @Test
   void heapIsPublishedAlthoughTheGroupRefusesAtFirst() {
     group.refusals = 2;
     node(1, 1024 * MIB);

@@ -25,8 +25,8 @@ class MemoryBudgetTest {
     for (long heap : heapsFrom(DEFAULT).toArray()) {
       MemoryBudget budget = new MemoryBudget(heap);
       for (int tenths = 0; tenths <= 10; tenths++) {
-        assertThat(budget.fullNode(budget.largestState() * tenths / 10))
-            .as("heap of %d MiB, %d tenths of the largest state", heap / MIB, tenths)
+        assertThat(budget.fullNode(budget.budgetedState() * tenths / 10))
+            .as("heap of %d MiB, %d tenths of the budgeted state", heap / MIB, tenths)
             .isLessThanOrEqualTo(heap);
       }
     }
@@ -38,13 +38,6 @@ class MemoryBudgetTest {
       assertThat(MemoryBudget.EMPTY_NODE + 2 * new MemoryBudget(heap).fullState())
           .isLessThanOrEqualTo(heap);
     }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"256, 0, 112", "256, 26, 112", "256, 90, 48", "256, 200, 32", "64, 0, 43"})
-  void journalsGetWhatTheDataLeavesButAtLeastTheirReserve(long heap, long data, long journals) {
-    long taken = new MemoryBudget(heap * MIB).takenFromJournals(data * MIB);
-    assertThat((MemoryBudget.JOURNALS * 7 / 4 - taken) / MIB).isEqualTo(journals);
   }
 
   @ParameterizedTest

@@ -127,15 +127,6 @@ class JournalRoomTest {
   }
 
   @Test
-  void handlersEndIfDataLeavesTheJournalsOnlyTheirReserve() {
-    startRelays(5);
-    cluster.takenByData = JOURNALS * 5 / 4;
-    runNestedCalls(4, 1);
-    assertThat(cluster.running().size()).isZero();
-    assertThat(failures).isEmpty();
-  }
-
-  @Test
   void callsThatCanNeverFitFailWithTheLimit() {
     takeLongSteps(3, 40);
     assertThat(accepted)

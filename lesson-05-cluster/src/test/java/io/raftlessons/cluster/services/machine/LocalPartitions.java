@@ -65,9 +65,6 @@ public final class LocalPartitions {
   /** Whether the leaders tell the partitions that the cluster is full. */
   boolean isFull;
 
-  /** The bytes that the leaders add to the journals of other partitions in a full cluster. */
-  long takenByData;
-
   private long attempts;
   private int ids;
 
@@ -154,7 +151,6 @@ public final class LocalPartitions {
     machines.measure();
     if (!place.isGroup()) {
       command.setOthers(machines.usageBeside(place)).setFull(isFull || command.getFull());
-      command.getOthersBuilder().setJournals(command.getOthers().getJournals() + takenByData);
     }
     return apply(new Logged(place, command.build(), time));
   }
