@@ -185,12 +185,17 @@ public final class Capacity {
    * which ignores both.
    */
   public void describeTo(ServiceCommand.Builder command) {
-    long smallest = limit().smallestHeap();
+    long smallest = smallestHeap();
     if (smallest > 0) {
       double ratio = ratio();
       // The journals must not keep their own handlers from ending.
       command.setHeap(smallest).setFull(ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL);
     }
+  }
+
+  /** Returns the smallest heap of all members in MiB; 0 if a member has not published its heap. */
+  public long smallestHeap() {
+    return limit().smallestHeap();
   }
 
   /** Returns the size of this node's state without its idempotency keys. */

@@ -1,20 +1,24 @@
 package io.raftlessons.cluster.partition;
 
 import io.raftlessons.cluster.capacity.Capacity;
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.runtime.EventLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /**
  * Lets idempotency keys expire in partitions without requests. Only a record moves the time of a
  * partition, so the keys of an idle one would occupy their room for ever. The same check fires the
- * timers that a jump of the clocks has made due.
+ * timers that a jump of the clocks has made due, and gives an idle partition the limits of a new
+ * heap.
  *
  * @param apply the loop of the state machine
  */
@@ -24,13 +28,26 @@ public record KeyExpiry(
 
   /** Appends a record whenever a partition that this node leads needs one. */
   public void start() {
-    byte[] due =
-        ServiceCommands.encode(
-            ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()).build());
+    List<Partition> all = partitions.list();
     checkLater(
-        partitions.list().stream()
-            .map(partition -> new PeriodicAppend(() -> partition.append(due)))
+        IntStream.range(0, all.size())
+            .mapToObj(number -> new PeriodicAppend(() -> all.get(number).append(due(number))))
             .toList());
+  }
+
+  private byte[] due(int number) {
+    // The machine takes the heap only from a command with an epoch.
+    long epoch = hasOldLimits(number) ? services(number).epoch() : 0;
+    return ServiceCommands.encode(
+        ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()).setEpoch(epoch).build());
+  }
+
+  private boolean hasOldLimits(int number) {
+    return services(number).hasLimitsOfOtherHeap(capacity.smallestHeap());
+  }
+
+  private ServiceMachine services(int number) {
+    return machine.services().at(Place.of(number));
   }
 
   private void checkLater(List<PeriodicAppend> records) {
@@ -48,7 +65,7 @@ public record KeyExpiry(
     List<Partition> all = partitions.list();
     for (int number = 0; number < all.size(); number++) {
       if (all.get(number).led() != null
-          && machine.isOutdated(number, time.getAsLong(), room.get())) {
+          && (machine.isOutdated(number, time.getAsLong(), room.get()) || hasOldLimits(number))) {
         records.get(number).appendUnlessPending();
       }
     }

@@ -565,6 +565,15 @@ public final class ServiceMachine {
     return placement;
   }
 
+  /**
+   * Returns whether a leader's command would change the limits, because they are for another heap.
+   *
+   * @param mebibytes the smallest heap of all nodes; 0 if it is not known
+   */
+  public boolean hasLimitsOfOtherHeap(long mebibytes) {
+    return epoch > 0 && mebibytes > 0 && mebibytes != heap;
+  }
+
   /** Returns the highest epoch of a leader. */
   public long epoch() {
     return epoch;

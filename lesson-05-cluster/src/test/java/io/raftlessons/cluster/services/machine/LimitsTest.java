@@ -133,12 +133,15 @@ class LimitsTest {
     String waiting = begin("Counter/e/add");
     replica.tell(waiting, setState("s", "x".repeat(900)));
     assertThat(replica.statusOf(waiting).getLastError()).startsWith("the state of all objects");
+    assertThat(replica.machine.hasLimitsOfOtherHeap(512)).isTrue();
 
     replica.apply(
         ServiceCommand.newBuilder()
             .setEpoch(replica.epoch)
             .setHeap(512)
             .setDue(Due.getDefaultInstance()));
+    assertThat(replica.machine.hasLimitsOfOtherHeap(512)).isFalse();
+    assertThat(replica.machine.hasLimitsOfOtherHeap(0)).isFalse();
     replica.passTo(replica.nextDue);
     Replica.restore(replica.machine, replica.snapshot());
     replica.start(waiting);
