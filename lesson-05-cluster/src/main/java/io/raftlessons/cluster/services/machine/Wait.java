@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -96,7 +96,7 @@ public record Wait(Kind kind, String name, String publicName, long untilMillis) 
    */
   private static List<Wait> results(Invocation call) {
     List<Wait> waits = new ArrayList<>();
-    Set<String> awaited = new HashSet<>(call.state().getAwaitedList());
+    Set<String> awaited = new LinkedHashSet<>(call.state().getAwaitedList());
     for (PersistentMap.Entry<Integer, Frame> entry : call.journal().entries()) {
       Command command = read(entry.value());
       if (command != null
