@@ -3,9 +3,12 @@ package io.raftlessons.cluster.capacity;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.runtime.EventLoop;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,14 +61,16 @@ public final class ClusterVersion {
   /** Notes the value of {@link #KEY} that the Raft group has on this node. */
   public void stored(String value) {
     stored = Optional.of(value);
-    for (Map.Entry<RuleLevel, CompletableFuture<RuleLevel>> next : reached.entrySet()) {
-      if (next.getValue().complete(next.getKey())) {
-        level = next.getKey();
-      }
-      if (value.equals(json(next.getKey()))) {
-        return;
-      }
-    }
+    RuleLevel named =
+        reached.keySet().stream()
+            .filter(each -> value.equals(json(each)))
+            .findFirst()
+            .orElse(RuleLevel.LATEST);
+    // The level skips the versions that the cluster has skipped. A single record with the rules of
+    // 0.8 would fire the delays of 0.7 before 0.9 can convert them.
+    level = Collections.max(List.of(level, named));
+    EnumSet.range(RuleLevel.V0_5, named)
+        .forEach(each -> Objects.requireNonNull(reached.get(each)).complete(each));
   }
 
   private static String json(RuleLevel level) {

@@ -250,7 +250,7 @@ public final class NodeBuilder {
 
   private ClusterVersion watchVersion(Metadata metadata) {
     ClusterVersion version = new ClusterVersion(metadata, host.loop("router"));
-    version.whenReached(capacity::use);
+    version.whenReached(any -> capacity.use(version.level()));
     host.loop("apply").execute(() -> machine.watch(ClusterVersion.KEY, version::stored));
     return version;
   }

@@ -84,6 +84,18 @@ class CapacityTest {
   }
 
   @Test
+  void upgradeOverSeveralVersionsNeverShowsALevelInBetween() {
+    ClusterVersion version = new ClusterVersion(new Group(), new VirtualLoop());
+    version.stored("\"0.7\"");
+    List<String> seen = new ArrayList<>();
+    version.whenReached(any -> seen.add(version.level().version()));
+
+    version.stored("\"0.9\"");
+
+    assertThat(seen).containsOnly("0.7", "0.9").endsWith("0.9", "0.9");
+  }
+
+  @Test
   void clusterOfVersion05KeepsItsRulesWithoutAWarningUntilAllMembersAreUpgraded() {
     VirtualLoop clock = new VirtualLoop();
     Group raft = new Group();
