@@ -37,8 +37,10 @@ final class Allowance {
     STEP(16),
     /** The result of a closure, which would run again after a refusal. */
     RESULT(4),
-    /** A cancellation, or the result of an awakeable or a promise. */
-    SIGNAL(1);
+    /** The result of an awakeable or a promise, or another signal. */
+    SIGNAL(1),
+    /** The first cancellation of a call by a client. Each call has only one, so none can flood. */
+    CANCEL(0);
 
     /** The bytes that must stay free for each 16 bytes that the handler holds. */
     private final int spared;
@@ -88,7 +90,8 @@ final class Allowance {
    */
   boolean opensFor(Use use, Invocation invocation, long size, long bytes) {
     InvocationState state = invocation.state();
-    return opens(use, account(state), state.getAllowanceBytes(), size, bytes);
+    long own = use == Use.CANCEL ? 0 : state.getAllowanceBytes();
+    return opens(use, account(state), own, size, bytes);
   }
 
   /**

@@ -380,10 +380,14 @@ public final class ServiceMachine {
     }
     JournalRoom journals = invocations.table().journals();
     int bytes = command.getSignal().size();
+    boolean isFirstCancel =
+        NotificationId.of(signal).equals(NotificationId.CANCEL)
+            && !invocation.journal().has(NotificationId.CANCEL);
+    Use use = isFirstCancel ? Use.CANCEL : Use.SIGNAL;
     boolean fits =
         invocations.rules().has(Rule.ALLOWANCE)
             ? journals.admitsClientSignal(bytes)
-                || invocations.table().allowance().opensFor(Use.SIGNAL, invocation, bytes, bytes)
+                || invocations.table().allowance().opensFor(use, invocation, bytes, bytes)
             : journals.withoutAllowance().admitsSignal(bytes, invocations.rules());
     if (!fits) {
       return Replies.refused(Status.BUSY, journals.full());

@@ -211,6 +211,15 @@ class AllowanceTest {
   }
 
   @Test
+  void callThatHasUsedUpItsPartOfTheAllowanceCanBeCancelled() {
+    Signal.Builder empty = ServiceMessages.CANCEL.toBuilder();
+    flood(number -> signal(workflows.get(1), empty.setIdx(17 + number).build()));
+
+    assertThat(signal(workflows.get(1), ServiceMessages.CANCEL)).isTrue();
+    assertThat(signal(workflows.get(1), ServiceMessages.CANCEL)).as("a second cancel").isFalse();
+  }
+
+  @Test
   void messagesThatNoPartitionReceivesStayWithinTheAllowance() {
     String elsewhere = "Counter/" + cluster.keyAt("Counter", Place.of(1)) + "/add";
     flood(
