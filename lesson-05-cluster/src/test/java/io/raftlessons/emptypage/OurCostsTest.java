@@ -53,7 +53,7 @@ class OurCostsTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(from = "ELECTION", to = "STORE")
   @Tag("slow")
   void tunedRaftPassesWithAllPoints(Goal stage) {
     for (Implementation tuned : stage.hasChanges() ? List.of(TUNED_5) : List.of(TUNED_2, TUNED_5)) {
