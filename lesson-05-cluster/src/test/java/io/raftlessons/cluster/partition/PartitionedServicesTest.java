@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.LogConfig;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.TestedLog;
+import io.raftlessons.cluster.log.wire.PartitionRecord;
 import io.raftlessons.cluster.node.Node;
 import io.raftlessons.cluster.node.NodeBuilder;
 import io.raftlessons.cluster.node.Resources;
 import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
+import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
 import io.raftlessons.cluster.services.machine.Invocation;
@@ -21,6 +24,7 @@ import io.raftlessons.cluster.services.machine.Placement;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
 import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.wire.Deployment;
+import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.Kill;
@@ -43,6 +47,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +96,9 @@ class PartitionedServicesTest {
 
   /** The settings of the attempts on the nodes that start from now on. */
   private AttemptOptions attempts = AttemptOptions.DEFAULTS;
+
+  /** The heap of the nodes that start from now on. */
+  private long heapBytes = 256L << 20;
 
   @BeforeEach
   void startCluster() {
@@ -285,6 +293,62 @@ class PartitionedServicesTest {
     assertThat(leaders()).isEqualTo(HOMES);
   }
 
+  @Test
+  void idlePartitionsGetTheLimitsOfALargerHeapAfterOneRollingRestart() {
+    nodes.get("n1").version().raiseUnless(Optional::empty);
+    world.runUntil(world.now() + 2 * SECOND);
+    long before = Collections.max(journalLimits());
+
+    heapBytes *= 2;
+    for (String node : FIRST) {
+      world.crash(node);
+      boot(node);
+      world.runUntil(world.now() + 10 * SECOND);
+    }
+
+    assertThat(journalLimits()).containsOnly(2 * before);
+  }
+
+  @Test
+  void recordsNeverGetTheRulesOfAVersionThatTheUpgradeSkips() {
+    Node node = nodes.get("n1");
+    node.version().stored("\"0.7\"");
+    List<RuleLevel> levels = new ArrayList<>();
+    node.version()
+        .whenReached(any -> levels.add(RuleLevel.of(node.capacity().room().orElseThrow())));
+
+    node.version().stored("\"0.9\"");
+
+    assertThat(levels).containsOnly(RuleLevel.V0_7, RuleLevel.V0_9);
+  }
+
+  @Test
+  void leaderAsksForTheConversionOfDelaysUntilARecordHasQuorumTime() throws IOException {
+    Node node = nodes.get("n1");
+    node.capacity().use(RuleLevel.V0_7);
+    call("n1", 0, "last");
+    assertThat(nextRecordConvertsDelays(node)).isFalse();
+
+    node.capacity().use(RuleLevel.V0_9);
+    assertThat(nextRecordConvertsDelays(node)).isTrue();
+
+    world.runUntil(world.now() + 2 * SECOND);
+    assertThat(nextRecordConvertsDelays(node)).isFalse();
+  }
+
+  private static boolean nextRecordConvertsDelays(Node node) throws IOException {
+    ServiceCommand due = ServiceCommand.newBuilder().setDue(Due.getDefaultInstance()).build();
+    RecordStamps stamps = new RecordStamps(0, node.machine(), node.capacity(), () -> 1);
+    ByteString record = stamps.record(ServiceCommands.encode(due), 1);
+    return PartitionRecord.parseFrom(record).getRoom().getConvertsDelays();
+  }
+
+  private List<Long> journalLimits() {
+    return Place.partitions(PARTITIONS).stream()
+        .map(place -> nodes.get("n1").machine().services().at(place).journalLimit())
+        .toList();
+  }
+
   private PartitionStatus status(String node, int partition) {
     return nodes.get(node).partitions().status().get(partition);
   }
@@ -356,7 +420,7 @@ class PartitionedServicesTest {
             ReferenceSuspensionRules::new,
             Router.MAX_CALLS,
             attempts,
-            256L << 20,
+            heapBytes,
             PartitionedServicesTest::segments);
     nodes.put(
         host.id(),
