@@ -112,14 +112,14 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The journals of {{ $labels.cluster_name }} are {{ $value | humanizePercentage }} full. At 100 %, new calls get status 429."
+          summary: "The journals of {{ $labels.cluster_name }} are {{ $value | humanizePercentage }} full. At 100 %, new calls get status 429, or 507 if the cluster is full too."
           action: "'journals' in GET /health names the handlers that hold the room. Let their calls end, or increase the heap of all nodes."
 
       - alert: RaftJournalsStalled
         expr: max by (cluster_name) (raft_journals_stalled) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The journals of {{ $labels.cluster_name }} are full, and hardly any call ends. New calls get status 429."
+          summary: "The journals of {{ $labels.cluster_name }} are full, and hardly any call ends. New calls get status 429, or 507 if the cluster is full too."
           action: "'cluster doctor' says what the calls wait for. Let them continue, kill them, or increase the heap of all nodes."
 
   - name: raft-data

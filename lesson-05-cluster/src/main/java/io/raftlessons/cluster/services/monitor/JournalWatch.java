@@ -124,9 +124,9 @@ final class JournalWatch {
     long percent = Math.min(100, 20 * report.usedBytes() / report.limitBytes() * 5);
     String state =
         report.stalled()
-            ? "the journals are full and stalled: hardly any call has ended for 30 s, and new calls get status 429 from %s on"
+            ? "the journals are full and stalled: hardly any call has ended for 30 s, and new calls get status 429 from %s on, or 507 if the cluster is full too"
                 .formatted(limit)
-            : "the journals are %d %% full. New calls get status 429 if they do not fit into %s"
+            : "the journals are %d %% full. New calls get status 429 if they do not fit into %s, or 507 if the cluster is full"
                 .formatted(percent, limit);
     if (!standsStill()) {
       return Optional.of(

@@ -99,7 +99,7 @@ class FullJournalsReportTest {
     assertThat(after(29).stalled()).isFalse();
     assertThat(after(2).stalled()).isTrue();
     assertThat(problem())
-        .contains("the journals are full", "Signup/run (", "--heap")
+        .contains("the journals are full", "429", "507", "Signup/run (", "--heap")
         .contains("KiB in %d calls, waiting for the promise 'ok')".formatted(workflows.size()))
         .doesNotContain("anna", "inv_");
 
