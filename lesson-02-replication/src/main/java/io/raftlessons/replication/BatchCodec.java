@@ -53,6 +53,9 @@ final class BatchCodec {
     }
   }
 
+  /** The largest buffer that outlives the next batch. A rare large batch must not keep its heap. */
+  static final int KEPT_BYTES = 2 << 20;
+
   private byte[] buffer = new byte[4 << 10];
   private ByteBuffer encoded = ByteBuffer.allocate(0);
 
@@ -77,8 +80,8 @@ final class BatchCodec {
   Header encode(long segment, Link before, long firstIndex, List<Entry> entries, int entryBytes)
       throws IOException {
     int size = batchBytes(entryBytes);
-    if (buffer.length < size) {
-      buffer = new byte[Math.max(size, (int) Math.min(2L * buffer.length, MAX_PAYLOAD_BYTES))];
+    if (buffer.length < size || buffer.length > Math.max(size, KEPT_BYTES)) {
+      buffer = new byte[Math.max(size, (int) Math.min(2L * buffer.length, KEPT_BYTES))];
     }
     ByteBuffer batch = ByteBuffer.wrap(buffer, 0, size);
     batch.putInt(MAGIC).putInt(0).putInt(size - HEADER_BYTES).putInt(entries.size());
