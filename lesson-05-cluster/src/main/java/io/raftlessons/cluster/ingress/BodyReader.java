@@ -1,7 +1,8 @@
 package io.raftlessons.cluster.ingress;
 
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,6 +13,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Components;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
+import org.eclipse.jetty.util.thread.SerializedExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +24,16 @@ import org.jspecify.annotations.Nullable;
  * started {@value #SMALL_BYTES} bytes until the cluster has stored it. While the body arrives, it
  * has slots for at least 1 MiB. Further large bodies wait; small ones never wait. While others
  * wait, a client loses its slots if it sends less than {@value #SLOW_BYTES} bytes in {@value
- * #WATCH_SECONDS} seconds. Thread-safe.
+ * #WATCH_SECONDS} seconds.
+ *
+ * <p>Receivers get large bodies one at a time, because parsing a body takes several times its size,
+ * and the slots do not count that memory. Thread-safe.
  */
 final class BodyReader {
   /** The longest body for a built-in service, and of a request that does not declare its length. */
   static final int MAX_BYTES = 1 << 20;
 
+  private static final byte[] NO_BYTES = {};
   private static final int SMALL_BYTES = 16 << 10;
   private static final int SLOW_BYTES = 64 << 10;
 
@@ -47,6 +53,7 @@ final class BodyReader {
   private final Duration maxTime;
   private final BodySlots allSlots;
   private final ToIntFunction<Request> laneOf;
+  private final Executor oneAtATime;
 
   /**
    * @param longest the longest body that a request may declare, in bytes
@@ -55,12 +62,19 @@ final class BodyReader {
    * @param maxTime time in which the rest of a body, or {@value #SLOW_BYTES} more bytes, must
    *     arrive. For a large body that had to wait, the time starts again when it gets its slot
    * @param laneOf returns the lane of a large body in {@link BodySlots}
+   * @param threads runs the receivers of large bodies
    */
   BodyReader(
-      int longest, long budget, long reserve, Duration maxTime, ToIntFunction<Request> laneOf) {
+      int longest,
+      long budget,
+      long reserve,
+      Duration maxTime,
+      ToIntFunction<Request> laneOf,
+      Executor threads) {
     this.longest = longest;
     this.maxTime = maxTime;
     this.laneOf = laneOf;
+    oneAtATime = new SerializedExecutor(threads);
     allSlots = new BodySlots(slots(budget), slots(reserve));
   }
 
@@ -71,7 +85,7 @@ final class BodyReader {
   /**
    * Reads the body of a request.
    *
-   * @param receiver is called once: on this thread if the whole body has already arrived, or later
+   * @param receiver is called once: on this thread if a small body has already arrived, or later
    */
   void read(Request request, Receiver receiver) {
     Reading reading = new Reading(request, receiver);
@@ -104,7 +118,9 @@ final class BodyReader {
     private final Components components;
 
     private final AtomicBoolean ended = new AtomicBoolean();
-    private ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    /** Begins with the received bytes, unless the body is too large or the reading has ended. */
+    private byte[] body = NO_BYTES;
 
     /** Number of bytes received, including those that were discarded. */
     private final AtomicLong received = new AtomicLong();
@@ -157,10 +173,11 @@ final class BodyReader {
 
     private void store(Content.Chunk chunk) {
       long total = received.addAndGet(chunk.remaining());
+      byte[] bytes = body; // The timer may end the reading and replace the field at any moment.
       if (total <= maxBytes) {
-        byte[] bytes = new byte[chunk.remaining()];
-        chunk.getByteBuffer().get(bytes);
-        body.writeBytes(bytes);
+        bytes = withRoom(bytes, (int) total);
+        chunk.getByteBuffer().get(bytes, (int) total - chunk.remaining(), chunk.remaining());
+        body = bytes;
       }
       boolean last = chunk.isLast();
       chunk.release();
@@ -169,8 +186,21 @@ final class BodyReader {
       if (total > 2L * maxBytes || (last && total > maxBytes)) {
         fail(tooLarge(maxBytes));
       } else if (last) {
-        end(body.toByteArray(), null);
+        end(bytes.length == total ? bytes : Arrays.copyOf(bytes, (int) total), null);
       }
+    }
+
+    /**
+     * Returns the array, or a copy with at least this length. A body that has its slots gets its
+     * declared length at once, because growing would need more memory than the slots cover.
+     */
+    private byte[] withRoom(byte[] bytes, int length) {
+      if (length <= bytes.length) {
+        return bytes;
+      }
+      long wanted =
+          heldSlots.get() > 0 && request.getLength() > 0 ? request.getLength() : 2L * bytes.length;
+      return Arrays.copyOf(bytes, (int) Math.max(length, Math.min(wanted, maxBytes)));
     }
 
     /** Continues with a slot that another body has released. */
@@ -239,16 +269,17 @@ final class BodyReader {
     }
 
     void fail(HttpError why) {
-      end(new byte[0], why);
+      end(NO_BYTES, why);
     }
 
     /** Ends the reading, unless it has already ended. */
     private void end(byte[] bytes, @Nullable HttpError failure) {
       if (ended.compareAndSet(false, true)) {
         stopTimer();
-        body = new ByteArrayOutputStream(0); // Free the buffer, because the call may take long.
+        body = NO_BYTES; // Free the buffer, because the call may take long.
         keepSlots(slots(bytes.length));
-        receiver.accept(bytes, failure, () -> keepSlots(0));
+        Executor executor = bytes.length > SMALL_BYTES ? oneAtATime : Runnable::run;
+        executor.execute(() -> receiver.accept(bytes, failure, () -> keepSlots(0)));
       }
     }
 

@@ -265,7 +265,12 @@ public final class Ingress implements AutoCloseable {
   private Handler handler(Duration body) {
     BodyReader reader =
         new BodyReader(
-            MEMORY.longestMessage(), MEMORY.bodies(), MEMORY.bodyReserve(), body, this::laneOf);
+            MEMORY.longestMessage(),
+            MEMORY.bodies(),
+            MEMORY.bodyReserve(),
+            body,
+            this::laneOf,
+            threads);
     GracefulHandler graceful =
         new GracefulHandler(
             new Handler.Abstract.NonBlocking() {

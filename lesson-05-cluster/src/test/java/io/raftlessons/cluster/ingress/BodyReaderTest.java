@@ -2,6 +2,8 @@ package io.raftlessons.cluster.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Tests which bodies are read with slots for 4 MiB and a reserve of 2 MiB. */
 class BodyReaderTest {
   private static final int MIB = 1 << 20;
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final BodyReader reader =
@@ -29,10 +32,17 @@ class BodyReaderTest {
           4 * MIB,
           2 * MIB,
           TIMEOUT,
-          request -> (int) request.getHeaders().getLongField("lane"));
+          request -> (int) request.getHeaders().getLongField("lane"),
+          Runnable::run);
   private final Server server = new Server();
   private final LocalConnector connector = new LocalConnector(server);
   private final BlockingQueue<CompletableFuture<Runnable>> handled = new LinkedBlockingQueue<>();
+
+  /** Runs in each receiver, on its thread. */
+  private volatile Runnable parse = () -> {};
+
+  /** The heap that the thread of the last request allocated while it read the body, in bytes. */
+  private volatile long allocated;
 
   @BeforeEach
   void start() throws Exception {
@@ -42,7 +52,14 @@ class BodyReaderTest {
           @Override
           public boolean handle(Request request, Response response, Callback callback) {
             CompletableFuture<Runnable> read = new CompletableFuture<>();
-            reader.read(request, (body, failure, stored) -> read.complete(stored));
+            long before = THREADS.getCurrentThreadAllocatedBytes();
+            reader.read(
+                request,
+                (body, failure, stored) -> {
+                  parse.run();
+                  read.complete(stored);
+                });
+            allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
             handled.add(read);
             return true;
           }
@@ -60,10 +77,13 @@ class BodyReaderTest {
    * task that reports the body as stored.
    */
   private CompletableFuture<Runnable> send(int lane, int bytes) throws InterruptedException {
-    connector.executeRequest(
-        "POST / HTTP/1.1\r\nHost: n1\r\nLane: %d\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(lane, bytes, "x".repeat(bytes)));
+    connector.executeRequest(request(lane, bytes));
     return Objects.requireNonNull(handled.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+  }
+
+  private static String request(int lane, int bytes) {
+    return "POST / HTTP/1.1\r\nHost: n1\r\nLane: %d\r\nContent-Length: %d\r\n\r\n%s"
+        .formatted(lane, bytes, "x".repeat(bytes));
   }
 
   private Runnable sendWithoutWaiting(int lane, int bytes) throws InterruptedException {
@@ -92,6 +112,36 @@ class BodyReaderTest {
       sendWithoutWaiting(0, MIB / 4);
     }
     assertThat(send(0, MIB / 4)).isNotDone();
+  }
+
+  @Test
+  void largeBodyAllocatesItsLengthOnlyOnce() throws Exception {
+    sendWithoutWaiting(0, MIB); // The first request loads classes.
+    sendWithoutWaiting(0, 2 * MIB);
+    assertThat(allocated).isBetween(2L * MIB, 3L * MIB);
+  }
+
+  @Test
+  void onlySmallBodiesAreReceivedWhileALargeOneIsParsed() throws Exception {
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> parsed = new CompletableFuture<>();
+    parse =
+        () -> {
+          if (begun.complete(true)) {
+            parsed.join();
+          }
+        };
+    CompletableFuture<Runnable> second;
+    try {
+      connector.executeRequest(request(0, MIB));
+      assertThat(begun).succeedsWithin(TIMEOUT);
+      second = send(0, MIB);
+      assertThat(second).isNotDone();
+      sendWithoutWaiting(0, 16 << 10);
+    } finally {
+      parsed.complete(true);
+    }
+    assertThat(second).succeedsWithin(TIMEOUT);
   }
 
   @Test
