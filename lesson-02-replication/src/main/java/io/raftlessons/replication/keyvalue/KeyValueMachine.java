@@ -548,6 +548,10 @@ public final class KeyValueMachine implements StateMachine {
     return values.get(key);
   }
 
+  TextMap values() {
+    return values;
+  }
+
   /** Returns the whole state, which does not change when later commands are applied. */
   SnapshotFormat.State state() {
     return new SnapshotFormat.State(time, values, sessions.values(), idempotency.values());
@@ -561,7 +565,7 @@ public final class KeyValueMachine implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    replaceState(SnapshotFormat.read(snapshot));
+    replaceState(SnapshotFormat.read(snapshot, key -> values));
   }
 
   void replaceState(SnapshotFormat.State state) {

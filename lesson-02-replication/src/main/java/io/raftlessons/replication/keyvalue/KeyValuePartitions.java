@@ -311,7 +311,7 @@ public final class KeyValuePartitions implements StateMachine {
    */
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    restore(read(snapshot), true);
+    restore(reader().read(snapshot), true);
   }
 
   /** The content of a snapshot. */
@@ -323,7 +323,25 @@ public final class KeyValuePartitions implements StateMachine {
     }
   }
 
-  /** Reads the snapshot of another server. May be called on any thread. */
+  /** Reads snapshots. May be called on any thread. */
+  public interface Reader {
+    Content read(InputStream snapshot) throws IOException;
+  }
+
+  /**
+   * Returns a reader whose results share their unchanged values with the current state. The reader
+   * keeps the current values in the heap, so the caller should drop the reader after one snapshot.
+   */
+  public Reader reader() {
+    List<TextMap> held = new ArrayList<>(List.of(group.values()));
+    for (int partition = 0; partition < next.length; partition++) {
+      held.add((hasKeys[partition] ? partitions.get(partition) : group).values());
+    }
+    return snapshot ->
+        new Content(SnapshotFormat.read(snapshot, key -> held.get(ownerOf(key) + 1)));
+  }
+
+  /** Reads a snapshot without sharing any values. May be called on any thread. */
   public static Content read(InputStream snapshot) throws IOException {
     return new Content(SnapshotFormat.read(snapshot));
   }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -148,6 +149,16 @@ final class SnapshotFormat {
    * @throws IOException if the stream ends early, is damaged, is too long, or has another format
    */
   static State read(InputStream stream) throws IOException {
+    return read(stream, key -> TextMap.EMPTY);
+  }
+
+  /**
+   * Reads a state that shares its unchanged values with the state that it will replace. So the
+   * server needs heap only for the values that differ.
+   *
+   * @param held returns the map in which the server has a key
+   */
+  static State read(InputStream stream, Function<String, TextMap> held) throws IOException {
     CRC32C checksum = new CRC32C();
     InputStream in = new CheckedInputStream(new BufferedInputStream(stream, 1 << 16), checksum);
     SnapshotHeader header = header(in);
@@ -155,7 +166,7 @@ final class SnapshotFormat {
     check(
         header.getValues() >= 0 && header.getSessions() >= 0 && header.getIdempotent() >= 0,
         "count");
-    TextMap values = readValues(in, header.getValues());
+    TextMap values = readValues(in, header.getValues(), held);
     List<Session> sessions = readSessions(in, header.getSessions(), header.getTime());
     List<KeyedReply> idempotent = readIdempotent(in, header.getIdempotent(), header.getTime());
     int computed = (int) checksum.getValue();
@@ -177,14 +188,15 @@ final class SnapshotFormat {
     return header;
   }
 
-  private static TextMap readValues(InputStream in, long count) throws IOException {
+  private static TextMap readValues(InputStream in, long count, Function<String, TextMap> held)
+      throws IOException {
     List<TextMap.Entry> values = new ArrayList<>();
     String last = "";
     for (long i = 0; i < count; i++) {
       SnapshotValue value = message(in, SnapshotValue.parser(), MAX_MESSAGE_BYTES);
       check(last.compareTo(value.getKey()) < 0, "order of keys");
       last = value.getKey();
-      values.add(TextMap.Entry.of(last, value.getValue()));
+      values.add(held.apply(last).intern(TextMap.Entry.of(last, value.getValue())));
     }
     return TextMap.ofSorted(values);
   }

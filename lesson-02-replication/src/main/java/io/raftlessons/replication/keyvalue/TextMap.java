@@ -123,6 +123,14 @@ final class TextMap implements Iterable<TextMap.Entry> {
     return at < 0 ? null : new Entry(entries[at]).value();
   }
 
+  /** Returns the entry of this map that has the same key and value; otherwise the given entry. */
+  Entry intern(Entry entry) {
+    String key = entry.key();
+    byte[][] entries = blockOf(key, blocks).value();
+    int at = find(key, entries);
+    return at >= 0 && Arrays.equals(entries[at], entry.bytes) ? new Entry(entries[at]) : entry;
+  }
+
   /** Returns a map in which the key has this value. */
   TextMap with(String key, String value) {
     return replace(key, Entry.of(key, value).bytes);

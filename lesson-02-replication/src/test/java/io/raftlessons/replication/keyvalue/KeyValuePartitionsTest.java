@@ -11,6 +11,7 @@ import io.raftlessons.replication.keyvalue.wire.Request;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,25 @@ class KeyValuePartitionsTest {
     assertThat(snapshot(restored)).isEqualTo(snapshot(machine));
     restored.apply(commands(chainOf(1)));
     assertThat(get(restored, 1, "b")).isEqualTo("2");
+  }
+
+  @Test
+  void restoredStateSharesUnchangedValuesWithTheOldState() throws Exception {
+    KeyValuePartitions ahead = begun();
+    KeyValuePartitions behind = restored(1, snapshot(ahead));
+    Object before = arrayOfFirstValue(behind.machine(0));
+    ahead.apply(0, List.of(new Command(2, 60, KeyValueCommands.openSession())));
+    ahead.apply(commands(KeyValueCommands.put("b", "3"), chainOf(1)));
+    behind.restore(new ByteArrayInputStream(snapshot(ahead)));
+    assertThat(behind.next()).containsExactly(3, 1);
+    assertThat(arrayOfFirstValue(behind.machine(0))).isSameAs(before);
+    assertThat(get(behind, 1, "b")).isEqualTo("3");
+  }
+
+  private static Object arrayOfFirstValue(KeyValueMachine machine) throws Exception {
+    Field bytes = TextMap.Entry.class.getDeclaredField("bytes");
+    bytes.setAccessible(true);
+    return bytes.get(machine.values().iterator().next());
   }
 
   @Test

@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -231,8 +232,14 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private Node startPartitions(NodeBuilder builder) throws IOException {
+    ClusterMachine.Reader parser =
+        snapshot ->
+            CompletableFuture.supplyAsync(builder.machine()::reader, host.loop("apply")::execute)
+                .join()
+                .read(snapshot);
     OtherSnapshots others =
-        new OtherSnapshots(cluster.fingerprint(), network.addresses::of, network.calls, directory);
+        new OtherSnapshots(
+            cluster.fingerprint(), network.addresses::of, network.calls, directory, parser);
     Node started = builder.build(others, serviceClient, cause -> failure = cause);
     network.operators.prepareSnapshots(
         started.partitions()::beforeSnapshot, started.partitions()::snapshotProgress);

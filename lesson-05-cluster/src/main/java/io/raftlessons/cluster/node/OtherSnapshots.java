@@ -27,8 +27,10 @@ import java.util.function.Consumer;
  * @param cluster the fingerprint of the cluster
  * @param calls calls the nodes
  * @param scratch the directory for the temporary file
+ * @param parser reads the complete file
  */
-record OtherSnapshots(long cluster, Addresses addresses, NodeCalls calls, Path scratch)
+record OtherSnapshots(
+    long cluster, Addresses addresses, NodeCalls calls, Path scratch, ClusterMachine.Reader parser)
     implements SnapshotFetcher {
   /** Finds the address of a member by its name. */
   interface Addresses {
@@ -75,7 +77,7 @@ record OtherSnapshots(long cluster, Addresses addresses, NodeCalls calls, Path s
             progress.accept(new Progress(file.position(), size[0]));
           });
       file.position(0);
-      return ClusterMachine.read(Channels.newInputStream(file));
+      return parser.read(Channels.newInputStream(file));
     }
   }
 

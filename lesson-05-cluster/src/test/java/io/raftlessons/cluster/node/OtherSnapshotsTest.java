@@ -9,6 +9,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
+import io.raftlessons.cluster.services.machine.ClusterMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -73,7 +74,8 @@ class OtherSnapshotsTest {
             return Collections.emptyIterator();
           }
         };
-    OtherSnapshots others = new OtherSnapshots(7, member -> "127.0.0.1:1", hanging, scratch);
+    OtherSnapshots others =
+        new OtherSnapshots(7, member -> "127.0.0.1:1", hanging, scratch, ClusterMachine::read);
     var download = others.newest("node-2", progress -> {});
     assertThat(call.join().isCancelled()).isFalse();
     download.cancel(false);
@@ -84,7 +86,8 @@ class OtherSnapshotsTest {
   @Test
   void temporaryFileDoesNotOutliveACrash() {
     CheckingCalls calls = new CheckingCalls();
-    OtherSnapshots others = new OtherSnapshots(7, member -> "127.0.0.1:1", calls, scratch);
+    OtherSnapshots others =
+        new OtherSnapshots(7, member -> "127.0.0.1:1", calls, scratch, ClusterMachine::read);
     assertThatThrownBy(() -> others.newest("node-2", progress -> {}).join())
         .hasRootCauseInstanceOf(IOException.class);
     assertThat(calls.checks).isEqualTo(2);

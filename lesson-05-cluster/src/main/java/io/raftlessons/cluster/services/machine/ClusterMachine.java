@@ -245,7 +245,7 @@ public final class ClusterMachine implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     InputStream in = new BufferedInputStream(snapshot, BUFFER_BYTES);
-    Head head = readHead(in);
+    Head head = readHead(in, services.states());
     long[] before = keys.next();
     keys.restore(in);
     // A partition that has not begun has the keys of a backup, if the cluster was made from one.
@@ -280,19 +280,41 @@ public final class ClusterMachine implements StateMachine {
   }
 
   /** Reads the snapshot of another node. May be called on any thread. */
+  public interface Reader {
+    Content read(InputStream snapshot) throws IOException;
+  }
+
+  /**
+   * Returns a reader whose results share their unchanged values, journal entries and outputs with
+   * the current state. The reader keeps the current state in the heap, so the caller should drop
+   * the reader after one snapshot. Call this method on the loop that applies the commands.
+   */
+  public Reader reader() {
+    List<MachineState> states = services.states();
+    KeyValuePartitions.Reader ofKeys = keys.reader();
+    return snapshot -> read(snapshot, states, ofKeys);
+  }
+
+  /** Reads a snapshot without sharing any memory. May be called on any thread. */
   public static Content read(InputStream snapshot) throws IOException {
+    return read(snapshot, List.of(), KeyValuePartitions::read);
+  }
+
+  private static Content read(
+      InputStream snapshot, List<MachineState> held, KeyValuePartitions.Reader ofKeys)
+      throws IOException {
     InputStream in = new BufferedInputStream(snapshot, BUFFER_BYTES);
-    return new Content(readHead(in), KeyValuePartitions.read(in));
+    return new Content(readHead(in, held), ofKeys.read(in));
   }
 
   /** Returns the number of values of the built-in services in a snapshot. */
   public static long countValues(InputStream snapshot) throws IOException {
     InputStream in = new BufferedInputStream(snapshot, BUFFER_BYTES);
-    readHead(in);
+    readHead(in, List.of());
     return KeyValueMachine.sizeOf(in);
   }
 
-  private static Head readHead(InputStream in) throws IOException {
+  private static Head readHead(InputStream in, List<MachineState> held) throws IOException {
     in.mark(1);
     if (in.read() != WITH_SERVICES) {
       in.reset();
@@ -306,6 +328,7 @@ public final class ClusterMachine implements StateMachine {
     }
     BuiltInState builtIn = format == FORMAT ? BuiltInState.read(in) : BuiltInState.NONE;
     boolean hasServices = format < FORMAT || in.read() != 0;
-    return new Head(builtIn, hasServices ? ServiceSnapshots.read(in) : List.of(MachineState.EMPTY));
+    return new Head(
+        builtIn, hasServices ? ServiceSnapshots.read(in, held) : List.of(MachineState.EMPTY));
   }
 }

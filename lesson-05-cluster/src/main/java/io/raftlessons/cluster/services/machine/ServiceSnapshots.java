@@ -30,9 +30,11 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads the state of the machine. {@code services_state.proto} describes the format. The
@@ -131,15 +133,19 @@ final class ServiceSnapshots {
   }
 
   /**
-   * Reads the states of all places up to their end, and no further.
+   * Reads the states of all places up to their end, and no further. The states share each unchanged
+   * value, journal entry and output with the states that they will replace.
    *
+   * @param held the current states of this node, by place; may be empty
    * @throws IOException if the stream ends early or is damaged
    */
-  static List<MachineState> read(InputStream stream) throws IOException {
+  static List<MachineState> read(InputStream stream, List<MachineState> held) throws IOException {
     try {
       List<MachineState> states = new ArrayList<>();
       do {
-        states.add(read(new CheckedMessages(stream), states));
+        MachineState old =
+            states.size() < held.size() ? held.get(states.size()) : MachineState.EMPTY;
+        states.add(read(new CheckedMessages(stream), states, old));
       } while (states.size() < states.get(0).channels().size());
       return states;
     } catch (InvalidProtocolBufferException e) {
@@ -149,17 +155,17 @@ final class ServiceSnapshots {
     }
   }
 
-  private static MachineState read(CheckedMessages in, List<MachineState> before)
+  private static MachineState read(CheckedMessages in, List<MachineState> before, MachineState old)
       throws IOException {
     ServicesHeader header = in.next(ServicesHeader.parser());
     List<Deployment> deployments = new ArrayList<>();
     for (long i = 0; i < header.getDeployments(); i++) {
       deployments.add(in.next(Deployment.parser()));
     }
-    PersistentMap<ObjectId, VirtualObject> objects = readObjects(in, header.getObjects());
-    PersistentMap<String, Invocation> running = readInvocations(in, header.getInvocations());
-    PersistentMap<String, EndedInvocation> ended = readEnded(in, header.getEnded());
-    PersistentMap<String, Invocation> histories = readInvocations(in, header.getHistories());
+    PersistentMap<ObjectId, VirtualObject> objects = readObjects(in, header.getObjects(), old);
+    PersistentMap<String, Invocation> running = readInvocations(in, header.getInvocations(), old);
+    PersistentMap<String, EndedInvocation> ended = readEnded(in, header.getEnded(), old);
+    PersistentMap<String, Invocation> histories = readInvocations(in, header.getHistories(), old);
     List<Channel> channels = readChannels(in, header);
     KeyTable keys = header.getKeyTable() ? KeyTable.read(in.numbers()) : KeyTable.UNUSED;
     in.readChecksum();
@@ -201,42 +207,56 @@ final class ServiceSnapshots {
     return channels;
   }
 
-  private static PersistentMap<ObjectId, VirtualObject> readObjects(CheckedMessages in, long count)
-      throws IOException {
+  private static PersistentMap<ObjectId, VirtualObject> readObjects(
+      CheckedMessages in, long count, MachineState old) throws IOException {
     List<ObjectId> ids = new ArrayList<>();
     List<VirtualObject> objects = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       ObjectState stored = in.next(ObjectState.parser());
+      ObjectId id = new ObjectId(stored.getService(), stored.getKey());
+      VirtualObject held = Objects.requireNonNullElse(old.objects().get(id), VirtualObject.EMPTY);
       VirtualObject object = VirtualObject.EMPTY;
       for (StateValue value : stored.getValuesList()) {
-        object = object.with(value.getKey(), value.getValue());
+        object = object.with(value.getKey(), shared(value.getValue(), held.value(value.getKey())));
       }
       for (Promise promise : stored.getPromisesList()) {
-        object = object.withPromise(promise.getName(), Completion.parseFrom(promise.getResult()));
+        Completion result = Completion.parseFrom(promise.getResult());
+        object =
+            object.withPromise(
+                promise.getName(), shared(result, held.promises().get(promise.getName())));
       }
-      add(ids, objects, new ObjectId(stored.getService(), stored.getKey()), object);
+      add(ids, objects, id, object);
     }
     return PersistentMap.ofSorted(ids, objects);
   }
 
-  private static PersistentMap<String, Invocation> readInvocations(CheckedMessages in, long count)
-      throws IOException {
+  private static PersistentMap<String, Invocation> readInvocations(
+      CheckedMessages in, long count, MachineState old) throws IOException {
     List<String> ids = new ArrayList<>();
     List<Invocation> invocations = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       InvocationState state = in.next(InvocationState.parser());
-      Journal journal = readJournal(in, state.getEntries());
+      Journal journal = readJournal(in, state.getEntries(), journalOf(state.getId(), old));
       Invocation invocation = new Invocation(state.toBuilder().clearEntries().build(), journal);
       add(ids, invocations, state.getId(), invocation);
     }
     return PersistentMap.ofSorted(ids, invocations);
   }
 
-  private static Journal readJournal(CheckedMessages in, int count) throws IOException {
+  private static Journal journalOf(String id, MachineState state) {
+    Invocation running = state.running().get(id);
+    Invocation invocation = running != null ? running : state.histories().get(id);
+    return invocation == null ? Journal.EMPTY : invocation.journal();
+  }
+
+  private static Journal readJournal(CheckedMessages in, int count, Journal old)
+      throws IOException {
     Journal journal = Journal.EMPTY;
     for (int i = 0; i < count; i++) {
       JournalEntry entry = in.next(JournalEntry.parser());
-      Frame frame = new Frame(entry.getType(), 0, entry.getContent(), entry.getTime());
+      Frame held = old.entries().get(i);
+      ByteString content = shared(entry.getContent(), held == null ? null : held.content());
+      Frame frame = new Frame(entry.getType(), 0, content, entry.getTime());
       journal =
           MessageType.isNotification(frame.type())
               ? journal.withNotification(frame, NotificationId.of(frame))
@@ -245,15 +265,20 @@ final class ServiceSnapshots {
     return journal;
   }
 
-  private static PersistentMap<String, EndedInvocation> readEnded(CheckedMessages in, long count)
-      throws IOException {
+  private static PersistentMap<String, EndedInvocation> readEnded(
+      CheckedMessages in, long count, MachineState old) throws IOException {
     List<String> ids = new ArrayList<>();
     List<EndedInvocation> invocations = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       EndedInvocation ended = in.next(EndedInvocation.parser());
-      add(ids, invocations, ended.getId(), ended);
+      add(ids, invocations, ended.getId(), shared(ended, old.ended().get(ended.getId())));
     }
     return PersistentMap.ofSorted(ids, invocations);
+  }
+
+  /** Returns the held value if the values are equal, so that the heap has only one of them. */
+  private static <T> T shared(T read, @Nullable T held) {
+    return held != null && held.equals(read) ? held : read;
   }
 
   /** Adds an entry of a sorted map, whose keys must be in ascending order. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.services.protocol.wire.Completion;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a virtual object or a workflow. Immutable.
@@ -24,6 +25,10 @@ public record VirtualObject(
 
   int size() {
     return values.size() + promises.size();
+  }
+
+  @Nullable ByteString value(ByteString key) {
+    return values.get(text(key));
   }
 
   VirtualObject with(ByteString key, ByteString value) {

@@ -273,7 +273,9 @@ public final class LocalPartitions {
   }
 
   LocalPartitions restore(byte[] snapshot) throws IOException {
-    machines.restore(ServiceSnapshots.read(new ByteArrayInputStream(snapshot)), place -> true);
+    machines.restore(
+        ServiceSnapshots.read(new ByteArrayInputStream(snapshot), machines.states()),
+        place -> true);
     return this;
   }
 }

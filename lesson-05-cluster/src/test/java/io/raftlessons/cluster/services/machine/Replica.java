@@ -339,6 +339,7 @@ final class Replica {
   }
 
   static void restore(ServiceMachine machine, byte[] snapshot) throws IOException {
-    machine.restore(ServiceSnapshots.read(new ByteArrayInputStream(snapshot)).get(0));
+    machine.restore(
+        ServiceSnapshots.read(new ByteArrayInputStream(snapshot), List.of(machine.state())).get(0));
   }
 }

@@ -65,6 +65,36 @@ class ServiceSnapshotsTest {
   }
 
   @Test
+  void restoredStateSharesWhatIsUnchangedWithTheOldState() throws IOException {
+    int compared = 0;
+    for (int seed = 0; seed < 10; seed++) {
+      Replica replica = new RandomHistory(seed).play(COMMANDS);
+      List<Object> before = payloads(replica.machine.state());
+      Replica.restore(replica.machine, replica.snapshot());
+      assertThat(payloads(replica.machine.state()))
+          .zipSatisfy(before, (restored, old) -> assertThat(restored).isSameAs(old));
+      compared += before.size();
+    }
+    assertThat(compared).isGreaterThan(100);
+  }
+
+  /** Returns the parts of a state that can be large. */
+  private static List<Object> payloads(MachineState state) {
+    List<Object> all = new ArrayList<>();
+    state.ended().forEach(ended -> all.add(ended.value()));
+    for (var object : state.objects()) {
+      object.value().values().forEach(value -> all.add(value.value()));
+      object.value().promises().forEach(promise -> all.add(promise.value()));
+    }
+    for (var invocations : List.of(state.running(), state.histories())) {
+      for (var invocation : invocations) {
+        invocation.value().journal().entries().forEach(entry -> all.add(entry.value().content()));
+      }
+    }
+    return all;
+  }
+
+  @Test
   void everyTruncatedSnapshotIsRefusedAndTheStateKept() throws IOException {
     byte[] snapshot = new RandomHistory(2).play(40).snapshot();
     ServiceMachine machine = restored(snapshot);
