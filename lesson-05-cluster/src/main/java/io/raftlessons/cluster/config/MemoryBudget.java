@@ -11,17 +11,22 @@ import io.raftlessons.cluster.services.protocol.FrameDecoder;
  * With a common pool, new calls could take the memory that older calls need to finish.
  *
  * <p>From the default heap on, the sum of these shares, {@link #fullNode}, fits into the heap. A
- * smaller heap has no room for the longest input and the journals' reserve at the same time. The
- * sum leaves out:
+ * smaller heap has no room for the longest input and the journals' reserve at the same time. No
+ * rule keeps the following within the sum, so each can exhaust the heap of a loaded node:
  *
  * <ul>
  *   <li>a state beyond {@link #budgetedState}. The limit of the journals does not shrink when data
- *       is added, so full journals beside more than a quarter of {@link #data} exceed it
- *   <li>the second state of a node that catches up from a snapshot. Two states fit up to {@link
- *       #fullState}, but not if the journals also use their reserve
+ *       is added, because accepted calls would fail. So journals that use all their reserves exceed
+ *       the budgeted state beside more than a quarter of {@link #data}
+ *   <li>data that has changed while a node was away. A node that catches up from a snapshot shares
+ *       unchanged values, journal entries and outputs with its old state, and holds both versions
+ *       of the rest. Two different states fit up to {@link #fullState}
  *   <li>replaced values that a snapshot keeps alive while it is written
- *   <li>the transport's queue of 16 MiB for each node, and the buffers of unread streams
  * </ul>
+ *
+ * <p>The sum also leaves out buffers that have limits of their own: the transport's queue of 16 MiB
+ * for each node, the windows of unread streams, and the copies of the one large body that the
+ * ingress parses at a time.
  *
  * @param heapBytes the heap of the node
  */
