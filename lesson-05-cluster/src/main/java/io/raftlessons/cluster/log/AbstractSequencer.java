@@ -27,7 +27,7 @@ public abstract class AbstractSequencer implements Sequencer {
   /** How long a node must have answered before a new segment begins in order to include it. */
   private static final long STEADY_NANOS = 1_000_000_000;
 
-  /** How old a segment must be before it is replaced in order to use other nodes. */
+  /** How old a segment must be before it is replaced in order to try a node again. */
   private static final long MIN_AGE_NANOS = 5_000_000_000L;
 
   /** Replaces {@link #MIN_AGE_NANOS} for a node that is too slow; see {@link #minAge}. */
@@ -51,6 +51,10 @@ public abstract class AbstractSequencer implements Sequencer {
   private final Chain chain;
   private final long base;
   private final Supplier<? extends Collection<String>> nodes;
+
+  /** The nodes that voted when the writer began this segment. */
+  private final List<String> firstVoters;
+
   private final RecordBuffer records;
   final SortedMap<String, CopyProgress> copies = new TreeMap<>();
 
@@ -113,6 +117,7 @@ public abstract class AbstractSequencer implements Sequencer {
     this.base = base;
     this.nodes = nodes;
     this.rules = rules;
+    firstVoters = List.copyOf(nodes.get());
     records = new RecordBuffer(base, rest);
     commit = base;
     uncommittedBytes = records.bytes();
@@ -387,6 +392,7 @@ public abstract class AbstractSequencer implements Sequencer {
    * Returns how old the segment must be before it is replaced in order to include a node. A node
    * with a very slow disk answers heartbeats at once, but misses the opening of every segment. A
    * node that falls behind without an outage is too slow for the load, and would fall behind again.
+   * A new voter need not wait: it has had no chance yet, and it causes only one such replacement.
    */
   private long minAge(Segment current, String node, CopyProgress copy) {
     boolean missedBefore =
@@ -396,7 +402,11 @@ public abstract class AbstractSequencer implements Sequencer {
             .filter(last -> !last.disks().containsKey(node))
             .isPresent();
     boolean isOverloaded = current.isOn(node, copy.disk) && !copy.hadOutage;
-    return isOverloaded || (copy.beganLate && missedBefore) ? RETRY_AGE_NANOS : MIN_AGE_NANOS;
+    if (isOverloaded || (copy.beganLate && missedBefore)) {
+      return RETRY_AGE_NANOS;
+    }
+    boolean isNewVoter = !firstVoters.contains(node) && !current.disks().containsKey(node);
+    return isNewVoter ? 0 : MIN_AGE_NANOS;
   }
 
   @Override

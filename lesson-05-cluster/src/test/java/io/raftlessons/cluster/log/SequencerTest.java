@@ -411,6 +411,25 @@ class SequencerTest {
   }
 
   @Test
+  void segmentIsReplacedAsSoonAsANewVoterHasAnsweredForOneSecond() {
+    nodes.remove("n3");
+    Sequencer writer =
+        TestedLog.SEQUENCER.create(
+            LogConfig.defaults(), 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+    writer.lead(segment("a", 1, "n1", "n1", "n2"), 0);
+    nodes.add("n3");
+    writer.send(step);
+    for (long millis = 0; millis <= 2_000; millis += 100) {
+      step.now = millis * 1_000_000;
+      for (String node : nodes) {
+        writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, step.now));
+      }
+      writer.send(step);
+      assertThat(writer.mustBeReplaced(step.now)).as(millis + " ms").isEqualTo(millis >= 1_000);
+    }
+  }
+
+  @Test
   void segmentIsReplacedAtOnceIfANodeWithACopyWasRemoved() {
     assertThat(sequencer.mustBeReplaced(step.now)).isFalse();
     nodes.remove("n3");

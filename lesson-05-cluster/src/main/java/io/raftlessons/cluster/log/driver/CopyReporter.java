@@ -93,7 +93,7 @@ final class CopyReporter {
             .formatted(node, last.writer());
     OptionalLong roundTrip = peers.roundTrip(peer);
     return isSelf(node) || roundTrip.isEmpty()
-        ? late
+        ? late + ", or was not a voter yet"
         : late + "; its last answer took " + millis(roundTrip.getAsLong()) + " ms";
   }
 
