@@ -2,6 +2,8 @@ package io.raftlessons.cluster.ingress;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,7 +76,14 @@ final class BodyReader {
     this.longest = longest;
     this.maxTime = maxTime;
     this.laneOf = laneOf;
-    oneAtATime = new SerializedExecutor(threads);
+    // SerializedExecutor keeps finished tasks until it is idle, so its tasks must not hold bodies.
+    Executor serialized = new SerializedExecutor(threads);
+    Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    oneAtATime =
+        task -> {
+          waiting.add(task);
+          serialized.execute(() -> waiting.remove().run());
+        };
     allSlots = new BodySlots(slots(budget), slots(reserve));
   }
 
