@@ -42,12 +42,14 @@ public final class FrameDecoder {
   }
 
   /**
-   * Returns the frames that are complete now.
+   * Returns the frames that are complete now. A frame gets its own copy unless it makes up nearly
+   * all of the bytes. Otherwise a short entry of a journal would keep a long record in the heap.
    *
    * @throws FrameTooLongException if a frame is longer than the limit
    */
   public List<Frame> take(ByteString more) throws FrameTooLongException {
-    return take(more, Integer.MAX_VALUE).stream().map(Piece::frame).toList();
+    long nearlyAll = ((long) rest.size() + more.size()) * 7 / 8;
+    return take(more, Integer.MAX_VALUE).stream().map(piece -> piece.frame(nearlyAll)).toList();
   }
 
   /**
@@ -58,9 +60,12 @@ public final class FrameDecoder {
    * @param isLast whether the frame ends here
    */
   public record Piece(int type, ByteString bytes, boolean isLast) {
-    private Frame frame() {
+    private Frame frame(long sharedFromBytes) {
       int flags = Short.toUnsignedInt(bytes.substring(2, 4).asReadOnlyByteBuffer().getShort());
-      return new Frame(type, flags, bytes.substring(Frame.HEADER_BYTES));
+      ByteString content = bytes.substring(Frame.HEADER_BYTES);
+      boolean isShared = bytes.size() >= sharedFromBytes;
+      return new Frame(
+          type, flags, isShared ? content : ByteString.copyFrom(content.asReadOnlyByteBuffer()));
     }
   }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +31,15 @@ class FrameDecoderTest {
             .putShort(2, (short) 0)
             .putInt(4, length)
             .array());
+  }
+
+  @Test
+  void shortFrameDoesNotShareTheMemoryOfALongNeighbor() throws IOException {
+    byte[] bytes = FRAMES.get(2).toBytes().concat(FRAMES.get(0).toBytes()).toByteArray();
+    List<Frame> frames = decoder.take(UnsafeByteOperations.unsafeWrap(bytes));
+    Arrays.fill(bytes, (byte) 1);
+    assertThat(frames.get(1)).isEqualTo(FRAMES.get(0));
+    assertThat(frames.get(0).content().byteAt(0)).as("the long frame is no copy").isOne();
   }
 
   @ParameterizedTest
