@@ -1,6 +1,7 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.replication.StateMachine;
+import io.raftlessons.replication.UnknownCommandException;
 import io.raftlessons.testing.StateMachineCheck;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -32,12 +33,13 @@ public final class DraftLedger implements StateMachine {
     System.out.println("The check found no mistake.");
   }
 
-  /** Returns a command "ID PAYER PAYEE AMOUNT". There are few ids, so that some are repeated. */
+  /** Returns "transfer ID PAYER PAYEE AMOUNT". There are few ids, so that some are repeated. */
   private static byte[] randomTransfer(Random random) {
     String id = "t" + random.nextInt(50);
     String payer = NAMES.get(random.nextInt(NAMES.size()));
     String payee = NAMES.get(random.nextInt(NAMES.size()));
-    return (id + " " + payer + " " + payee + " " + (1 + random.nextInt(80))).getBytes(UTF_8);
+    String amount = Integer.toString(1 + random.nextInt(80));
+    return String.join(" ", "transfer", id, payer, payee, amount).getBytes(UTF_8);
   }
 
   @Override
@@ -47,9 +49,12 @@ public final class DraftLedger implements StateMachine {
 
   private byte[] transfer(Command command) {
     String[] words = new String(command.data(), UTF_8).split(" ");
-    String id = words[0];
+    if (words.length != 5 || !words[0].equals("transfer")) {
+      throw new UnknownCommandException(command);
+    }
+    String id = words[1];
     if (!receipts.containsKey(id)) {
-      boolean done = move(words[1], words[2], Long.parseLong(words[3]));
+      boolean done = move(words[2], words[3], Long.parseLong(words[4]));
       receipts.put(id, done ? System.currentTimeMillis() : REFUSED);
     }
     long receipt = receipts.get(id);

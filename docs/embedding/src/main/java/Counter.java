@@ -6,30 +6,42 @@ import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.CountDownLatch;
 
-/** A number on disk that survives restarts: a group of one server. Notes shows a group of several. */
+/**
+ * A number on disk that survives restarts: a group of one server. Notes shows a group of several.
+ */
 public final class Counter implements StateMachine {
   private long count;
 
   public static void main(String[] args) throws IOException, InterruptedException {
     var directory = Path.of(args.length > 0 ? args[0] : "target/data");
-    try (var raft = Raft.builder(RaftConfig.defaults("s1")).bootstrap().open(directory, new Counter())) {
+    try (var raft =
+        Raft.builder(RaftConfig.defaults("s1")).bootstrap().open(directory, new Counter())) {
       var leads = new CountDownLatch(1);
-      raft.observe(now -> { if (now.role() == Role.LEADER) leads.countDown(); });
+      raft.observe(
+          now -> {
+            if (now.role() == Role.LEADER) leads.countDown();
+          });
       if (raft.state() != Role.LEADER) leads.await();
       System.out.println("count: " + new String(raft.apply(new byte[0]).join().result()));
     }
   }
 
-  @Override public List<byte[]> apply(List<Command> batch) {
+  @Override
+  public List<byte[]> apply(List<Command> batch) {
+    // This version proposes only the empty command. Any other command comes from a later version.
+    for (Command command : batch)
+      if (command.data().length > 0) throw new UnknownCommandException(command);
     return batch.stream().map(command -> Long.toString(++count).getBytes()).toList();
   }
 
-  @Override public Snapshot snapshot() {
+  @Override
+  public Snapshot snapshot() {
     long now = count;
     return out -> new DataOutputStream(out).writeLong(now);
   }
 
-  @Override public void restore(InputStream snapshot) throws IOException {
+  @Override
+  public void restore(InputStream snapshot) throws IOException {
     count = new DataInputStream(snapshot).readLong();
   }
 }

@@ -14,14 +14,20 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 
-/** A service that keeps short texts on several servers. Each server is a process that answers HTTP requests. */
+/**
+ * A service that keeps short texts on several servers. Each server is a process that answers HTTP
+ * requests.
+ */
 public final class Notes implements StateMachine {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** The texts by name. */
   private final Properties notes = new Properties();
 
-  /** Arguments: the server's id, its port for other servers, and "new" to create a group. The HTTP port is higher by 1000. */
+  /**
+   * Arguments: the server's id, its port for other servers, and "new" to create a group. The HTTP
+   * port is higher by 1000.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     String id = arguments[0];
     int port = Integer.parseInt(arguments[1]);
@@ -44,7 +50,8 @@ public final class Notes implements StateMachine {
     String path = http.getRequestURI().getRawPath();
     try {
       String body = new String(http.getRequestBody().readAllBytes(), UTF_8);
-      Object result = call(raft, http.getRequestMethod(), path, body).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      Object result =
+          call(raft, http.getRequestMethod(), path, body).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
       send(http, result == null ? 404 : 200, Objects.requireNonNullElse(result, "not found"));
     } catch (IllegalArgumentException e) {
       send(http, 400, e.getMessage());
@@ -52,7 +59,8 @@ public final class Notes implements StateMachine {
       var leader = Configurations.find(raft.getConfiguration().latest(), raft.leader().orElse(""));
       if (e.getCause() instanceof RaftException.NotLeader && leader != null) {
         var address = Address.parse(leader.getAddress());
-        http.getResponseHeaders().set("Location", "http://" + address.host() + ":" + (address.port() + 1000) + path);
+        http.getResponseHeaders()
+            .set("Location", "http://" + address.host() + ":" + (address.port() + 1000) + path);
         send(http, 307, "the leader is " + leader.getId());
       } else {
         send(http, 503, e.getCause());
@@ -68,8 +76,11 @@ public final class Notes implements StateMachine {
     String name = path.substring(slash);
     return switch (method + " " + path.substring(0, slash)) {
       case "GET /notes/" -> raft.read(ReadLevel.LINEARIZABLE, () -> notes.getProperty(name));
-      case "PUT /notes/" -> raft.apply((name + " " + body).getBytes(UTF_8)).thenApply(Applied::index);
-      case "PUT /members/" -> raft.addVoter(name, Address.parse(body).toString(), 0, LIMIT).thenApply(ChangeResult::index);
+      case "PUT /notes/" ->
+          raft.apply((name + " " + body).getBytes(UTF_8)).thenApply(Applied::index);
+      case "PUT /members/" ->
+          raft.addVoter(name, Address.parse(body).toString(), 0, LIMIT)
+              .thenApply(ChangeResult::index);
       case "DELETE /members/" -> raft.removeServer(name, 0, LIMIT).thenApply(ChangeResult::index);
       case "POST /snapshots/" -> raft.snapshot().thenApply(SnapshotMeta::getIndex);
       default -> throw new IllegalArgumentException("unknown request: " + method + " " + path);
@@ -83,20 +94,25 @@ public final class Notes implements StateMachine {
     http.close();
   }
 
-  @Override public List<byte[]> apply(List<Command> batch) {
+  @Override
+  public List<byte[]> apply(List<Command> batch) {
     for (Command command : batch) {
       String[] note = new String(command.data(), UTF_8).split(" ", 2);
+      // No name contains a slash, so later versions can add commands such as "/delete NAME".
+      if (note.length < 2 || note[0].contains("/")) throw new UnknownCommandException(command);
       notes.setProperty(note[0], note[1]);
     }
     return Collections.nCopies(batch.size(), new byte[0]);
   }
 
-  @Override public Snapshot snapshot() {
+  @Override
+  public Snapshot snapshot() {
     var copy = (Properties) notes.clone();
     return out -> copy.store(out, null);
   }
 
-  @Override public void restore(InputStream snapshot) throws IOException {
+  @Override
+  public void restore(InputStream snapshot) throws IOException {
     notes.clear();
     notes.load(snapshot);
   }

@@ -3,6 +3,7 @@ package ledger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.replication.DurableStateMachine;
+import io.raftlessons.replication.UnknownCommandException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,12 @@ import org.slf4j.LoggerFactory;
  */
 final class Ledger implements DurableStateMachine, Closeable {
   static final String FILE = "ledger.db";
+
+  /**
+   * The latest schema that this program knows. A later version raises SQLite's {@code user_version}
+   * above this number when it first stores data that this program would ignore.
+   */
+  private static final int SCHEMA = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
 
@@ -49,6 +56,11 @@ final class Ledger implements DurableStateMachine, Closeable {
 
   private static void createTables(Path file) throws SQLException {
     try (var database = new Database(file)) {
+      int schema = database.first("PRAGMA user_version", row -> row.getInt(1)).orElseThrow();
+      if (schema > SCHEMA) {
+        throw new SQLException(
+            "The database has the unknown schema " + schema + ". Upgrade this server.");
+      }
       new Accounts(database).createTables();
       database.execute(
           """
@@ -96,7 +108,9 @@ final class Ledger implements DurableStateMachine, Closeable {
     } else if (request instanceof Request.Transfer transfer) {
       return accounts.transfer(transfer, command.timeMillis());
     }
-    return Outcome.INVALID;
+    // A server proposes only commands that it can parse, so a later version has proposed this one.
+    // The exception rolls the batch back, and the checkpoint stays before the command.
+    throw new UnknownCommandException(command);
   }
 
   private void store(Checkpoint checkpoint) throws SQLException {

@@ -3,6 +3,7 @@ package ledger;
 /** The result of a command. The database and the snapshots contain these names. */
 enum Outcome {
   DONE,
+  /** For a known command whose values are wrong in every version; never for an unknown command. */
   INVALID,
   UNKNOWN_ACCOUNT,
   INSUFFICIENT_FUNDS,

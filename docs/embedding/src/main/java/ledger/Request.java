@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A command of the ledger. Logs store commands as text, so later versions must parse them too. */
+/**
+ * A command of the ledger. Logs store commands as text, so later versions must parse them too, and
+ * give them the same meaning. A text that {@link #parse} refuses is invalid if a client sends it,
+ * and must not be proposed. In the log, such a text is a command of a later version.
+ */
 sealed interface Request {
   /** The size of the longest valid command. */
   int MAX_BYTES = 16 << 10;
@@ -27,7 +31,7 @@ sealed interface Request {
         Pattern.compile("(?s)transfer %1$s %1$s %1$s ([1-9]\\d{0,17})(?: (.*))?".formatted(NAME));
   }
 
-  /** Returns the request in a command, or an empty result if the command is invalid. */
+  /** Returns the request in a command, or an empty result if this version knows none. */
   static Optional<Request> parse(byte[] command) {
     if (command.length > MAX_BYTES) {
       return Optional.empty();

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 class LedgerCheckTest {
   // With few names and ids, the commands often meet the same account or repeat an id.
-  private static final List<String> NAMES = List.of("alice", "bob", "carol");
-  private static final List<String> IDS = List.of("t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8");
-  private static final List<String> AMOUNTS = List.of("1", "30", "100", "invalid");
+  static final List<String> NAMES = List.of("alice", "bob", "carol");
+  static final List<String> IDS = List.of("t1", "t2", "t3", "t4", "t5", "t6", "t7", "t8");
+  private static final List<String> AMOUNTS = List.of("1", "30", "100", "1000");
   private static final List<String> MEMOS = List.of("", "007", "Zoë's rent\n", "\0");
 
   @Test
@@ -21,7 +21,7 @@ class LedgerCheckTest {
         .run();
   }
 
-  private static byte[] randomCommand(Random random) {
+  static byte[] randomCommand(Random random) {
     String payee = any(NAMES, random);
     String amount = any(AMOUNTS, random);
     List<String> words =

@@ -2,11 +2,13 @@ package ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftlessons.replication.DurableStateMachine.Checkpoint;
 import io.raftlessons.replication.StateMachine.Command;
+import io.raftlessons.replication.UnknownCommandException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -58,15 +60,39 @@ class LedgerTest {
     "transfer t2 alice alice 5, DONE",
     "transfer t2 alice bob 71, INSUFFICIENT_FUNDS",
     "transfer t2 alice carol 1, UNKNOWN_ACCOUNT",
-    "transfer t2 carol bob 1, UNKNOWN_ACCOUNT",
-    "transfer t2 alice bob -1, INVALID",
-    "transfer t2 alice bob 9999999999999999999, INVALID"
+    "transfer t2 carol bob 1, UNKNOWN_ACCOUNT"
   })
   void refusedOrNeutralCommandChangesNoBalance(String command, Outcome outcome) throws IOException {
     apply("transfer t1 alice bob 30");
     assertThat(apply(command)).isEqualTo(outcome);
     assertThat(ledger.balance("alice")).contains(70L);
     assertThat(ledger.balance("bob")).contains(30L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "deposit bob 50",
+        "open carol 5 EUR",
+        "transfer t2 alice bob -1",
+        "transfer t2 alice bob 9999999999999999999"
+      })
+  void unknownCommandLeavesStateAndCheckpointBeforeItsBatch(String text) throws IOException {
+    var known = new Command(3, 0, "transfer t1 alice bob 30".getBytes(UTF_8));
+    var unknown = new Command(4, 0, text.getBytes(UTF_8));
+    assertThatExceptionOfType(UnknownCommandException.class)
+        .isThrownBy(() -> ledger.apply(List.of(known, unknown), new Checkpoint(4, 1, -7)))
+        .withMessageContaining("index 4");
+    assertThat(ledger.balance("bob")).contains(0L);
+    assertThat(ledger.checkpoint().index()).isEqualTo(2);
+  }
+
+  @Test
+  void snapshotWithAnAdditionalTableIsRefused() throws IOException {
+    byte[] snapshot = write(ledger.snapshot());
+    assertThatIOException()
+        .isThrownBy(() -> restore(Arrays.copyOf(snapshot, snapshot.length + 1)))
+        .withMessageContaining("unknown data");
   }
 
   @Test

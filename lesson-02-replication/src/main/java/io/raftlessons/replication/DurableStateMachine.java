@@ -11,6 +11,9 @@ import java.util.List;
  *
  * <p>The machine need not sync its transactions. If a crash loses the last ones together with their
  * checkpoints, the server repeats them from its snapshot and its log.
+ *
+ * <p>An earlier version of the program may open the state, and does not see the commands before the
+ * checkpoint. So store the version of the schema too, and refuse to open an unknown one.
  */
 public interface DurableStateMachine extends StateMachine {
   /**
@@ -39,6 +42,10 @@ public interface DurableStateMachine extends StateMachine {
   /**
    * Applies committed commands in order, and stores the checkpoint in the same transaction.
    *
+   * <p>If this version does not know a command, roll the transaction back and throw {@link
+   * UnknownCommandException}. The server never delivers a command again once the stored checkpoint
+   * has passed it. {@link StateMachine#apply} tells unknown commands from invalid ones.
+   *
    * @param batch empty if only the checkpoint advances, because the entries are not commands
    * @return the results, as for {@link StateMachine#apply}
    */
@@ -61,7 +68,8 @@ public interface DurableStateMachine extends StateMachine {
    *
    * @param checkpoint has the index of the snapshot. It replaces any checkpoint in the snapshot's
    *     content, which may come from another server or group
-   * @throws IOException if the stream is damaged or the state cannot be stored; the server stops
+   * @throws IOException if the stream is damaged or has an unknown format, or if the state cannot
+   *     be stored; the server stops
    */
   void restore(InputStream snapshot, Checkpoint checkpoint) throws IOException;
 

@@ -35,10 +35,19 @@ public interface StateMachine {
   }
 
   /**
-   * Applies committed commands in order.
+   * Applies committed commands in order. An exception stops the server, which then neither calls
+   * the machine again nor takes a snapshot of it.
    *
-   * @return one result for each command, in order; never null. For an invalid command, return a
-   *     result that says so, because an exception stops the server
+   * <p>A command is <em>invalid</em> if this version understands it, and every version refuses it.
+   * Return a result that says so. A command is <em>unknown</em> if this version cannot tell what it
+   * means: its name, a field or a value may come from a later version. Throw {@link
+   * UnknownCommandException} then. A server that refused or skipped such a command would keep
+   * another state than the upgraded servers, even after its own upgrade.
+   *
+   * <p>Parse each request of a client before you propose it. A command that no version knows stops
+   * every server, at each start.
+   *
+   * @return one result for each command, in order; never null
    */
   List<byte[]> apply(List<Command> batch);
 
@@ -55,7 +64,8 @@ public interface StateMachine {
   /**
    * Replaces the whole state by that of a snapshot.
    *
-   * @throws IOException if the stream is damaged; the state is undefined then
+   * @throws IOException if the stream is damaged, or has a format that this version does not know.
+   *     The state is undefined then
    */
   void restore(InputStream snapshot) throws IOException;
 

@@ -39,6 +39,12 @@ import org.jspecify.annotations.Nullable;
  * deletes the same ones at the same log entry. All servers of a group must have the same {@link
  * Limits}.
  *
+ * <p>Clients may propose any bytes, so the machine answers {@code INVALID} to a command that it
+ * cannot read, or whose kind or operation it does not know. Stored logs contain such commands, and
+ * their answers must not change. A program must therefore keep earlier versions out of its group
+ * before it uses a new kind, operation or field, as the cluster of lesson 5 does. For a machine of
+ * your own, follow {@link StateMachine#apply} instead.
+ *
  * <p>{@link #snapshot} copies one reference for each session and for each idempotency key. It
  * copies no values and no results, because they are in maps that never change. Not thread-safe, as
  * {@link StateMachine} describes, but snapshots may be written on any thread.

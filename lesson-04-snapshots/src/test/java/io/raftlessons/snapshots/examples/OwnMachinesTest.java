@@ -1,8 +1,10 @@
 package io.raftlessons.snapshots.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.replication.StateMachine;
+import io.raftlessons.replication.UnknownCommandException;
 import io.raftlessons.replication.keyvalue.Histories;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.script.TellingMachine;
@@ -58,7 +60,8 @@ class OwnMachinesTest {
 
   @ParameterizedTest
   @CsvSource({"Counter, count", "Notes, notes"})
-  void programOfTheGuidePassesTheCheck(String name, String field, @TempDir Path classes)
+  void programOfTheGuidePassesTheCheckAndStopsAtAnUnknownCommand(
+      String name, String field, @TempDir Path classes)
       throws IOException, ReflectiveOperationException {
     String source = "../docs/embedding/src/main/java/" + name + ".java";
     assertThat(
@@ -82,9 +85,17 @@ class OwnMachinesTest {
       StateMachineCheck<StateMachine> check =
           StateMachineCheck.of(
               () -> type.getConstructor().newInstance(),
-              random -> Words.bytes("n" + random.nextInt(40) + " €=\n" + random.nextInt()));
+              random ->
+                  name.equals("Counter")
+                      ? new byte[0]
+                      : Words.bytes("n" + random.nextInt(40) + " €=\n" + random.nextInt()));
       check.commands(100).run();
       check.state(state::get).run();
+
+      var later = new StateMachine.Command(7, 0, Words.bytes("/delete n1"));
+      assertThatThrownBy(() -> type.getConstructor().newInstance().apply(List.of(later)))
+          .isInstanceOf(UnknownCommandException.class)
+          .hasMessageContaining("index 7");
     }
   }
 }

@@ -33,6 +33,11 @@ public enum RuleLevel {
     this.directoryFormat = directoryFormat;
   }
 
+  /** Returns whether this program has the rules of a record. */
+  public static boolean isKnown(Room room) {
+    return room.getLevel() <= LATEST.number;
+  }
+
   /** Returns the level of a record. The room of a record without one is the default instance. */
   public static RuleLevel of(Room room) {
     if (room.getLevel() > 0) {

@@ -5,11 +5,13 @@ import static io.raftlessons.cluster.group.Place.GROUP;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.idempotency.BuiltInGate;
 import io.raftlessons.cluster.idempotency.BuiltInState;
+import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.replication.StateMachine;
+import io.raftlessons.replication.UnknownCommandException;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import java.io.BufferedInputStream;
@@ -28,6 +30,12 @@ import java.util.stream.IntStream;
 /**
  * The whole state of a node: that of the Raft group and those of the partitions. Each of them has
  * key-value state for the built-in services, and the state of registered services.
+ *
+ * <p>A command of an unknown kind is invalid here, because a node never gets the commands of a
+ * later version: the cluster uses a {@link RuleLevel} only when all members know it, and then
+ * refuses earlier versions. So each new kind, field or value needs a new level, also in the
+ * metadata of the Raft group. If a partition still meets a record of an unknown level, it stops
+ * before the record.
  *
  * <p>A snapshot begins with a byte 0 and the number of the format. Then come the {@link
  * BuiltInState}, a byte that is 1 if the states of registered services follow, and the snapshot of
@@ -190,8 +198,12 @@ public final class ClusterMachine implements StateMachine {
    * @param record has its LSN as the index
    * @param room empty if the record has none
    * @return the result; empty if the record must wait
+   * @throws UnknownCommandException if the record has the rules of a later release
    */
   public Optional<byte[]> apply(int partition, Command record, Room room) {
+    if (!RuleLevel.isKnown(room)) {
+      throw new UnknownCommandException(record);
+    }
     ServiceCommand command = ServiceCommands.decode(record.data()).orElse(null);
     if (command != null && services.mustWait(Place.of(partition), command)) {
       return Optional.empty();

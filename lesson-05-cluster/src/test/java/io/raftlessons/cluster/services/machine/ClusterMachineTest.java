@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.cluster.group.Place;
+import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
 import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.PutDeployment;
@@ -13,6 +14,7 @@ import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
+import io.raftlessons.replication.UnknownCommandException;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
@@ -118,6 +120,16 @@ class ClusterMachineTest {
         KeyValueCommand.newBuilder().setService(ByteString.fromHex("ff")).build().toByteArray();
     assertThat(ServiceReply.parseFrom(machine.apply(List.of(command(damaged))).get(0)).getText())
         .startsWith("the command cannot be read");
+  }
+
+  @Test
+  void partitionStopsBeforeARecordOfALaterRelease() throws IOException {
+    byte[] before = bytes(machine);
+    Room later = Room.newBuilder().setLevel(99).build();
+    assertThatThrownBy(() -> machine.apply(0, new Command(7, 1, new byte[0]), later))
+        .isInstanceOf(UnknownCommandException.class)
+        .hasMessageContaining("index 7");
+    assertThat(bytes(machine)).isEqualTo(before);
   }
 
   private ClusterMachine newMachine() {
