@@ -69,7 +69,8 @@ public final class StateMachineCheck<M extends StateMachine> {
    */
   public static <M extends StateMachine> StateMachineCheck<M> ofLogs(
       Callable<M> factory, BiFunction<Random, Integer, List<Command>> logs) {
-    return new StateMachineCheck<>(new Subject<M>(directory -> factory.call(), false, null), logs);
+    return new StateMachineCheck<>(
+        new Subject<M>(directory -> factory.call(), false, null, null), logs);
   }
 
   /**
@@ -82,7 +83,7 @@ public final class StateMachineCheck<M extends StateMachine> {
   public static <M extends StateMachine> StateMachineCheck<M> ofStored(
       ThrowingFunction<Path, M> factory, Function<Random, byte[]> generator) {
     return new StateMachineCheck<>(
-        new Subject<M>(factory, true, null),
+        new Subject<M>(factory, true, null, null),
         (random, length) -> Logs.random(generator, random, length));
   }
 
@@ -94,7 +95,21 @@ public final class StateMachineCheck<M extends StateMachine> {
    *     values. The value must be equal for equal states, which the text of a hash table is not
    */
   public StateMachineCheck<M> state(ThrowingFunction<? super M, ?> state) {
-    subject = new Subject<>(subject.factory(), subject.isStored(), state);
+    subject = new Subject<>(subject.factory(), subject.isStored(), state, subject.next());
+    return this;
+  }
+
+  /**
+   * Compares this machine with its next version, as in a rolling upgrade. On the logs of this
+   * check, both must have equal results and states, and each must restore the snapshots of the
+   * other.
+   *
+   * @param next provides the factory and the state function of the next version. Both checks need
+   *     state functions that return equal values, or neither has one. Run {@code next} itself to
+   *     check the new commands
+   */
+  public StateMachineCheck<M> upgradeTo(StateMachineCheck<?> next) {
+    subject = new Subject<>(subject.factory(), subject.isStored(), subject.state(), next.subject);
     return this;
   }
 
@@ -124,6 +139,11 @@ public final class StateMachineCheck<M extends StateMachine> {
    * @throws IllegalArgumentException if the factory or the state function cannot be used
    */
   public void run() {
+    Subject<?> next = subject.next();
+    if (next != null && (next.state() == null) != (subject.state() == null)) {
+      throw new IllegalArgumentException(
+          "Only one of the two versions has a state function. Call state() on both checks");
+    }
     Optional<Failure> failure = new Search(subject, logs, seed, commands).run();
     if (failure.isPresent()) {
       throw failure.get().toError(seed);

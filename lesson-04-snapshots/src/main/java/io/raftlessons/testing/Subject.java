@@ -3,6 +3,7 @@ package io.raftlessons.testing;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.testing.StateMachineCheck.ThrowingFunction;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +11,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isStored whether the factory uses its directory
  * @param state null if the user gave no function that shows the state
+ * @param next the version with which the machine must agree; null if the user gave none
  */
 record Subject<M extends StateMachine>(
     ThrowingFunction<Path, M> factory,
     boolean isStored,
-    @Nullable ThrowingFunction<? super M, ?> state) {
+    @Nullable ThrowingFunction<? super M, ?> state,
+    @Nullable Subject<?> next) {
+  /** Opens an empty machine of the next version. */
+  Replica<?> openNext() {
+    return Objects.requireNonNull(next).open();
+  }
+
   /** Opens an empty machine. */
   Replica<M> open() {
     return new Replica<>(this, null);

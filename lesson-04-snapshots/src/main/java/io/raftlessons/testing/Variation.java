@@ -11,7 +11,7 @@ import java.util.Optional;
 enum Variation {
   PLAIN(
       "With one command at a time",
-      "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results") {
+      "the machine breaks a rule of StateMachine. apply() must return one result for each command, even for an invalid one, and must change neither commands nor earlier results. The generator must return only commands that this version knows") {
     @Override
     void play(Trial trial, Replica<?> replica) {
       // The trial has already made the plain run.
@@ -184,6 +184,40 @@ enum Variation {
     }
   },
 
+  NEXT_VERSION(
+      "In the next version",
+      "the next version gives an existing command another meaning. Keep the old meaning, and add a command for the new one") {
+    @Override
+    void play(Trial trial, Replica<?> replica) {
+      try (Replica<?> next = trial.subject.openNext()) {
+        trial.applyAfter(next, 0);
+      }
+    }
+  },
+
+  SNAPSHOT_TO_NEXT_VERSION(
+      "After the next version restored this version's snapshot of index #",
+      "the next version must still read the old format of snapshots") {
+    @Override
+    void play(Trial trial, Replica<?> replica) {
+      try (Replica<?> next = trial.subject.openNext()) {
+        trial.continueFrom(next, trial.atCut.stream());
+      }
+    }
+  },
+
+  SNAPSHOT_FROM_NEXT_VERSION(
+      "After this version restored the next version's snapshot of index #",
+      "the next version must write the old format of snapshots until a new command needs the new one") {
+    @Override
+    void play(Trial trial, Replica<?> replica) {
+      try (Replica<?> next = trial.subject.openNext()) {
+        next.apply(trial.head);
+        trial.continueFrom(replica, new ByteArrayInputStream(next.snapshot()));
+      }
+    }
+  },
+
   LATER(
       "When the same log was applied later",
       "the machine reads a clock or random numbers. Use Command.timeMillis(), and put random values into the command") {
@@ -209,7 +243,7 @@ enum Variation {
   abstract void play(Trial trial, Replica<?> replica);
 
   Optional<Failure> check(Trial trial) {
-    if (!trial.subject.isStored() && (this == RESTART || this == RESTART_AFTER_RESTORE)) {
+    if (!appliesTo(trial.subject)) {
       return Optional.empty();
     }
     try (Replica<?> replica = trial.subject.open()) {
@@ -218,6 +252,15 @@ enum Variation {
     } catch (Mismatch mismatch) {
       return Optional.of(new Failure(this, trial.log, trial.head.size(), mismatch));
     }
+  }
+
+  private boolean appliesTo(Subject<?> subject) {
+    return switch (this) {
+      case RESTART, RESTART_AFTER_RESTORE -> subject.isStored();
+      case NEXT_VERSION, SNAPSHOT_TO_NEXT_VERSION, SNAPSHOT_FROM_NEXT_VERSION ->
+          subject.next() != null;
+      default -> true;
+    };
   }
 
   String situation(long index) {

@@ -56,7 +56,8 @@ class StoredMachineCheckTest {
 
   @Test
   void rightMachinePassesWithSnapshotBeforeFirstCommand() {
-    var subject = new Subject<StoredSum>(path -> new StoredSum(path, Mistake.NONE), true, null);
+    var subject =
+        new Subject<StoredSum>(path -> new StoredSum(path, Mistake.NONE), true, null, null);
     var trial = new Trial(subject, List.of(new Command(1, 0, new byte[] {1})), 0);
     assertThat(Variation.RESTART_AFTER_RESTORE.check(trial)).isEmpty();
   }
