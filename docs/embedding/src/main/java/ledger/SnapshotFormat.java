@@ -53,7 +53,7 @@ final class SnapshotFormat {
     int version = in.readInt();
     if (version != VERSION) {
       throw new IOException(
-          "The snapshot has the unknown format " + version + ". Upgrade this server.");
+          "The snapshot has the unknown format " + version + ". Upgrade this server");
     }
     for (Table table : TABLES) {
       database.execute("DELETE FROM " + table.name());
@@ -69,7 +69,7 @@ final class SnapshotFormat {
     }
     // A later version may have added a table without raising the version of the format.
     if (in.read() != -1) {
-      throw new IOException("The snapshot has unknown data after its tables. Upgrade this server.");
+      throw new IOException("The snapshot has unknown data after its tables. Upgrade this server");
     }
   }
 }
