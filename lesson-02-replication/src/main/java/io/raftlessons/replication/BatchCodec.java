@@ -158,6 +158,12 @@ final class BatchCodec {
     return batchCrc(bytes, at, header.batchBytes()) == header.crc();
   }
 
+  /** Reads the length of the next entry of a payload. The result is negative if it is invalid. */
+  static int nextEntryBytes(ByteBuffer payload) {
+    int size = payload.remaining() < Integer.BYTES ? -1 : payload.getInt();
+    return size > payload.remaining() ? -1 : size;
+  }
+
   /**
    * Adds entries of a batch to {@code target}, from the next one that it needs up to {@code
    * lastIndex}. {@link #intact} must have accepted the batch.
@@ -169,8 +175,8 @@ final class BatchCodec {
     ByteBuffer in = ByteBuffer.wrap(bytes, at + HEADER_BYTES, header.payloadBytes());
     for (int i = 0; i < header.count() && !target.full(); i++) {
       long index = header.firstIndex() + i;
-      int size = in.remaining() < Integer.BYTES ? -1 : in.getInt();
-      if (size < 0 || size > in.remaining()) {
+      int size = nextEntryBytes(in);
+      if (size < 0) {
         return "the length of entry " + index + " is wrong";
       }
       if (index > lastIndex) {

@@ -4,6 +4,7 @@ import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -65,6 +66,11 @@ public final class LogCache implements LogStore {
     while (cached.size() > capacity) {
       cached.pollFirstEntry();
     }
+  }
+
+  @Override
+  public Optional<CommandRun> commandRunAt(long index) throws IOException {
+    return store.commandRunAt(index);
   }
 
   @Override

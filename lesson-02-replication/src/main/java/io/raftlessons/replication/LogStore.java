@@ -3,6 +3,7 @@ package io.raftlessons.replication;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stores the entries of a server's log. It is HashiCorp's LogStore with two differences: a write is
@@ -25,6 +26,15 @@ public interface LogStore extends AutoCloseable {
    * @throws IOException if {@code from} is outside [firstIndex, lastIndex], or the data is damaged
    */
   List<Entry> read(long from, long maxBytes) throws IOException;
+
+  /**
+   * Returns a run of commands that contains the entry at {@code index}, if the store has checked
+   * these entries and can describe them without a read. A server then reads them only when it needs
+   * their data. The start of the run may have been deleted. By default, a store knows no runs.
+   */
+  default Optional<CommandRun> commandRunAt(long index) throws IOException {
+    return Optional.empty();
+  }
 
   /**
    * Replaces the end of the log: removes the entries from {@code from} on, then appends the given

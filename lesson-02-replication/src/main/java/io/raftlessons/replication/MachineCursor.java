@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /**
  * A state machine with the place in the log at which it resumes. Only a {@link DurableStateMachine}
@@ -22,7 +23,7 @@ public final class MachineCursor {
   private final StateMachine machine;
   private final long directoryId;
 
-  /** The checkpoint at the start or of the last restore. The raft loop only reads this field. */
+  /** The checkpoint at the start or of the last restore. Only the apply loop changes it. */
   private volatile Checkpoint resumed;
 
   /** Creates the cursor of a machine that is not durable. */
@@ -110,6 +111,22 @@ public final class MachineCursor {
   /** Returns whether an entry follows the place at which the machine has resumed. */
   boolean isNew(Entry entry) {
     return entry.getIndex() > resumed.index();
+  }
+
+  /**
+   * Returns commands from {@code from} on that the machine will skip, with only index and term, so
+   * that the store need not read them. The result is empty if the store knows no such commands. The
+   * entry of the checkpoint is never among them, because a snapshot needs its time.
+   */
+  List<Entry> skipped(LogStore store, long from) throws IOException {
+    CommandRun run = store.commandRunAt(from).orElse(null);
+    if (run == null || !isAheadOf(run.lastIndex()) || !includes(run.lastIndex(), run.term())) {
+      return List.of();
+    }
+    Entry.Builder command = Entry.newBuilder().setType(Entry.Type.COMMAND).setTerm(run.term());
+    return LongStream.rangeClosed(from, run.lastIndex())
+        .mapToObj(index -> command.setIndex(index).build())
+        .toList();
   }
 
   /** Refuses a committed entry if the machine has the effect of another entry in its place. */

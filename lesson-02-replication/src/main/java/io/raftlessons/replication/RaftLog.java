@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  */
 public final class RaftLog implements LogView {
   private final LogTerms terms = new LogTerms();
+  private final LogSizes sizes = new LogSizes();
   private final RecentEntries recent;
   private long boundary;
 
@@ -42,13 +43,13 @@ public final class RaftLog implements LogView {
   }
 
   /**
-   * Loads the log from a store. This reads the whole store, so call it on the I/O loop.
+   * Loads the log from a store. This may read the whole store, so call it on the I/O loop.
    *
    * @param maxCachedBytes how many bytes of the newest entries stay in memory, by serialized size
    * @throws IOException if the store cannot be read, or its entries do not form a valid log
    */
   public static RaftLog load(LogStore store, long maxCachedBytes) throws IOException {
-    return load(store, maxCachedBytes, LogStart.BEGINNING, entry -> {});
+    return load(store, maxCachedBytes, LogStart.BEGINNING, entry -> {}, true);
   }
 
   /**
@@ -62,30 +63,61 @@ public final class RaftLog implements LogView {
   public static RaftLog load(
       LogStore store, long maxCachedBytes, LogStart snapshot, Consumer<Entry> each)
       throws IOException {
+    return load(store, maxCachedBytes, snapshot, each, false);
+  }
+
+  /**
+   * @param skim whether to leave the runs of commands unread that the store can describe
+   */
+  static RaftLog load(
+      LogStore store, long maxCachedBytes, LogStart snapshot, Consumer<Entry> each, boolean skim)
+      throws IOException {
     RaftLog log = new RaftLog(maxCachedBytes);
     log.snapshotIndex = snapshot.index();
     log.startAt(firstBoundary(store, snapshot));
     long last = store.lastIndex();
     while (log.lastIndex < last) {
-      for (Entry entry : store.read(log.lastIndex + 1, 1 << 20)) {
-        if (entry.getIndex() != log.lastIndex + 1 || entry.getTerm() < log.lastTerm()) {
-          throw new IOException(
-              "entry "
-                  + entry.getIndex()
-                  + " of term "
-                  + entry.getTerm()
-                  + " cannot follow entry "
-                  + log.lastIndex
-                  + " of term "
-                  + log.lastTerm());
+      long next = log.lastIndex + 1;
+      // The last entry must be in memory, because the log time continues from there.
+      Optional<CommandRun> run =
+          skim ? store.commandRunAt(next).filter(r -> r.lastIndex() < last) : Optional.empty();
+      if (run.isPresent()) {
+        log.skip(run.get());
+      } else {
+        for (Entry entry : store.read(next, 1 << 20)) {
+          log.requireNext(entry.getIndex(), entry.getTerm());
+          log.add(entry);
+          each.accept(entry);
         }
-        log.add(entry);
-        each.accept(entry);
       }
       log.persistedIndex = log.lastIndex;
       log.evict(log.lastIndex);
     }
     return log;
+  }
+
+  private void requireNext(long index, long term) throws IOException {
+    if (index != lastIndex + 1 || term < lastTerm()) {
+      throw new IOException(
+          "entry "
+              + index
+              + " of term "
+              + term
+              + " cannot follow entry "
+              + lastIndex
+              + " of term "
+              + lastTerm());
+    }
+  }
+
+  /** Adds the rest of a run that contains the next entry, without the entries themselves. */
+  private void skip(CommandRun run) throws IOException {
+    requireNext(lastIndex + 1, run.term());
+    terms.append(lastIndex + 1, run.term());
+    long length = run.lastIndex() - run.firstIndex() + 1;
+    sizes.append(run.lastIndex(), run.bytes() * (run.lastIndex() - lastIndex) / length);
+    lastIndex = run.lastIndex();
+    recent.startAt(lastIndex + 1);
   }
 
   private static LogStart firstBoundary(LogStore store, LogStart snapshot) throws IOException {
@@ -116,6 +148,7 @@ public final class RaftLog implements LogView {
     recent.startAt(start.index() + 1);
     unpersistedBytes = 0;
     terms.startAt(start.index(), start.term());
+    sizes.startAt(start.index());
     boundary = start.index();
     boundaryTime = start.timeMillis();
     lastIndex = boundary;
@@ -200,6 +233,22 @@ public final class RaftLog implements LogView {
     return terms.lastIndexWithTermAtMost(term, Math.min(index, lastIndex));
   }
 
+  /**
+   * Returns the serialized size of the entries after {@code after} up to and including {@code
+   * last}. The result may be wrong by about 1 MiB.
+   */
+  public long bytesBetween(long after, long last) {
+    return sizes.between(after, last);
+  }
+
+  /**
+   * Returns the lowest index after which the entries up to {@code last} have at most about {@code
+   * maxBytes}; 0 if all entries up to {@code last} fit.
+   */
+  public long startOfLastBytes(long last, long maxBytes) {
+    return sizes.startOfLast(last, maxBytes);
+  }
+
   /** Returns whether the entry is in memory. */
   public boolean cached(long index) {
     return recent.contains(index);
@@ -231,6 +280,7 @@ public final class RaftLog implements LogView {
 
   private void add(Entry entry) {
     terms.append(entry.getIndex(), entry.getTerm());
+    sizes.append(entry.getIndex(), entry.getSerializedSize());
     recent.add(entry);
     lastIndex = entry.getIndex();
   }
@@ -240,6 +290,7 @@ public final class RaftLog implements LogView {
     for (long index = Math.max(from, persistedIndex + 1); index <= lastIndex; index++) {
       unpersistedBytes -= get(index).getSerializedSize();
     }
+    sizes.truncate(from);
     recent.truncate(from);
     terms.truncate(from);
     lastIndex = from - 1;
@@ -290,6 +341,7 @@ public final class RaftLog implements LogView {
     if (last == lastIndex) {
       boundaryTime = lastTime();
     }
+    sizes.forgetUpTo(last);
     recent.drop(last);
     terms.forgetBefore(last);
     boundary = last;

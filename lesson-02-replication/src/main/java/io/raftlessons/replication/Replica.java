@@ -186,11 +186,19 @@ public final class Replica extends AbstractReplicationNode {
   private void load(LogStore logStore, LogEffect.LoadLog load) {
     try {
       boolean there = load.from() >= logStore.firstIndex() && load.from() <= logStore.lastIndex();
-      List<Entry> entries = there ? logStore.read(load.from(), load.maxBytes()) : List.of();
+      List<Entry> entries = there ? read(logStore, load) : List.of();
       driver.step(step -> replication.loaded(step, load.peer(), load.from(), entries));
     } catch (IOException | RuntimeException e) {
       driver.failSoon(e);
     }
+  }
+
+  private List<Entry> read(LogStore logStore, LogEffect.LoadLog load) throws IOException {
+    List<Entry> skipped =
+        load.peer().equals(ApplyDispatcher.NAME)
+            ? cursor.skipped(logStore, load.from())
+            : List.of();
+    return skipped.isEmpty() ? logStore.read(load.from(), load.maxBytes()) : skipped;
   }
 
   private void applied(Applier.Batch batch) {

@@ -69,7 +69,8 @@ public final class ReplicationNode extends AbstractReplicationNode {
     ReplicationConfig bounds = setup.bounds().fitTo(host.transport(), logStore);
     MachineCursor cursor = MachineCursor.open(machine, stable, host.random());
     cursor.requireComplete();
-    Stored stored = Stored.load(stable, logStore, bounds.maxCachedBytes(), entry -> {});
+    Stored stored =
+        Stored.skim(stable, logStore, LogStart.BEGINNING, bounds.maxCachedBytes(), entry -> {});
     RaftLog log = stored.log();
     Electorate electorate = Electorate.fixed(setup.voters());
     if (!electorate.votes(config.localId())) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The segments of a log, oldest first. If a batch begins at or below the last index, it replaces
@@ -15,12 +16,23 @@ import java.util.List;
  */
 final class SegmentList {
   /**
+   * A batch that was read and whose checksum is correct.
+   *
+   * @param offset the position of the batch in its file
+   * @param at the position of the batch in {@code bytes}
+   */
+  private record CheckedBatch(BatchCodec.Header header, int offset, byte[] bytes, int at) {}
+
+  /**
    * An open segment file, and the positions of its live batches. A batch is live if at least one of
    * its entries was not replaced by a later batch. The positions are kept in arrays, so a read
    * needs only one seek. They take 12 bytes for each batch.
    */
   static final class Segment implements Closeable {
     private static final int READ_AHEAD_BYTES = 1 << 20;
+
+    /** A batch of at least this size stays in memory for the read that continues inside it. */
+    private static final int KEPT_BATCH_BYTES = 64 << 10;
 
     private final String path;
     private final SegmentHeader header;
@@ -31,6 +43,9 @@ final class SegmentList {
     private int live;
     private int batches;
     private long lastIndex;
+
+    /** The large batch inside which the last read of the log has ended; otherwise null. */
+    private @Nullable CheckedBatch unfinished;
 
     /**
      * @param path the name on the disk, for error messages
@@ -118,7 +133,12 @@ final class SegmentList {
           beyond++;
         }
         long wanted = target.next();
-        readBatches(first, beyond, limit, target);
+        CheckedBatch kept = unfinished;
+        if (kept != null && kept.offset() == offsets[first]) {
+          decode(first, kept, limit, target);
+        } else {
+          readBatches(first, beyond, limit, target);
+        }
         if (target.next() == wanted && !target.full()) {
           throw new LogDamagedException(path, offsets[first], "entry " + wanted + " is missing");
         }
@@ -149,12 +169,20 @@ final class SegmentList {
             || !BatchCodec.intact(batch, bytes, at)) {
           throw new LogDamagedException(path, offsets[i], "the batch is not what was written");
         }
-        long lastOfBatch = i + 1 < live ? firstIndexes[i + 1] - 1 : lastIndex;
-        String problem = BatchCodec.decode(batch, bytes, at, Math.min(limit, lastOfBatch), target);
-        if (problem != null) {
-          throw new LogDamagedException(path, offsets[i], problem);
-        }
+        decode(i, new CheckedBatch(batch, offsets[i], bytes, at), limit, target);
       }
+    }
+
+    private void decode(int i, CheckedBatch batch, long limit, EntryCollector target)
+        throws LogDamagedException {
+      long lastOfBatch = i + 1 < live ? firstIndexes[i + 1] - 1 : lastIndex;
+      long last = Math.min(limit, lastOfBatch);
+      String problem = BatchCodec.decode(batch.header(), batch.bytes(), batch.at(), last, target);
+      if (problem != null) {
+        throw new LogDamagedException(path, offsets[i], problem);
+      }
+      boolean large = batch.header().batchBytes() >= KEPT_BATCH_BYTES;
+      unfinished = large && target.next() <= last ? batch : null;
     }
 
     private int lengthOf(int offset) throws IOException {
@@ -174,6 +202,11 @@ final class SegmentList {
   }
 
   private final List<Segment> segments = new ArrayList<>();
+  private final CommandRuns runs = new CommandRuns();
+
+  CommandRuns runs() {
+    return runs;
+  }
 
   void add(Segment segment) {
     segments.add(segment);
@@ -220,6 +253,7 @@ final class SegmentList {
 
   /** Notes a batch that was written or found at the end of the active segment. */
   void added(BatchCodec.Header batch) {
+    runs.cut(batch.firstIndex());
     for (int i = segments.size() - 1; i >= 0; i--) {
       segments.get(i).cut(batch.firstIndex());
       if (segments.get(i).hasLiveEntries()) {
@@ -235,11 +269,11 @@ final class SegmentList {
    */
   void read(EntryCollector target, long lastIndex) throws IOException {
     for (Segment segment : segments) {
-      if (target.full() || target.next() > lastIndex) {
-        return;
-      }
-      if (segment.hasLiveEntries() && segment.lastIndex() >= target.next()) {
+      boolean needed = !target.full() && target.next() <= lastIndex;
+      if (needed && segment.hasLiveEntries() && segment.lastIndex() >= target.next()) {
         segment.read(target, lastIndex);
+      } else {
+        segment.unfinished = null; // so that at most one batch of the log stays in memory
       }
     }
   }

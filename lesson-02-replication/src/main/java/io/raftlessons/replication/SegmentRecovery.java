@@ -189,6 +189,7 @@ final class SegmentRecovery {
         throw damaged(segment, at, "entries are missing before " + batch.firstIndex());
       }
       segments.added(batch);
+      segments.runs().add(batch, bytes, at);
       tail = new Link(segment.end(), batch.crc());
       lastBatchAt = at;
     }

@@ -10,6 +10,7 @@ import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -227,6 +228,20 @@ public final class SegmentedLogStore implements LogStore {
   @Override
   public List<Entry> read(long from, long maxBytes) throws IOException {
     return use(() -> entries(from, maxBytes));
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>This store knows the runs that it found when it was opened.
+   */
+  @Override
+  public Optional<CommandRun> commandRunAt(long index) throws IOException {
+    return use(() -> segments.runs().at(index).filter(run -> isLive(index, run.lastIndex())));
+  }
+
+  private boolean isLive(long from, long to) {
+    return first() > 0 && from >= first() && (!hasPending || to < pendingFrom);
   }
 
   private List<Entry> entries(long from, long maxBytes) throws IOException {

@@ -38,8 +38,32 @@ public record Stored(StableStore stable, LogStore logStore, HardState hardState,
       long maxCachedBytes,
       Consumer<Entry> each)
       throws IOException {
-    HardState hardState = stable.load();
-    RaftLog log = RaftLog.load(logStore, maxCachedBytes, snapshot, each);
+    return checked(
+        stable, logStore, stable.load(), RaftLog.load(logStore, maxCachedBytes, snapshot, each));
+  }
+
+  /**
+   * Reads the stores like {@link #load(StableStore, LogStore, LogStart, long, Consumer)}, but
+   * leaves the commands unread that the log store can {@linkplain LogStore#commandRunAt describe}.
+   *
+   * @param each gets at least those entries of the log that are not commands, in order
+   */
+  public static Stored skim(
+      StableStore stable,
+      LogStore logStore,
+      LogStart snapshot,
+      long maxCachedBytes,
+      Consumer<Entry> each)
+      throws IOException {
+    return checked(
+        stable,
+        logStore,
+        stable.load(),
+        RaftLog.load(logStore, maxCachedBytes, snapshot, each, true));
+  }
+
+  private static Stored checked(
+      StableStore stable, LogStore logStore, HardState hardState, RaftLog log) throws IOException {
     if (log.lastTerm() > hardState.getCurrentTerm()) {
       throw new IOException(
           "the log has an entry of term "

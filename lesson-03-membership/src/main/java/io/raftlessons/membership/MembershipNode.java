@@ -92,7 +92,9 @@ public final class MembershipNode extends AbstractMembershipNode {
     cursor.requireComplete();
     HardState life = Bootstrap.beginLife(stable, logStore, host.random());
     ConfigurationHistory history = new ConfigurationHistory(life);
-    Stored stored = Stored.load(stable, logStore, setup.bounds().maxCachedBytes(), history::load);
+    Stored stored =
+        Stored.skim(
+            stable, logStore, LogStart.BEGINNING, setup.bounds().maxCachedBytes(), history::load);
     Transfer transfer = new Transfer();
     ServerParts parts = ServerParts.create(setup, stored, history, transfer, transfer, host);
     Replica replica =
