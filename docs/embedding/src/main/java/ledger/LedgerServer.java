@@ -21,12 +21,6 @@ public final class LedgerServer {
   /** The address of all ports, which have no encryption and no authentication. */
   static final String HOST = "127.0.0.1";
 
-  /**
-   * Number of log entries between two snapshots. Each snapshot copies the whole database, so with
-   * Raft's lower default a busy server would never stop copying. A restart needs no snapshot.
-   */
-  private static final long SNAPSHOT_THRESHOLD = 250_000;
-
   private static final Logger LOG = LoggerFactory.getLogger(LedgerServer.class);
   private static final int HTTP_THREADS = 32;
   private static final String USAGE =
@@ -77,15 +71,10 @@ public final class LedgerServer {
 
   private static Raft.Setup setup(String id) {
     SnapshotConfig defaults = SnapshotConfig.defaults();
-    long trailing = Long.getLong("ledger.trailing", defaults.trailing());
+    Long trailing = Long.getLong("ledger.trailing");
     return Raft.Setup.reference(
         RaftConfig.hashicorpDefaults(id),
-        new SnapshotConfig(
-            SNAPSHOT_THRESHOLD,
-            defaults.interval(),
-            trailing,
-            defaults.maxChunkBytes(),
-            defaults.maxBytesPerSecond()));
+        trailing == null ? defaults : defaults.withTrailing(trailing));
   }
 
   private static Configuration configuration(List<String> members) {

@@ -22,6 +22,7 @@ final class PublishedSnapshots implements StepObserver {
   private volatile SortedMap<String, Integer> refusals = Collections.emptySortedMap();
   private volatile Optional<SnapshotMeta> latest;
   private Consumer<String> ended = peer -> {};
+  private Runnable afterStep = () -> {};
 
   /**
    * @param next is called after this observer, for every step
@@ -39,6 +40,11 @@ final class PublishedSnapshots implements StepObserver {
     ended = listener;
   }
 
+  /** Sets the function that is called on the raft loop after every step. */
+  void afterStep(Runnable listener) {
+    afterStep = listener;
+  }
+
   @Override
   public void stepped(RaftCore core, Object input, Effects effects) {
     SortedMap<String, Sending> now = snapshots.sending();
@@ -49,6 +55,7 @@ final class PublishedSnapshots implements StepObserver {
     }
     refusals = snapshots.refusals();
     latest = snapshots.latest();
+    afterStep.run();
     next.stepped(core, input, effects);
   }
 

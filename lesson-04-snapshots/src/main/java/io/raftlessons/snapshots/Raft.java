@@ -202,7 +202,7 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
     ConfigurationHistory history = new ConfigurationHistory(life);
     restart.loadInto(history);
     Stored stored =
-        Stored.load(
+        Stored.skim(
             stable, logStore, restart.start(), setup.bounds().maxCachedBytes(), history::load);
 
     Transfer transfer = new Transfer();
@@ -241,8 +241,8 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
     EventLoop loop = host.loop("snapshot");
     SnapshotIo snapshotIo = new SnapshotIo(loop, snapshots, replica, sending, published);
     SnapshotTaker taker =
-        new SnapshotTaker(
-            host, snapshots, snapshotConfig, replica, sending, restart.start().index());
+        new SnapshotTaker(host, snapshots, snapshotConfig, replica, sending, stored.log());
+    published.afterStep(taker::measureLog);
     new RestoreIo(loop, snapshots, replica, taker);
     RestoreCalls calls = new RestoreCalls(host, replica, restores, snapshots);
     Raft raft = new Raft(earlier, replica, host, published, snapshotIo, taker, calls);
@@ -444,8 +444,9 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
   /**
    * Changes settings while the server runs. They are not saved for the next start. A change always
    * replaces all of them, as in HashiCorp's library, so begin with the result of {@link
-   * #reloadableConfig}. {@link ReloadableConfig} refuses settings that are out of range. The next
-   * check whether a snapshot is due comes after a new interval.
+   * #reloadableConfig}. A setting that gets another value stops being {@linkplain
+   * SnapshotConfig.Adaptive adaptive}. {@link ReloadableConfig} refuses settings that are out of
+   * range. The next check whether a snapshot is due comes after a new interval.
    */
   public void reloadConfig(ReloadableConfig settings) {
     taker.reload(settings);

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * The settings that can be changed while a server runs (HashiCorp's ReloadableConfig). A change
- * always replaces all of them, as in HashiCorp's library.
+ * always replaces all of them, as in HashiCorp's library. A setting that gets another value stops
+ * being {@linkplain SnapshotConfig.Adaptive adaptive}.
  *
  * <p>HashiCorp's HeartbeatTimeout and ElectionTimeout are not among them, because here all servers
  * rely on the same minimum election timeout. A follower that hears from its leader votes for no
@@ -35,11 +36,13 @@ public record ReloadableConfig(
   }
 
   SnapshotConfig in(SnapshotConfig config) {
-    return new SnapshotConfig(
-        snapshotThreshold,
-        snapshotInterval,
-        trailingLogs,
-        config.maxChunkBytes(),
-        config.maxBytesPerSecond());
+    SnapshotConfig next = config;
+    if (snapshotThreshold != config.threshold()) {
+      next = next.withThreshold(snapshotThreshold);
+    }
+    if (!snapshotInterval.equals(config.interval())) {
+      next = next.withInterval(snapshotInterval);
+    }
+    return trailingLogs == config.trailing() ? next : next.withTrailing(trailingLogs);
   }
 }

@@ -4,10 +4,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.replication.MachineView;
 import io.raftlessons.replication.RaftException;
+import io.raftlessons.replication.RaftLog;
 import io.raftlessons.replication.Replica;
 import io.raftlessons.replication.ServerFuture;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
+import io.raftlessons.snapshots.SnapshotConfig.Adaptive;
 import io.raftlessons.snapshots.SnapshotEffect.TakeAnother;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
@@ -54,6 +56,18 @@ final class SnapshotTaker {
   private final Replica replica;
   private final Snapshots snapshots;
 
+  /** The log. Used only on the raft loop. */
+  private final RaftLog log;
+
+  /** The growth of the log as of the last step. Only the raft loop changes this field. */
+  private volatile LogGrowth growth = new LogGrowth(0, 0, 0);
+
+  /**
+   * The multiple of {@link LogGrowth#limit} at which this server checks between two intervals, from
+   * 1 to 1.25. It is random, so that the servers do not all take snapshots at the same entry.
+   */
+  private double earlyCheckAt = 1;
+
   /** The last index of the newest snapshot. Used only on the snapshot loop. */
   private long lastIndex;
 
@@ -69,18 +83,14 @@ final class SnapshotTaker {
    */
   private int reloads;
 
-  /**
-   * Creates the object, which does not take snapshots by itself before {@link #begin}.
-   *
-   * @param lastIndex the last index of the snapshot from which the server started; 0 if none
-   */
+  /** Creates the object, which does not take snapshots by itself before {@link #begin}. */
   SnapshotTaker(
       Host host,
       SnapshotStore store,
       SnapshotConfig config,
       Replica replica,
       Snapshots snapshots,
-      long lastIndex) {
+      RaftLog log) {
     raft = host.loop("raft");
     // Failures of the machine and the store are handled. Any other error may lose a task between
     // two loops, and then the waiting callers would never get an answer.
@@ -92,7 +102,8 @@ final class SnapshotTaker {
     this.config = config;
     this.replica = replica;
     this.snapshots = snapshots;
-    this.lastIndex = lastIndex;
+    this.log = log;
+    lastIndex = log.snapshotIndex();
     replica.on(TakeAnother.class, another -> loop.execute(this::takeIfIdle));
     replica.onStop(this::stop);
   }
@@ -108,7 +119,9 @@ final class SnapshotTaker {
    * because it draws the seed for the random pauses.
    */
   void begin() {
-    pauses = new SplittableRandom(random.nextLong());
+    long seed = random.nextLong();
+    pauses = new SplittableRandom(seed);
+    earlyCheckAt = new SplittableRandom(seed).nextDouble(1, 1.25);
     schedule();
   }
 
@@ -150,10 +163,41 @@ final class SnapshotTaker {
     if (stopped || by != reloads) {
       return;
     }
-    if (replica.indexes().lastApplied() - lastIndex >= config.threshold()) {
+    takeIfDue();
+    schedule();
+  }
+
+  private void takeIfDue() {
+    LogGrowth now = growth;
+    // If the raft loop has not seen the newest snapshot yet, its bytes are those before that one.
+    boolean stale =
+        now.snapshotIndex() < lastIndex && config.adaptive().contains(Adaptive.THRESHOLD);
+    if (!stale && now.isDue(config, replica.indexes().lastApplied() - lastIndex)) {
       takeIfIdle();
     }
-    schedule();
+  }
+
+  /**
+   * Measures the log after a step, on the raft loop. Asks for one early check for each snapshot. If
+   * that attempt fails, the regular checks repeat it.
+   */
+  void measureLog() {
+    SnapshotMeta newest = snapshots.latest().orElse(SnapshotMeta.getDefaultInstance());
+    long applied = Math.max(replica.indexes().lastApplied(), newest.getIndex());
+    LogGrowth before = growth;
+    LogGrowth now =
+        new LogGrowth(
+            newest.getIndex(), newest.getSize(), log.bytesBetween(newest.getIndex(), applied));
+    growth = now;
+    boolean asked = before.snapshotIndex() == now.snapshotIndex() && needsEarlyCheck(before);
+    if (!asked && needsEarlyCheck(now)) {
+      loop.execute(this::takeIfDue);
+    }
+  }
+
+  private boolean needsEarlyCheck(LogGrowth measured) {
+    return measured.logBytes() >= earlyCheckAt * measured.limit()
+        && config.adaptive().contains(Adaptive.INTERVAL);
   }
 
   /** Takes a snapshot now. May be called on any thread. */
@@ -267,8 +311,12 @@ final class SnapshotTaker {
    */
   void published(SnapshotMeta meta) {
     lastIndex = meta.getIndex();
-    long trailing = Math.max(config.trailing(), lastIndex - mayCutTo());
-    replica.answer(step -> snapshots.taken(step, meta, trailing));
+    long sinceOldest = lastIndex - mayCutTo();
+    replica.answer(
+        step -> {
+          long trailing = Math.max(LogGrowth.trailing(config, log, meta), sinceOldest);
+          snapshots.taken(step, meta, trailing);
+        });
   }
 
   /**

@@ -115,7 +115,11 @@ final class ManualCluster {
    * those of a group from {@link #running}.
    */
   static ManualCluster empty() {
-    ManualCluster group = new ManualCluster(BOUNDS);
+    return empty(BOUNDS);
+  }
+
+  static ManualCluster empty(SnapshotConfig bounds) {
+    ManualCluster group = new ManualCluster(bounds);
     group.seed = 1_000;
     return group;
   }
