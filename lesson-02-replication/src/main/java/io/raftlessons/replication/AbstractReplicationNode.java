@@ -141,8 +141,11 @@ public abstract class AbstractReplicationNode {
   }
 
   /**
-   * Stops the server for good, without a leadership transfer. The future completes when the last
-   * write has ended. This method may be called repeatedly. Closing the host also stops its servers.
+   * Stops the server for good, without a leadership transfer. This method may be called repeatedly.
+   * Closing the host also stops its servers.
+   *
+   * @return a future that completes when the last write and the last call of the state machine have
+   *     ended. It fails with an IOException if such a call has not returned after 30 seconds
    */
   public CompletableFuture<@Nullable Void> shutdown() {
     return replica.shutdown();

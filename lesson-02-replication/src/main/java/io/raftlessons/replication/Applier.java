@@ -54,7 +54,9 @@ final class Applier {
   private long lastRead;
   private LogStart lastApplied = LogStart.BEGINNING;
   private @Nullable Entry configuration;
-  private boolean ended;
+
+  /** Whether the machine gets no more calls. Only {@link #stopAtOnce} sets it on another thread. */
+  private volatile boolean ended;
 
   /**
    * Stores the parts of a snapshot that a user restores (lesson 4). Without lesson 4 it is null.
@@ -351,6 +353,11 @@ final class Applier {
     if (ended) {
       reads.clear();
     }
+  }
+
+  /** Drops all work that has not begun, even if the apply loop is busy. */
+  void stopAtOnce() {
+    ended = true;
   }
 
   /** Stops applying entries and answering reads. May be called on any thread. */

@@ -99,7 +99,10 @@ public final class Replica extends AbstractReplicationNode {
   final ProposalCalls proposals;
   final ClientCalls calls;
   final ReadCalls reads;
-  private final CompletableFuture<@Nullable Void> stopped;
+  private final LastTasks lastTasks;
+
+  /** Whether the server was shut down or its host was closed. Only the raft loop sets it. */
+  private volatile boolean shutDown;
 
   /** Whether the server stopped because its host was closed. */
   private volatile boolean hostClosed;
@@ -130,7 +133,8 @@ public final class Replica extends AbstractReplicationNode {
     raft = driver.raftLoop();
     io = driver.failStop(host.loop("io"));
     apply = driver.failStop(host.loop("apply"));
-    stopped = new ServerFuture<>(host.callbacks(), () -> raft.inLoop() || io.inLoop());
+    lastTasks = new LastTasks(setup.config().localId(), raft, io);
+    lastTasks.add(apply, "apply, snapshot, restore or a query");
     long slice = TimeSlice.nanos(setup.config());
     host.limitCallbacks(slice);
     applier =
@@ -242,6 +246,16 @@ public final class Replica extends AbstractReplicationNode {
     calls.onStop(listener);
   }
 
+  /**
+   * Lets {@link #shutdown} wait for another loop that calls the state machine. Call this before
+   * {@link #start}, on the thread that starts the server.
+   *
+   * @param calls names these calls, for the message about one that does not return
+   */
+  public void awaitOnShutdown(EventLoop loop, String calls) {
+    lastTasks.add(loop, calls);
+  }
+
   /** Starts to receive messages and to run timers. Clients may call the server only after this. */
   public void start() {
     raft.whenClosed(
@@ -249,7 +263,6 @@ public final class Replica extends AbstractReplicationNode {
           hostClosed = true;
           stop();
         });
-    io.whenClosed(this::lastWriteEnded);
     driver.start();
   }
 
@@ -372,18 +385,34 @@ public final class Replica extends AbstractReplicationNode {
   @Override
   public CompletableFuture<@Nullable Void> shutdown() {
     raft.execute(this::stop);
+    ServerFuture<@Nullable Void> stopped = new ServerFuture<>(host.callbacks(), lastTasks::inLoop);
+    lastTasks.await(stopped);
     return stopped;
   }
 
+  /** Returns whether the server was shut down or its host was closed. */
+  public boolean isShutDown() {
+    return shutDown;
+  }
+
+  /**
+   * Runs a short action when a shutdown has ended, even if that took so long that the future of
+   * {@link #shutdown} has failed.
+   */
+  public void afterShutdown(Runnable action) {
+    lastTasks.whenEnded(action);
+  }
+
   private void stop() {
+    if (shutDown) {
+      return;
+    }
+    shutDown = true;
+    applier.stopAtOnce();
     driver.stop();
     standing.stopped();
     calls.stop();
-    io.execute(this::lastWriteEnded);
-  }
-
-  private void lastWriteEnded() {
-    host.callbacks().execute(() -> stopped.complete(null));
+    lastTasks.begin();
   }
 
   private void failed(Throwable cause) {

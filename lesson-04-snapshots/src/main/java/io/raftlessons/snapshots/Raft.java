@@ -116,6 +116,7 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
 
   private static final long READ_BYTES = 1 << 20;
 
+  private final Replica server;
   private final PublishedSnapshots published;
   private final SnapshotIo snapshotIo;
   private final SnapshotTaker taker;
@@ -260,6 +261,7 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
       SnapshotTaker taker,
       RestoreCalls restores) {
     super(earlier, replica, host, (member, why) -> RefusedMembers.warn(replica.id(), member, why));
+    server = replica;
     this.published = published;
     this.snapshotIo = snapshotIo;
     this.taker = taker;
@@ -458,25 +460,31 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
   }
 
   /**
-   * Stops the server for good. This method may be called repeatedly.
+   * Stops the server for good. The stream of a running {@code restore} or {@code writeTo} throws an
+   * {@link java.io.UncheckedIOException} from now on. This method may be called repeatedly.
    *
-   * @return a future that completes when the last write of the log has ended. If the server created
-   *     its own threads, these have ended too. A server of a {@link RaftBuilder} has also closed
-   *     its stores and its transport, and the future fails if that failed
+   * @return a future that completes when the last write of the log and the last call of the state
+   *     machine have ended. If the server created its own loops, these have ended too. A server of
+   *     a {@link RaftBuilder} has also closed its stores and its transport, and the future fails if
+   *     that failed. The future also fails if a call of the state machine has not returned after 30
+   *     seconds. The directory then stays locked until that call returns
    */
   @Override
   public CompletableFuture<@Nullable Void> shutdown() {
     OwnedResources own = owned;
-    return own == null
-        ? super.shutdown()
-        : super.shutdown().thenCompose(stopped -> own.closeSoon());
+    if (own == null) {
+      return super.shutdown();
+    }
+    server.afterShutdown(own::closeSoon); // also if the future below fails first
+    return super.shutdown().thenCompose(stopped -> own.closeSoon());
   }
 
   /**
    * Calls {@link #shutdown} and waits for its end. A callback should call {@link #shutdown}
    * instead, because the end of a server waits for its callbacks.
    *
-   * @throws IOException if a store that this server owns could not be closed
+   * @throws IOException if a store that this server owns could not be closed, or if a call of the
+   *     state machine is still running. In the second case, the machine is still in use
    */
   @Override
   public void close() throws IOException {

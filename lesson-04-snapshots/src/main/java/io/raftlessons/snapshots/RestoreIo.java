@@ -76,7 +76,7 @@ final class RestoreIo {
           "entry " + last.getIndex() + " cannot be the last part of " + meta);
     }
     SnapshotSource source = store.open(meta.getId());
-    replica.restoreParts(SnapshotIo.restoreFrom(source, source.stream()));
+    replica.restoreParts(SnapshotIo.restoreFrom(source, source.stream(), replica));
     taker.published(meta);
   }
 

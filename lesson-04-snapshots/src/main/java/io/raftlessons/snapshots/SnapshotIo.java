@@ -192,7 +192,7 @@ final class SnapshotIo {
     replica.restore(
         new LogStart(meta.getIndex(), meta.getTerm(), meta.getTime()),
         configurationOf(meta),
-        restoreFrom(whole.source(), whole.content()),
+        restoreFrom(whole.source(), whole.content(), replica),
         step -> snapshots.restored(step, meta));
   }
 
@@ -200,10 +200,10 @@ final class SnapshotIo {
    * Returns a function that gives a state machine the content of a snapshot. It always closes the
    * snapshot.
    */
-  static MachineRestore restoreFrom(SnapshotSource source, InputStream content) {
+  static MachineRestore restoreFrom(SnapshotSource source, InputStream content, Replica server) {
     return machine -> {
       try {
-        machine.restore(content);
+        machine.restore(MachineStreams.input(content, server));
       } finally {
         close(source);
       }

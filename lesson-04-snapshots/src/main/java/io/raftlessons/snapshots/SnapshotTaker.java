@@ -106,6 +106,7 @@ final class SnapshotTaker {
     lastIndex = log.snapshotIndex();
     replica.on(TakeAnother.class, another -> loop.execute(this::takeIfIdle));
     replica.onStop(this::stop);
+    replica.awaitOnShutdown(loop, "writeTo, release or the snapshot store");
   }
 
   private void takeIfIdle() {
@@ -289,7 +290,8 @@ final class SnapshotTaker {
     SnapshotMeta meta;
     try (release;
         SnapshotSink sink = store.create(begun(view))) {
-      view.state().writeTo(new UnclosableOutput(sink));
+      view.state().writeTo(MachineStreams.output(sink, replica));
+      MachineStreams.requireRunning(replica); // The view may have ignored a failed write.
       meta = sink.publish();
     } catch (Throwable e) {
       failSnapshot(e);
@@ -300,6 +302,9 @@ final class SnapshotTaker {
   }
 
   private void failSnapshot(Throwable cause) {
+    if (replica.isShutDown()) {
+      return; // The method stop answers the callers.
+    }
     finish(future -> future.completeExceptionally(cause));
     if (!(cause instanceof NothingAppliedException)) {
       failures.failed(cause);

@@ -1,0 +1,126 @@
+package io.raftlessons.replication;
+
+import io.raftlessons.runtime.EventLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for the last tasks of a server that was shut down. After these tasks, the server uses
+ * neither its stores nor its state machine, so the program may close them.
+ */
+final class LastTasks {
+  private static final Logger LOG = LoggerFactory.getLogger(LastTasks.class);
+
+  /** How long a caller waits for the state machine. The server itself waits without a limit. */
+  private static final Duration CALLER_WAIT = Duration.ofSeconds(30);
+
+  /**
+   * @param calls names the calls of the program that run on the loop
+   */
+  private record MachineLoop(EventLoop loop, String calls) {}
+
+  private final String serverId;
+  private final EventLoop raft;
+  private final EventLoop io;
+  private final Queue<MachineLoop> machineLoops = new ArrayDeque<>();
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+  /** The loop whose last task has not ended; null while the server waits for none of them. */
+  private volatile @Nullable MachineLoop busy;
+
+  LastTasks(String serverId, EventLoop raft, EventLoop io) {
+    this.serverId = serverId;
+    this.raft = raft;
+    this.io = io;
+  }
+
+  /**
+   * Adds a loop that calls the state machine, after the loops that pass work to it. Call this
+   * method before the server starts.
+   */
+  void add(EventLoop loop, String calls) {
+    machineLoops.add(new MachineLoop(loop, calls));
+  }
+
+  /** Returns whether the caller runs on a loop for which {@link #await} waits. */
+  boolean inLoop() {
+    return raft.inLoop() || io.inLoop() || machineLoops.stream().anyMatch(l -> l.loop().inLoop());
+  }
+
+  /** Begins to wait. Call this method once, when the raft loop passes on no more work. */
+  void begin() {
+    Queue<MachineLoop> left = new ArrayDeque<>(machineLoops);
+    afterLastTask(io, () -> awaitNext(left));
+  }
+
+  private void awaitNext(Queue<MachineLoop> left) {
+    MachineLoop next = left.poll();
+    busy = next;
+    if (next == null) {
+      ended.complete(null);
+    } else {
+      afterLastTask(next.loop(), () -> awaitNext(left));
+    }
+  }
+
+  /** Runs a task after all others of a loop, even if the host closes that loop. */
+  private static void afterLastTask(EventLoop loop, Runnable task) {
+    AtomicBoolean hasRun = new AtomicBoolean();
+    Runnable once =
+        () -> {
+          if (!hasRun.getAndSet(true)) {
+            task.run();
+          }
+        };
+    EventLoop.Timer whenClosed = loop.whenClosed(once);
+    loop.execute(
+        () -> {
+          whenClosed.cancel();
+          once.run();
+        });
+  }
+
+  /** Runs a short action after the last tasks, however long they take. */
+  void whenEnded(Runnable action) {
+    var unused = ended.whenComplete((none, never) -> action.run());
+  }
+
+  /** Completes the future after the last tasks, or fails it if the state machine takes too long. */
+  void await(ServerFuture<@Nullable Void> caller) {
+    whenEnded(() -> caller.succeed(null));
+    failLater(caller);
+  }
+
+  private void failLater(ServerFuture<@Nullable Void> caller) {
+    if (!ended.isDone()) {
+      raft.schedule(CALLER_WAIT.toNanos(), () -> failIfBusy(caller));
+    }
+  }
+
+  private void failIfBusy(ServerFuture<@Nullable Void> caller) {
+    MachineLoop loop = busy;
+    if (loop == null) {
+      failLater(caller); // A slow write of the log is no reason to give up.
+      return;
+    }
+    String why =
+        "server "
+            + serverId
+            + " has stopped, but a call of "
+            + loop.calls()
+            + " has not returned after "
+            + CALLER_WAIT.toSeconds()
+            + " s. Its stores stay open and its directory stays locked until that call returns."
+            + " Do not close the database of the state machine. Close the server again later, or"
+            + " end the process";
+    LOG.error("{}", why);
+    caller.fail(new IOException(why));
+  }
+}
