@@ -1,5 +1,7 @@
 package ledger;
 
+import java.util.concurrent.CompletionException;
+
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.Configurations;
@@ -106,10 +108,10 @@ public final class LedgerServer {
 
   /** Stops Raft before the database, because Raft uses the database until it has stopped. */
   private static void stop(Raft raft, Ledger ledger) {
-    try (ledger;
-        raft) {
-      raft.shutdownGracefully().join();
-    } catch (IOException e) {
+    try {
+      raft.shutdownGracefully().join(); // fails if a call of the ledger is still running
+      ledger.close();
+    } catch (IOException | CompletionException e) {
       LOG.error("{} did not stop cleanly", raft.id(), e);
     }
   }

@@ -94,8 +94,12 @@ final class LastTasks {
 
   /** Completes the future after the last tasks, or fails it if the state machine takes too long. */
   void await(ServerFuture<@Nullable Void> caller) {
-    whenEnded(() -> caller.succeed(null));
-    failLater(caller);
+    if (ended.isDone()) {
+      caller.complete(null); // The host may run no more callbacks.
+    } else {
+      whenEnded(() -> caller.succeed(null));
+      failLater(caller);
+    }
   }
 
   private void failLater(ServerFuture<@Nullable Void> caller) {
