@@ -3,7 +3,19 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /docs/embedding, /docs/services, /docs/site, /lesson-04-snapshots/benchmark]
+    # Dependabot cannot read the root, because it takes a module such as ${site.module} literally.
+    # It reads the root's pom.xml as the parent of each lesson.
+    directories:
+      - /lesson-01-election
+      - /lesson-02-replication
+      - /lesson-03-membership
+      - /lesson-04-snapshots
+      - /lesson-04-snapshots/benchmark
+      - /lesson-05-cluster
+      - /lesson-05-cluster/tools
+      - /docs/embedding
+      - /docs/services
+      - /docs/site
     schedule:
       interval: quarterly
     open-pull-requests-limit: 1

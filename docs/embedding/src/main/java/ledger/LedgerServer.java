@@ -1,7 +1,5 @@
 package ledger;
 
-import java.util.concurrent.CompletionException;
-
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.membership.Configurations;
@@ -13,6 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import org.slf4j.Logger;
