@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.sqlite.SQLiteConfig;
 
 /** A connection to SQLite. Values reach SQL only as parameters. One thread may use it at a time. */
-final class Database implements AutoCloseable {
+class Database implements AutoCloseable {
   /** The size to which SQLite shortens its write-ahead log after a snapshot or a restore. */
   private static final int WAL_BYTES = 8 << 20;
 
@@ -27,9 +27,16 @@ final class Database implements AutoCloseable {
   private final Connection connection;
 
   Database(Path file) throws SQLException {
+    this(file, false);
+  }
+
+  Database(Path file, boolean readOnly) throws SQLException {
     var config = new SQLiteConfig();
-    // With a write-ahead log, a reader keeps its view of the data and does not block the writer.
-    config.setJournalMode(SQLiteConfig.JournalMode.WAL);
+    config.setReadOnly(readOnly);
+    if (!readOnly) {
+      // With a write-ahead log, a reader keeps its view of the data and does not block the writer.
+      config.setJournalMode(SQLiteConfig.JournalMode.WAL);
+    }
     // A commit needs no fsync. If a power failure drops the last transactions, the stored index
     // goes back with them, and Raft delivers their commands again.
     config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);

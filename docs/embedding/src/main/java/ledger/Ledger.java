@@ -34,18 +34,19 @@ final class Ledger implements DurableStateMachine, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
 
   private final Path file;
-  private final Database database;
+  private final GuardedDatabase database;
   private final Accounts accounts;
 
-  private Ledger(Path file) throws SQLException {
+  private Ledger(Path file) throws SQLException, IOException {
     this.file = file;
-    database = new Database(file);
+    database = new GuardedDatabase(file);
     accounts = new Accounts(database);
   }
 
   /** Opens the ledger in a directory, or creates an empty one. */
   static Ledger open(Path directory) throws IOException {
     Path file = Files.createDirectories(directory).resolve(FILE);
+    GuardedDatabase.check(file);
     try {
       createTables(file);
       return new Ledger(file);
@@ -124,8 +125,9 @@ final class Ledger implements DurableStateMachine, Closeable {
   @Override
   public LedgerView snapshot() {
     try {
+      database.requireSameFile();
       return new LedgerView(file);
-    } catch (SQLException e) {
+    } catch (SQLException | IOException e) {
       throw new IllegalStateException("Cannot read " + file, e);
     }
   }
@@ -148,8 +150,9 @@ final class Ledger implements DurableStateMachine, Closeable {
   /** Returns the balance of an account. Call this method in a query of {@code Raft.read}. */
   Optional<Long> balance(String account) {
     try {
+      database.requireSameFile();
       return accounts.balance(account);
-    } catch (SQLException e) {
+    } catch (SQLException | IOException e) {
       throw new IllegalStateException("Cannot read " + file, e);
     }
   }
@@ -157,8 +160,9 @@ final class Ledger implements DurableStateMachine, Closeable {
   /** Returns the receipt of a transfer. Call this method in a query of {@code Raft.read}. */
   Optional<Accounts.Receipt> receipt(String id) {
     try {
+      database.requireSameFile();
       return accounts.receipt(id);
-    } catch (SQLException e) {
+    } catch (SQLException | IOException e) {
       throw new IllegalStateException("Cannot read " + file, e);
     }
   }
