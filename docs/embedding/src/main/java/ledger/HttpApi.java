@@ -11,6 +11,9 @@ import io.raftlessons.replication.RaftException;
 import io.raftlessons.runtime.Address;
 import io.raftlessons.snapshots.Raft;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,9 +36,12 @@ final class HttpApi implements HttpHandler {
       The request is invalid. Send one of these:
         PUT /accounts/NAME   DEPOSIT
         PUT /transfers/ID    PAYER PAYEE AMOUNT [MEMO]
-      Names and ids have up to 64 letters, digits, dots, hyphens or underscores.
+      Names and ids have up to 64 ASCII letters, digits, dots, hyphens or underscores.
       Numbers have up to 18 digits, and an amount is at least 1.\
       """;
+
+  private static final Answer TOO_LARGE =
+      new Answer(413, "The request exceeds " + Request.MAX_BYTES + " bytes. Shorten the memo.");
 
   private record Answer(int status, Object text) {}
 
@@ -60,11 +66,14 @@ final class HttpApi implements HttpHandler {
 
   private Answer answer(HttpExchange http) throws IOException {
     String path = http.getRequestURI().getRawPath();
-    String body = new String(http.getRequestBody().readNBytes(Request.MAX_BYTES + 1), UTF_8);
-    // A body from a file usually ends with a line break.
-    body = body.replaceFirst("\\r?\\n\\z", "");
+    byte[] body = http.getRequestBody().readNBytes(Request.MAX_BYTES + 1);
+    if (body.length > Request.MAX_BYTES) {
+      // Unread bytes would reset the connection before the client has read the answer.
+      http.getRequestBody().transferTo(OutputStream.nullOutputStream());
+      return TOO_LARGE;
+    }
     try {
-      return route(http.getRequestMethod(), path, body).join();
+      return route(http.getRequestMethod(), path, decode(body)).join();
     } catch (IllegalArgumentException e) {
       return new Answer(400, String.valueOf(e.getMessage()));
     } catch (CompletionException e) {
@@ -77,8 +86,28 @@ final class HttpApi implements HttpHandler {
       }
       boolean isWrite = http.getRequestMethod().equals("PUT") && !path.startsWith("/members/");
       String advice = "\nThe change may still take effect. Send the same request again.";
-      return new Answer(503, e.getCause() + (isWrite ? advice : ""));
+      Throwable deeper = e.getCause().getCause();
+      String cause = e.getCause() + (deeper == null ? "" : ": " + deeper.getMessage());
+      return new Answer(503, cause + (isWrite ? advice : ""));
     }
+  }
+
+  /** Returns the text of a body. Unlike {@code new String}, it never replaces invalid bytes. */
+  private static String decode(byte[] body) {
+    ByteBuffer bytes = ByteBuffer.wrap(body);
+    String text;
+    try {
+      text = UTF_8.newDecoder().decode(bytes).toString();
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException(
+          "The body is not UTF-8 at byte " + bytes.position() + ". Convert it to UTF-8.", e);
+    }
+    if (text.startsWith("\uFEFF")) {
+      throw new IllegalArgumentException(
+          "The body starts with a byte order mark. Remove the mark.");
+    }
+    // A body from a file usually ends with a line break.
+    return text.replaceFirst("\\r?\\n\\z", "");
   }
 
   private CompletableFuture<Answer> route(String method, String path, String body) {
@@ -89,8 +118,10 @@ final class HttpApi implements HttpHandler {
       case "PUT /transfers/" -> write("transfer " + name + " " + body);
       case "GET /accounts/" -> read(() -> ledger.balance(name));
       case "GET /transfers/" -> read(() -> ledger.receipt(name).map(HttpApi::describe));
-      case "PUT /members/" ->
-          done(raft.addVoter(name, Address.parse(body).toString(), 0, CHANGE_TIMEOUT));
+      case "PUT /members/" -> {
+        Join.run(raft, name, Address.parse(body).toString(), CHANGE_TIMEOUT);
+        yield completedFuture(new Answer(200, Outcome.DONE));
+      }
       case "DELETE /members/" -> done(raft.removeServer(name, 0, CHANGE_TIMEOUT));
       case "POST /snapshots/" ->
           done(raft.snapshot()).orTimeout(CHANGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -104,9 +135,7 @@ final class HttpApi implements HttpHandler {
   private CompletableFuture<Answer> write(String text) {
     byte[] command = text.getBytes(UTF_8);
     if (command.length > Request.MAX_BYTES) {
-      return completedFuture(
-          new Answer(
-              413, "The request exceeds " + Request.MAX_BYTES + " bytes. Shorten the memo."));
+      return completedFuture(TOO_LARGE);
     } else if (Request.parse(command).isEmpty()) {
       return completedFuture(new Answer(400, USAGE));
     }
