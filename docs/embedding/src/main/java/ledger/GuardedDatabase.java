@@ -24,6 +24,8 @@ final class GuardedDatabase extends Database {
   /** The file without its write-ahead log. The fingerprint consists of its header and its size. */
   private record Base(int counter, String fingerprint) {}
 
+  private static final Base NO_BASE = new Base(0, "");
+
   private final Path file;
   private final Object fileKey;
 
@@ -42,7 +44,7 @@ final class GuardedDatabase extends Database {
     super(file);
     this.file = file;
     execute(
-        "CREATE TABLE IF NOT EXISTS base (only_row INTEGER PRIMARY KEY, counter, fingerprint, nonce)");
+        "CREATE TABLE IF NOT EXISTS base (only_row INTEGER PRIMARY KEY, counter, fingerprint, last)");
     fileKey = keyOf(file);
     raw = new RandomAccessFile(file.toFile(), "r");
     counter = counter(this);
@@ -66,6 +68,10 @@ final class GuardedDatabase extends Database {
       if (hasLog
           && (actual.counter() - stored.counter() < 0 || actual.counter() - counter(reader) > 0)) {
         throw unusable(file, "does not belong to the -wal file beside it");
+      }
+      String lostCounter = "SELECT * FROM base, pragma_application_id WHERE last != application_id";
+      if (!stored.equals(NO_BASE) && reader.first(lostCounter, row -> true).isPresent()) {
+        throw unusable(file, "comes from an SQL dump, which may have cut texts at a NUL");
       }
       String result = reader.first("PRAGMA integrity_check(1)", row -> row.getString(1)).get();
       if (raw.length() % 512 != 0 || !result.equals("ok")) {
@@ -101,10 +107,13 @@ final class GuardedDatabase extends Database {
     }
   }
 
-  /** Puts the base into the write-ahead log. SQLite would skip the write of an unchanged row. */
+  /** Stores the base with the current counter, so that each write-ahead log contains the row. */
   private Base storeBase() throws SQLException, IOException {
     Base actual = baseOf(raw);
-    execute("REPLACE INTO base VALUES (1, ?, ?, random())", actual.counter(), actual.fingerprint());
+    execute(
+        "REPLACE INTO base SELECT 1, ?, ?, * FROM pragma_application_id",
+        actual.counter(),
+        actual.fingerprint());
     return actual;
   }
 
@@ -142,13 +151,12 @@ final class GuardedDatabase extends Database {
   }
 
   private static Base storedBase(Database database) throws SQLException {
-    var none = new Base(0, "");
     if (database.first("PRAGMA table_info(base)", row -> true).isEmpty()) {
-      return none;
+      return NO_BASE;
     }
     return database
         .first("SELECT * FROM base", row -> new Base(row.getInt(2), row.getString(3)))
-        .orElse(none);
+        .orElse(NO_BASE);
   }
 
   private static int counter(Database database) throws SQLException {

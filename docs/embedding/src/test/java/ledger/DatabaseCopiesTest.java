@@ -88,6 +88,14 @@ class DatabaseCopiesTest {
     }
   }
 
+  @Test
+  void copyThatLostItsPragmasInDumpIsRefused() throws IOException, SQLException {
+    try (var other = new Database(Files.copy(file, copy.resolve(Ledger.FILE)))) {
+      other.execute("PRAGMA application_id = 0");
+    }
+    assertRefused("SQL dump");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void replacedFileAllowsNoReadWriteOrSnapshot(boolean renamed) throws IOException {
