@@ -2,6 +2,7 @@ package io.raftlessons.cluster.config;
 
 import com.google.common.base.Throwables;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,9 +13,17 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Explains errors of the files on this machine, so that users do not blame the cluster. */
 public final class LocalFiles {
+  /** The file in which Linux describes this process. */
+  private static final Path PROCESS_STATUS = Path.of("/proc/self/status");
+
+  /** Matches the real and the effective user id in that file. */
+  private static final Pattern USER_IDS = Pattern.compile("\\nUid:\\s+\\d+\\s+(\\d+)");
+
   private LocalFiles() {}
 
   /**
@@ -37,7 +46,7 @@ public final class LocalFiles {
 
   private static String why(FileSystemException failure) {
     if (failure instanceof AccessDeniedException) {
-      return "permission denied for user " + System.getProperty("user.name");
+      return "permission denied for user " + user(System.getProperty("user.name"), PROCESS_STATUS);
     } else if (failure.getReason() != null) {
       return failure.getReason();
     } else if (failure instanceof NoSuchFileException) {
@@ -50,6 +59,24 @@ public final class LocalFiles {
       return "the directory is not empty";
     }
     return failure.getClass().getSimpleName();
+  }
+
+  /**
+   * Returns the name of this process's user, and the numeric id if the system reveals it.
+   *
+   * @param name the JVM's name for the user: "?" if the id has no name, as in a container
+   */
+  static String user(String name, Path processStatus) {
+    Matcher ids;
+    try {
+      ids = USER_IDS.matcher(Files.readString(processStatus, StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      return name; // Only Linux has the file.
+    }
+    if (!ids.find()) {
+      return name;
+    }
+    return name.equals("?") ? "id " + ids.group(1) : "%s (id %s)".formatted(name, ids.group(1));
   }
 
   /** Returns whether a missing permission has caused a failure. */
