@@ -291,6 +291,15 @@ public final class Settings {
               + " `metadata-client.addresses`. Set it to `true` on exactly one node, or to the name of"
               + " one node on all of them.");
 
+  public static final Setting<Integer> BOOTSTRAP_EXPECT =
+      add(
+          "bootstrap-expect",
+          "1",
+          ValueType.number("a number", 1, MAX_NODES),
+          "How many nodes must be running without data before `auto-provision` creates a cluster."
+              + " Set it on all nodes to the number of nodes in `metadata-client.addresses`. A node"
+              + " that has lost its disk then waits for the others, and creates no second cluster.");
+
   public static final Setting<String> METADATA_ADDRESSES =
       add(
           "metadata-client.addresses",
@@ -478,7 +487,7 @@ public final class Settings {
 
   /** The settings of {@code cluster restore}, which can create the data of all nodes or of one. */
   public static final List<Setting<?>> OF_RESTORE =
-      without(ALL, AUTO_PROVISION, METADATA_ADDRESSES, ADMIN);
+      without(ALL, AUTO_PROVISION, BOOTSTRAP_EXPECT, METADATA_ADDRESSES, ADMIN);
 
   /** The settings of commands that need the configuration of all nodes. */
   public static final List<Setting<?>> OF_LAUNCHER = without(OF_RESTORE, NODE_NAME, FORCE_NODE_ID);

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * first, and creates the cluster only if it sees no other claim afterwards. Of two nodes that reach
  * each other, the later one therefore sees the earlier one. If both see each other, the one with
  * the higher id withdraws its claim.
+ *
+ * <p>A node that does not answer may have data. With {@link Settings#BOOTSTRAP_EXPECT}, a node
+ * therefore creates the cluster only while enough nodes answer that they have none.
  */
 final class ClusterSearch {
   /** Number of rounds in a row in which a node must find nobody before it creates a cluster. */
@@ -64,6 +67,9 @@ final class ClusterSearch {
     /** The ids of the claims of other nodes. */
     final Set<String> rivals = new TreeSet<>();
 
+    /** The names of the nodes without data, including this node. */
+    final Set<String> emptyNodes = new TreeSet<>();
+
     /** Whether a process accepts connections, but has not answered in time. */
     boolean hasSlowNode;
   }
@@ -91,6 +97,15 @@ final class ClusterSearch {
    * @throws IOException if the node's port cannot be bound
    */
   ClusterIdentity findOrCreate() throws IOException, InterruptedException {
+    int expected = config.get(Settings.BOOTSTRAP_EXPECT);
+    if (config.autoProvision() && config.metadataAddresses().size() + 1 < expected) {
+      throw new CommandException(
+          "%s is %d, but this node does not know so many nodes: list all of them in %s"
+              .formatted(
+                  Settings.BOOTSTRAP_EXPECT.variable(),
+                  expected,
+                  Settings.METADATA_ADDRESSES.variable()));
+    }
     if (config.metadataAddresses().isEmpty()) {
       if (!config.autoProvision()) {
         throw new CommandException(
@@ -100,12 +115,16 @@ final class ClusterSearch {
       claim.announce(); // Other nodes may have the address of this one.
       return ClusterIdentity.create(config.clusterName());
     }
+    if (expected > 1) {
+      claim.listen();
+    }
     boolean mayCreate = config.autoProvision();
     int roundsNeeded = ROUNDS_BEFORE_CREATION;
     int roundsAlone = 0;
     int pauses = 0;
     while (true) {
       Round round = new Round();
+      round.emptyNodes.add(ClusterConfig.nodeName(config.thisNode()));
       Optional<ClusterIdentity> found = find(round);
       if (found.isPresent()) {
         mayCreate = false; // A cluster that stops answering still exists.
@@ -114,12 +133,20 @@ final class ClusterSearch {
           return found.get();
         }
       } else if (round.rivals.stream().anyMatch(rival -> rival.compareTo(claim.id()) < 0)) {
-        claim.close();
+        claim.withdraw();
         roundsNeeded = ROUNDS_AFTER_WITHDRAWAL;
       } else if (mayCreate && !claim.isAnnounced()) {
         claim.announce();
         roundsAlone = 0; // Only rounds that begin after the announcement count.
         continue;
+      } else if (mayCreate && round.emptyNodes.size() < expected) {
+        roundsAlone = 0;
+        round.reasons.add(
+            "a new cluster needs %d nodes that run without data and with %s, but has only %s"
+                .formatted(
+                    expected,
+                    Settings.BOOTSTRAP_EXPECT.variable(),
+                    String.join(", ", round.emptyNodes)));
       } else if (mayCreate) {
         roundsAlone = round.rivals.isEmpty() && !round.hasSlowNode ? roundsAlone + 1 : 0;
         if (roundsAlone >= roundsNeeded) {
@@ -168,11 +195,15 @@ final class ClusterSearch {
   private void noteFailure(Round round, String address, StatusRuntimeException failure) {
     String why = failure.getStatus().getDescription();
     Optional<String> id = CreationClaim.idIn(failure);
+    Optional<String> emptyNode = CreationClaim.emptyNodeIn(failure);
+    emptyNode.ifPresent(round.emptyNodes::add);
     if (id.isPresent()) {
       if (!id.get().equals(claim.id())) {
         round.rivals.add(id.get());
         round.reasons.add("%s at %s".formatted(why, address));
       }
+    } else if (emptyNode.isPresent()) {
+      round.reasons.add("%s at %s".formatted(why, address));
     } else if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && listens(address)) {
       round.hasSlowNode = true;
       round.reasons.add(address + " accepts connections, but has not answered yet");

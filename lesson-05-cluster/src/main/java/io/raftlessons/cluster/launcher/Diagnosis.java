@@ -107,7 +107,7 @@ final class Diagnosis {
   private void checkNodes() {
     for (String name : status.foreign()) {
       add(
-          "%s belongs to another cluster than %s, which are a majority. If its disk was replaced while it had --auto-provision, stop it, move its data directory away, run 'cluster remove %s', and start it without that flag. Keep the directory, because it has the writes that clients have sent to the other cluster",
+          "%s belongs to another cluster than %s, which are a majority. If its disk was replaced while it had --auto-provision, stop it, move its data directory away, run 'cluster remove %s', and start it again. Keep the directory, because it has the writes that clients have sent to the other cluster. Set --bootstrap-expect on all nodes to prevent a second cluster",
           name, String.join(", ", answers.keySet()), name.replace("node-", ""));
     }
     for (String url : status.unknown()) {

@@ -19,11 +19,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells other nodes that this node is about to create a cluster, so that they create no second one.
  * While the claim is announced, it answers {@code Identify} at the node's port with an error that
- * contains its id. Nodes of earlier versions read that error as no answer. Not thread-safe.
+ * contains its id. Nodes of earlier versions read that error as no answer.
+ *
+ * <p>A node without data can also {@linkplain #listen listen} without a claim. In both cases, the
+ * error names the node, so that other nodes can count the nodes without data. Not thread-safe.
  */
 public final class CreationClaim implements AutoCloseable {
   private static final Metadata.Key<String> ID =
       Metadata.Key.of("creation-claim", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Metadata.Key<String> EMPTY_NODE =
+      Metadata.Key.of("empty-node", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final int MAX_CALLS_PER_CONNECTION = 16;
 
@@ -32,8 +38,11 @@ public final class CreationClaim implements AutoCloseable {
   private final InetSocketAddress address;
   private final Optional<PeerTls> tls;
 
-  /** Listens at the node's port; null unless the claim is announced. */
+  /** Listens at the node's port; null while the port is free. */
   private @Nullable Server server;
+
+  /** Whether the answers contain the claim. The threads of the server read this field. */
+  private volatile boolean isAnnounced;
 
   /**
    * @param node the name of this node
@@ -51,17 +60,36 @@ public final class CreationClaim implements AutoCloseable {
     return Optional.ofNullable(failure.getTrailers()).map(trailers -> trailers.get(ID));
   }
 
+  /** Returns the name of the node that has answered that it has no data; otherwise empty. */
+  public static Optional<String> emptyNodeIn(StatusRuntimeException failure) {
+    return Optional.ofNullable(failure.getTrailers()).map(trailers -> trailers.get(EMPTY_NODE));
+  }
+
   /** Returns a unique id that begins with the name of the node. */
   public String id() {
     return id;
   }
 
   public boolean isAnnounced() {
-    return server != null;
+    return isAnnounced;
   }
 
-  /** Binds the node's port and answers there. The claim must not be announced yet. */
+  /** Answers with the claim at the node's port. */
   public void announce() throws IOException {
+    isAnnounced = true;
+    listen();
+  }
+
+  /** Withdraws the claim, but continues to answer that this node has no data. */
+  public void withdraw() {
+    isAnnounced = false;
+  }
+
+  /** Binds the node's port unless it is bound, and answers there that this node has no data. */
+  public void listen() throws IOException {
+    if (server != null) {
+      return;
+    }
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .directExecutor()
@@ -75,8 +103,12 @@ public final class CreationClaim implements AutoCloseable {
     @Override
     public void identify(IdentifyRequest request, StreamObserver<Identity> caller) {
       Metadata trailers = new Metadata();
-      trailers.put(ID, id);
-      String why = node + " is about to create the cluster";
+      trailers.put(EMPTY_NODE, node);
+      String why = node + " has no data";
+      if (isAnnounced) {
+        trailers.put(ID, id);
+        why = node + " is about to create the cluster";
+      }
       caller.onError(Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException(trailers));
     }
   }
@@ -84,6 +116,7 @@ public final class CreationClaim implements AutoCloseable {
   /** Withdraws the claim, and returns when the port is free. It can be announced again. */
   @Override
   public void close() {
+    withdraw();
     Server listening = server;
     server = null;
     if (listening != null) {

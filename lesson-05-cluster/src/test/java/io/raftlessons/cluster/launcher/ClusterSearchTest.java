@@ -102,15 +102,7 @@ class ClusterSearchTest {
     AtomicIntegerArray asked = new AtomicIntegerArray(4);
     try {
       for (int node : List.of(3, 2, 1)) {
-        NodeCalls calls =
-            new NodeCalls(Optional.empty()) {
-              @Override
-              public <Q extends Message, A extends Message> Iterator<A> call(
-                  String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
-                asked.incrementAndGet(node);
-                return super.call(address, method, request, limit);
-              }
-            };
+        NodeCalls calls = counting(asked, node);
         CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
         open.addAll(List.of(calls, claim));
         searches.add(threads.submit(search(node, addresses, calls, claim)::findOrCreate));
@@ -134,6 +126,80 @@ class ClusterSearchTest {
         resource.close();
       }
     }
+  }
+
+  private static ClusterConfig expectingThree(int node, String creator, String addresses) {
+    return ConfigLoader.load(
+        Map.of(
+            "node-name",
+            "node-" + node,
+            "auto-provision",
+            creator,
+            "bootstrap-expect",
+            "3",
+            "metadata-client.addresses",
+            addresses),
+        Map.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node-1", "true"})
+  @Tag("slow")
+  void clusterIsCreatedOnlyWhenAllExpectedNodesRunWithoutData(String creator, @TempDir Path data)
+      throws Exception {
+    Commands ports = new Commands(data);
+    // Each node has two addresses, and must count only once.
+    String addresses =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(n -> "127.0.0.1:%1$d,localhost:%1$d".formatted(ports.port(n, Listener.NODE)))
+            .collect(Collectors.joining(","));
+    ExecutorService threads = Executors.newCachedThreadPool();
+    List<Future<ClusterIdentity>> searches = new ArrayList<>();
+    List<AutoCloseable> open = new ArrayList<>();
+    AtomicIntegerArray asked = new AtomicIntegerArray(4);
+    try {
+      for (int node : List.of(1, 2, 3)) {
+        assertThat(searches).as("before node-%d starts", node).noneMatch(Future::isDone);
+        NodeCalls calls = counting(asked, node);
+        CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
+        open.addAll(List.of(calls, claim));
+        ClusterConfig config = expectingThree(node, creator, addresses);
+        searches.add(
+            threads.submit(
+                new ClusterSearch(config, calls, claim, Duration.ofMillis(5))::findOrCreate));
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> asked.get(node) > 150 || searches.stream().anyMatch(Future::isDone));
+      }
+      assertThat(searches.get(0).get(1, TimeUnit.MINUTES).bootstrapped()).isFalse();
+      assertThat(searches).filteredOn(Future::isDone).hasSize(1);
+    } finally {
+      threads.shutdownNow();
+      assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+      for (AutoCloseable resource : open) {
+        resource.close();
+      }
+    }
+  }
+
+  /** Returns real calls that count the requests of a node. */
+  private static NodeCalls counting(AtomicIntegerArray asked, int node) {
+    return new NodeCalls(Optional.empty()) {
+      @Override
+      public <Q extends Message, A extends Message> Iterator<A> call(
+          String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+        asked.incrementAndGet(node);
+        return super.call(address, method, request, limit);
+      }
+    };
+  }
+
+  @Test
+  void expectingMoreNodesThanAddressesIsRefused() {
+    ClusterConfig config = expectingThree(1, "true", "raft-2:2");
+    assertThatThrownBy(() -> new ClusterSearch(config, new Nodes(), claim(1, 0)).findOrCreate())
+        .isInstanceOf(CommandException.class)
+        .hasMessageContaining("RAFT_BOOTSTRAP_EXPECT is 3, but");
   }
 
   @Test
