@@ -50,17 +50,22 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # The next three steps are blocks of README.md in that directory. DeployFilesTest compares them.
       - name: Build the image
         run: |
-          (cd ../.. && ./mvnw -B -Pimage package -DskipTests)
-          docker load --input ../target/raft-lessons-*-image.tar
+          (cd ../.. && ./mvnw -Pimage package -DskipTests)
+          docker load --input ../target/raft-lessons-0.9.0-image.tar
       - name: Start the cluster
         run: |
           ../cluster certs certs
           sed -e "s/^NODE_UID=.*/NODE_UID=$(id -u)/" \
             -e "s/^S3_SECRET_ACCESS_KEY=/&$(openssl rand -hex 24)/" .env.example > .env
-          docker compose up --detach
-          timeout 300 sh -c 'until docker compose exec -T node-1 cluster doctor; do sleep 2; done'
+          docker compose up --detach --wait
+          until docker compose exec -T node-1 cluster doctor; do sleep 2; done
+      - name: Make a backup
+        run: |
+          ../cluster backup backup.zip --admin https://localhost:9070,https://localhost:29070,https://localhost:39070 \
+            --tls.ca-file certs/ca.pem --admin-token-file certs/admin-token
       - name: Write before and after a node stops
         run: |
           add() { # port, idempotency key

@@ -3,7 +3,7 @@ name: raft
 
 x-node: &node
   image: ${NODE_IMAGE:?copy .env.example to .env}
-  user: ${NODE_UID:?set it in .env}:0 # The volumes belong to group 0.
+  user: ${NODE_UID:?set it in .env to the output of id -u}:0 # The volumes belong to group 0.
   restart: unless-stopped
   # A node waits for its running handlers, hands over its leadership, and stops within its
   # stop-timeout. This period is enough for an election timeout of up to 1 s.
@@ -12,6 +12,7 @@ x-node: &node
   mem_limit: 768m
   read_only: true
   tmpfs: ["/tmp:exec"] # Netty unpacks a native library there.
+  extra_hosts: ["host.docker.internal:host-gateway"] # for services that run on this machine
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   logging: &logging
@@ -27,7 +28,9 @@ x-node: &node
 x-environment: &environment
   RAFT_DATA_DIR: /data
   RAFT_BIND_ADDRESS: 0.0.0.0
-  RAFT_AUTO_PROVISION: node-1 # This node creates the cluster, and the others join it.
+  # node-1 creates the cluster, but only if all three nodes answer that they have no data.
+  RAFT_AUTO_PROVISION: node-1
+  RAFT_BOOTSTRAP_EXPECT: 3
   RAFT_METADATA_CLIENT__ADDRESSES: node-1:5122,node-2:5122,node-3:5122
   RAFT_DEFAULT_REPLICATION: 2 # A node that is alone accepts no data.
   # "cluster certs" makes these files.

@@ -73,6 +73,7 @@ spec:
           startupProbe:
             httpGet: {path: /health, port: admin, scheme: HTTPS}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
             httpGet: {path: /health, port: admin, scheme: HTTPS}

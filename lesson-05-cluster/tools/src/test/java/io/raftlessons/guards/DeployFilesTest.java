@@ -36,6 +36,12 @@ class DeployFilesTest {
   private static final Pattern PUBLISHED =
       Pattern.compile(":([0-9]+):([0-9]+)$", Pattern.MULTILINE);
 
+  /** Matches the version in the tag of the image, or in the name of its file. */
+  private static final Pattern IMAGE_VERSION =
+      Pattern.compile("(?:raft-lessons[:-]|newTag: )(\\S+?)(?:-image\\.tar|\\s)");
+
+  private static final String WORKFLOW = "../../.github/workflows/checks.yml";
+
   @TempDir Path directory;
 
   @ParameterizedTest
@@ -47,6 +53,7 @@ class DeployFilesTest {
     environment.replaceAll((name, value) -> value.startsWith("${") ? "from-.env" : value);
     ClusterConfig config = load(environment);
 
+    assertThat(config.get(Settings.BOOTSTRAP_EXPECT)).isEqualTo(config.metadataAddresses().size());
     assertThat(config.thisNode()).isEqualTo(node);
     assertThat(config.autoProvision()).isEqualTo(node == 1);
     assertThat(config.metadataAddresses()).contains(config.advertised(node, Listener.NODE));
@@ -72,6 +79,7 @@ class DeployFilesTest {
                 .replace("$(POD_NAME)", "raft-" + node));
     ClusterConfig config = load(environment);
 
+    assertThat(config.get(Settings.BOOTSTRAP_EXPECT)).isEqualTo(config.metadataAddresses().size());
     assertThat(config.autoProvision()).isEqualTo(node == 1);
     assertThat(config.metadataAddresses()).contains(config.advertised(node, Listener.NODE));
     assertThat(config.tls()).isPresent();
@@ -81,6 +89,35 @@ class DeployFilesTest {
               "- name: %s\\n *containerPort: %d\\n"
                   .formatted(listener.label(), config.port(node, listener)));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Build the image", "Start the cluster", "Make a backup"})
+  void stepOfTheGitHubJobIsABlockOfTheReadme(String step) throws IOException {
+    String commands =
+        Pattern.compile("- name: " + step + "\n +run: \\|\n((?: {10}.*\n)+)")
+            .matcher(read(WORKFLOW))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+
+    assertThat(read("README.md")).contains("```sh\n" + commands.indent(-10) + "```\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"README.md", ".env.example", "kubernetes/kustomization.yaml", WORKFLOW})
+  void imageHasTheVersionOfTheProject(String file) throws IOException {
+    String version =
+        Pattern.compile("<version>(.+)</version>")
+            .matcher(read("../../pom.xml"))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+
+    assertThat(IMAGE_VERSION.matcher(read(file)).results().map(found -> found.group(1)))
+        .containsOnly(version);
   }
 
   /** The manual recommends an election timeout of 1 s for slow machines. */
