@@ -148,6 +148,12 @@ public final class Archive {
   /** Returns a number that changes while the node serves calls. */
   private LongSupplier progress = () -> 0;
 
+  /** See {@link #refreshWith}. */
+  private Supplier<CompletableFuture<?>> refresher = () -> CompletableFuture.completedFuture(null);
+
+  /** The snapshot for which the next upload waits; null if none was requested. */
+  private @Nullable CompletableFuture<?> refresh;
+
   /** The value of {@link #progress} at the last check. */
   private long lastProgress;
 
@@ -231,6 +237,16 @@ public final class Archive {
     loop.execute(() -> progress = newProgress);
   }
 
+  /**
+   * Sets how the node brings its newest snapshot up to date before an upload. A large state rarely
+   * needs a snapshot for the node itself. May be called by any thread.
+   *
+   * @param newRefresher returns a future that completes when the upload may begin
+   */
+  public void refreshWith(Supplier<CompletableFuture<?>> newRefresher) {
+    loop.execute(() -> refresher = newRefresher);
+  }
+
   /** Stops further checks and uploads. May be called by any thread. */
   public void close() {
     closed = true;
@@ -270,19 +286,47 @@ public final class Archive {
     } else if (looksToYield > 0 && idleLooks < LOOKS_UNTIL_IDLE) {
       looksToYield--;
     } else {
-      attempt(requireNonNull(node).isLeader().getAsBoolean());
+      attempt(false);
     }
     loop.schedule(options.pause().toNanos(), this::checkProgress);
   }
 
-  private void attempt(boolean uploads) {
+  /**
+   * Returns whether this node leads and has a recent snapshot. Requests one if an upload is due.
+   */
+  private boolean isReadyToUpload() throws IOException {
+    Node from = requireNonNull(node);
+    boolean leads = from.isLeader().getAsBoolean();
+    // While the destination fails, new snapshots would be written for nothing.
+    if (!leads || problem.isPresent()) {
+      refresh = null;
+      return leads;
+    }
+    if (refresh == null) {
+      List<SnapshotMeta> kept = await(from.snapshots().get());
+      if (kept.isEmpty() || tooEarly(kept.get(0))) {
+        return false;
+      }
+      refresh = refresher.get();
+    }
+    if (!refresh.isDone()) {
+      return false;
+    }
+    refresh = null;
+    return true;
+  }
+
+  /**
+   * @param isOrdered whether an operator has asked for the upload
+   */
+  private void attempt(boolean isOrdered) {
     looksToYield = 0;
     try {
       if (!checked) {
         destination.check();
         checked = true;
       }
-      if (uploads) {
+      if (isOrdered || isReadyToUpload()) {
         uploadNewest();
       }
       if (looksToRead-- <= 0) {
@@ -313,6 +357,10 @@ public final class Archive {
       return; // The archive has a newer snapshot: another leader has uploaded it.
     }
     read();
+    if (problem.isPresent()) {
+      lastArrival =
+          null; // The snapshot may be as old as the problem, so the next one must not wait.
+    }
     uploads++;
     log.info("snapshot {} was uploaded to {}", newest.getId(), destination);
   }

@@ -233,6 +233,10 @@ public final class ClusterConfig {
     for (Setting<?> setting : Settings.ALL) {
       environment.put(setting.variable(), text(setting));
     }
+    if (!isSet(Settings.SNAPSHOT_INTERVAL)) {
+      // The other process would take the default for the user's choice, which has another meaning.
+      environment.put(Settings.SNAPSHOT_INTERVAL.variable(), "");
+    }
     environment.put(Settings.CONFIG_FILE.variable(), "");
     environment.put(Settings.DATA_DIR.variable(), dataDirectory().toString());
     return environment;

@@ -384,7 +384,8 @@ public final class Settings {
           "worker.snapshots.snapshot-interval-num-records",
           "1000",
           ValueType.number("a number", 1, 1_000_000_000),
-          "The number of records after which a node takes a snapshot.");
+          "The number of records after which a node takes a snapshot. If it is not set, the size of the"
+              + " records counts too, so that snapshots write about as many bytes as the logs.");
 
   public static final Setting<Duration> SNAPSHOT_UPLOAD_INTERVAL =
       add(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether enough nodes have the data of the partitions. After a node was added or
  * removed, the partitions first begin new segments on the present members. Then the nodes take
- * snapshots that contain all older records.
+ * snapshots if older records have too few copies.
  */
 final class PartitionCopies {
   private PartitionCopies() {}
@@ -83,7 +83,7 @@ final class PartitionCopies {
             .toList();
     List<String> incomplete =
         members.stream()
-            .filter(node -> persisted(views.get(node), id) < last.firstLsn() - 1)
+            .filter(node -> !hasOlderRecords(node, views.get(node), partition))
             .toList();
     return incomplete.size() < members.size() - members.size() / 2
         ? Optional.empty()
@@ -93,14 +93,20 @@ final class PartitionCopies {
   }
 
   /**
-   * @param view the answer of a node; null if it does not answer
+   * Returns whether a node has done its part for the records before the last segment.
+   *
+   * @param view the answer of the node; null if it does not answer
    */
-  private static long persisted(@Nullable ClusterView view, int partition) {
-    return view == null
-        ? -1
-        : view.partitions().stream()
-            .filter(one -> one.id() == partition)
-            .mapToLong(PartitionStatus::persistedLsn)
-            .sum();
+  private static boolean hasOlderRecords(
+      String node, @Nullable ClusterView view, PartitionStatus newest) {
+    long end = newest.last().orElseThrow().firstLsn() - 1;
+    return view != null
+        && view.partitions().stream()
+            .filter(own -> own.id() == newest.id())
+            .anyMatch(
+                own ->
+                    own.persistedLsn() >= end
+                        || (own.epoch() == newest.epoch()
+                            && !own.lacksCopies(node, own.persistedLsn())));
   }
 }

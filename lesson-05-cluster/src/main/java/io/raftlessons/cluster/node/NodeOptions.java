@@ -4,11 +4,13 @@ import io.grpc.BindableService;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.forward.SendWindows;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.partition.PartitionOptions;
+import io.raftlessons.cluster.partition.SnapshotInterval;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
 import io.raftlessons.core.RaftConfig;
@@ -62,11 +64,14 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         SegmentedLogStore.Options::defaults);
   }
 
-  /** Returns options by which a follower gets a snapshot only if it is a full interval behind. */
+  /**
+   * Returns options by which a follower gets a snapshot only if it is a full interval behind. Raft
+   * takes no snapshots by itself: it sees only its own log, and not those of the partitions.
+   */
   private SnapshotConfig snapshots() {
     SnapshotConfig defaults = SnapshotConfig.defaults();
     return new SnapshotConfig(
-        config.get(Settings.SNAPSHOT_INTERVAL),
+        Long.MAX_VALUE,
         LOOK_FOR_SNAPSHOT,
         config.get(Settings.SNAPSHOT_INTERVAL),
         defaults.maxChunkBytes(),
@@ -93,7 +98,9 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         config.get(Settings.IDEMPOTENCY_RETENTION),
         (long) (electionTimeout * (1 - config.get(Settings.MAX_CLOCK_DRIFT))),
         config.get(Settings.MAX_STALENESS),
-        config.get(Settings.SNAPSHOT_INTERVAL));
+        new SnapshotInterval(
+            config.get(Settings.SNAPSHOT_INTERVAL), !config.isSet(Settings.SNAPSHOT_INTERVAL)),
+        SendWindows.Sizes.DEFAULT);
   }
 
   /**

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,7 +29,10 @@ public final class NodeSnapshots implements SnapshotStore {
   /** How many snapshots are remembered until the archive has them. */
   private static final int MAX_REMEMBERED = 64;
 
-  /** The last two snapshots that this node has written and published since its start. */
+  /** The number of the snapshot from which the node has started. No written one has it. */
+  private static final long RESTORED = -1;
+
+  /** The last two snapshots that this node has started from, or has written and published. */
   private record Covered(Written newest, Written secondNewest) {}
 
   /** A snapshot of the Raft group's leader that ends at this index. */
@@ -65,8 +69,8 @@ public final class NodeSnapshots implements SnapshotStore {
   }
 
   /**
-   * Returns for each partition the first LSN that is not in the newest snapshot of this start;
-   * empty if there is no such snapshot. May be called on any thread.
+   * Returns for each partition the first LSN that is not in the newest snapshot; empty if there is
+   * none. May be called on any thread.
    */
   long[] newest() {
     return covered.newest().lsns();
@@ -111,7 +115,22 @@ public final class NodeSnapshots implements SnapshotStore {
     return !reading.isEmpty();
   }
 
-  private void published(long index, Written snapshot) {
+  /**
+   * Notes up to where the snapshot from which this node has started covers the partitions.
+   * Otherwise a node that restarts between any two snapshots would never delete records.
+   */
+  synchronized void startedFrom(long[] lsns) {
+    if (covered.newest().lsns().length == 0) {
+      covered = new Covered(new Written(RESTORED, lsns), Written.NONE);
+    }
+  }
+
+  /** Lets the archive ask for a new snapshot before an upload; see {@link Archive#refreshWith}. */
+  void refreshWith(Supplier<CompletableFuture<?>> refresher) {
+    archive.ifPresent(present -> present.refreshWith(refresher));
+  }
+
+  private synchronized void published(long index, Written snapshot) {
     covered = new Covered(snapshot, covered.newest());
     byIndex.put(index, snapshot.lsns());
     while (byIndex.size() > MAX_REMEMBERED) {

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param leaseNanos how long a leader may answer reads by lease without asking the other nodes
  *     again
  * @param maxStaleness how old the answer to a stale read may be
- * @param snapshotInterval how many records the partitions apply between two snapshots
+ * @param snapshotInterval how much the logs grow between two snapshots
  * @param windows how many bytes of calls a node sends to a leader before it waits for answers
  */
 public record PartitionOptions(
@@ -26,9 +26,9 @@ public record PartitionOptions(
     Duration keyRetention,
     long leaseNanos,
     Duration maxStaleness,
-    long snapshotInterval,
+    SnapshotInterval snapshotInterval,
     SendWindows.Sizes windows) {
-  /** Creates settings with the default windows. */
+  /** Creates settings with the default windows, and a snapshot after a fixed number of records. */
   public PartitionOptions(
       int count,
       LogConfig log,
@@ -46,7 +46,7 @@ public record PartitionOptions(
         keyRetention,
         leaseNanos,
         maxStaleness,
-        snapshotInterval,
+        new SnapshotInterval(snapshotInterval, false),
         SendWindows.Sizes.DEFAULT);
   }
 

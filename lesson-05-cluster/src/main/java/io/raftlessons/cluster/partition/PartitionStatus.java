@@ -97,6 +97,37 @@ public record PartitionStatus(
     return Math.max(0, committedLsn - appliedLsn);
   }
 
+  /**
+   * Returns whether records before the last segment may have too few copies until a snapshot of
+   * this node contains them. A segment needs no snapshot if this node has a complete copy of it, or
+   * if the nodes that committed it still take part and still are a quorum.
+   *
+   * @param node the name of the node that has this state
+   * @param persisted the last record in the newest snapshot of that node
+   */
+  public boolean lacksCopies(String node, long persisted) {
+    if (segments.isEmpty()) {
+      return false;
+    }
+    List<String> present = last().orElseThrow().nodes();
+    for (int i = 0; i + 1 < segments.size(); i++) {
+      SegmentStatus segment = segments.get(i);
+      long end = segments.get(i + 1).firstLsn() - 1;
+      boolean isListed = segment.nodes().contains(node);
+      boolean isHere = isListed && segment.copy().filter(own -> own.lastLsn() >= end).isPresent();
+      // A listed node without a copy has lost its disk.
+      boolean hasQuorum =
+          present.containsAll(segment.nodes())
+              && segment.nodes().size() / 2 >= present.size() / 2
+              && (!isListed || segment.copy().isPresent());
+      if (persisted < end && !isHere && !hasQuorum) {
+        return true;
+      }
+    }
+    // Only snapshots contain the records before the chain.
+    return persisted < segments.get(0).firstLsn() - 1;
+  }
+
   /** Returns the last segment; empty if there is none. */
   public Optional<SegmentStatus> last() {
     return segments.isEmpty() ? Optional.empty() : Optional.of(segments.get(segments.size() - 1));

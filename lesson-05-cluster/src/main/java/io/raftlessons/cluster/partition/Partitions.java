@@ -30,10 +30,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** The partitions of a node. */
 public final class Partitions implements Partition.Siblings {
@@ -55,6 +57,12 @@ public final class Partitions implements Partition.Siblings {
   /** How long a partition's leader may take to answer before a snapshot, in election timeouts. */
   private static final int SETTLE_LIMIT = 17;
 
+  /**
+   * How many segments a chain may gain between two snapshots. Raft stores the whole chain with each
+   * change, and only snapshots let a chain shrink.
+   */
+  private static final int MAX_NEW_SEGMENTS = 32;
+
   private final Duration electionTimeout;
   private final Host host;
   private final Raft raft;
@@ -65,6 +73,12 @@ public final class Partitions implements Partition.Siblings {
   private final RecordRetention retention;
   private final EventLoop apply;
   private final List<Partition> partitions;
+
+  /**
+   * An estimate of the bytes of records that this node has skipped with snapshots of other nodes.
+   * They count like applied records, because a restart would need the download again.
+   */
+  private final AtomicLong skippedBytes = new AtomicLong();
 
   /** The number of the snapshot up to which the logs were trimmed; for the loop {@code log}. */
   private long trimmed;
@@ -131,19 +145,25 @@ public final class Partitions implements Partition.Siblings {
     context.transport().handleSegments(this::receive);
     MemberNames members = new MemberNames(raft);
     OpeningDelay delay = new OpeningDelay(options.log(), random);
+    SnapshotSchedule schedule =
+        new SnapshotSchedule(
+            host.loop("log"), raft, new ScheduledLogs(), options.snapshotInterval());
+    snapshots.refreshWith(schedule::refresh);
     apply.execute(
         () -> {
           long[] next = machine.keys().next();
+          if (raft.latestSnapshot().isPresent()) {
+            snapshots.startedFrom(next.clone());
+          }
           CompletableFuture<Void> started = startLogs(options, next, members, delay, random);
           if (recovering) {
             recoverAfter(started, next, failed);
           }
           watchMachine();
+          long restored = LongStream.of(next).sum();
+          host.loop("log").execute(() -> schedule.start(restored));
         });
     host.loop("log").execute(this::publish);
-    new SnapshotSchedule(
-            host.loop("log"), raft, this::applied, this::lastSegments, options.snapshotInterval())
-        .start();
   }
 
   private void receive(Envelope message) {
@@ -329,6 +349,7 @@ public final class Partitions implements Partition.Siblings {
         () -> {
           try {
             machine.catchUp(snapshot);
+            skippedBytes.addAndGet(snapshotBytes());
             changed();
             partitions.forEach(Partition::skipAppliedRecords);
             restored.complete(null);
@@ -361,8 +382,12 @@ public final class Partitions implements Partition.Siblings {
         + incoming.map(CatchUpStatus.Snapshot::bytesReceived).orElse(0L);
   }
 
-  private long applied() {
-    return partitions.stream().mapToLong(Partition::next).sum();
+  private long deliveredBytes() {
+    return partitions.stream().mapToLong(Partition::deliveredBytes).sum();
+  }
+
+  private long snapshotBytes() {
+    return raft.latestSnapshot().map(SnapshotMeta::getSize).orElse(0L);
   }
 
   /** Publishes the state of the partitions and trims their logs at regular intervals. */
@@ -387,10 +412,7 @@ public final class Partitions implements Partition.Siblings {
   private void trim() {
     boolean keeps =
         retention.keeps(
-            host.loop("log").now(),
-            snapshots.isBeingRead(),
-            partitions.stream().mapToLong(Partition::deliveredBytes).sum(),
-            raft.latestSnapshot().map(SnapshotMeta::getSize).orElse(0L));
+            host.loop("log").now(), snapshots.isBeingRead(), deliveredBytes(), snapshotBytes());
     Written needed = snapshots.neededFrom();
     if (!keeps && needed.number() != trimmed) {
       trimmed = needed.number();
@@ -486,22 +508,47 @@ public final class Partitions implements Partition.Siblings {
         .thenCompose(done -> raft.barrier());
   }
 
-  /**
-   * Returns the ids of the last segments of the partitions; empty if this node has not applied all
-   * records before them.
-   */
-  private Optional<List<String>> lastSegments() {
-    List<String> ids = new ArrayList<>();
-    for (PartitionStatus partition : status()) {
-      if (!partition.segments().isEmpty()) {
-        SegmentStatus last = partition.last().orElseThrow();
-        if (partition.appliedLsn() < last.firstLsn() - 1) {
-          return Optional.empty();
-        }
-        ids.add(last.id());
-      }
+  private final class ScheduledLogs implements SnapshotSchedule.Logs {
+    @Override
+    public long records() {
+      return partitions.stream().mapToLong(Partition::next).sum();
     }
-    return Optional.of(ids);
+
+    @Override
+    public long bytes() {
+      return deliveredBytes() + skippedBytes.get() + machine.commandBytes();
+    }
+
+    @Override
+    public Optional<List<String>> lastSegments() {
+      List<String> ids = new ArrayList<>();
+      for (PartitionStatus partition : status()) {
+        if (!partition.segments().isEmpty()) {
+          SegmentStatus last = partition.last().orElseThrow();
+          if (partition.appliedLsn() < last.firstLsn() - 1) {
+            return Optional.empty();
+          }
+          ids.add(last.id());
+        }
+      }
+      return Optional.of(ids);
+    }
+
+    @Override
+    public boolean segmentsNeedSnapshot() {
+      // The published state may not know the newest snapshot yet.
+      long[] ends = snapshots.newest();
+      for (PartitionStatus partition : status()) {
+        long persisted = ends.length == 0 ? 0 : last(ends, partition.id());
+        long newSegments =
+            partition.segments().stream().filter(one -> one.firstLsn() - 1 > persisted).count();
+        if (newSegments >= MAX_NEW_SEGMENTS
+            || partition.lacksCopies(logs.identity().node(), persisted)) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   public List<Group> groups() {

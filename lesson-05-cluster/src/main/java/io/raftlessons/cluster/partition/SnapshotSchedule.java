@@ -7,14 +7,13 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot of this node when its partitions have applied enough records. The log of the
- * Raft group hardly grows, so Raft itself would rarely take one.
+ * Decides when this node takes a snapshot. A snapshot rewrites the whole state, so it waits until
+ * the logs have grown by about as many bytes (see {@link SnapshotInterval}). It comes earlier only
+ * if records need another copy, on this node or in the archive, or if a chain gets too long.
  *
  * <p>A newer snapshot must have a higher log index, so the leader appends an empty entry before it
  * takes one. The other nodes wait for such an entry.
@@ -37,19 +36,48 @@ final class SnapshotSchedule {
    */
   private static final long SECOND_ENTRY_NANOS = 5_000_000_000L;
 
+  /** About the bytes that a log stores for a record in addition to its content. */
+  private static final long RECORD_OVERHEAD = 64;
+
+  /** The state of the node's logs. The schedule calls these methods on its loop. */
+  interface Logs {
+    /** Returns how many records all partitions together have applied. */
+    long records();
+
+    /** Returns the size of all records and commands that this node has applied since its start. */
+    long bytes();
+
+    /**
+     * Returns the ids of the partitions' last segments; empty if this node has not applied all
+     * older records.
+     */
+    Optional<List<String>> lastSegments();
+
+    /** Returns whether the older segments of a partition need a snapshot of this node. */
+    boolean segmentsNeedSnapshot();
+  }
+
   private static final Logger log = LoggerFactory.getLogger(SnapshotSchedule.class);
 
   private final EventLoop loop;
   private final Raft raft;
-  private final LongSupplier applied;
-  private final Supplier<Optional<List<String>>> segments;
-  private final long interval;
+  private final Logs logs;
+  private final SnapshotInterval interval;
 
-  /** The last segments of the partitions when the last snapshot was taken. */
+  /** The last segments of the partitions at the last check. */
   private List<String> segmentsBefore = List.of();
 
   /** How many records had been applied when the last snapshot was taken. */
-  private long appliedBefore;
+  private long recordsBefore;
+
+  /** The value of {@link Logs#bytes} when the last snapshot was taken. */
+  private long bytesBefore;
+
+  /** Whether a snapshot waits only because the logs have too few bytes, as of the last check. */
+  private volatile boolean isPostponed;
+
+  /** Completes after the snapshot that the archive waits for; done if it waits for none. */
+  private CompletableFuture<Void> refreshed = CompletableFuture.completedFuture(null);
 
   /** When the pause after the last snapshot ends. */
   private long pauseEnd;
@@ -57,40 +85,60 @@ final class SnapshotSchedule {
   /** When the leader appends an empty entry for followers; {@code Long.MAX_VALUE} if never. */
   private long nextEntry = Long.MAX_VALUE;
 
-  /**
-   * @param applied returns how many records all partitions together have applied
-   * @param segments returns the ids of the partitions' last segments; empty if this node has not
-   *     applied all older records. After a change, a snapshot is taken without a pause: the older
-   *     records must not depend on the disk of a removed node, and the user waits until it can be
-   *     deleted
-   * @param interval how many more records must be applied before the next snapshot
-   */
-  SnapshotSchedule(
-      EventLoop loop,
-      Raft raft,
-      LongSupplier applied,
-      Supplier<Optional<List<String>>> segments,
-      long interval) {
-    this.segments = segments;
+  SnapshotSchedule(EventLoop loop, Raft raft, Logs logs, SnapshotInterval interval) {
     this.loop = loop;
     this.raft = raft;
-    this.applied = applied;
+    this.logs = logs;
     this.interval = interval;
   }
 
-  void start() {
-    appliedBefore = applied.getAsLong();
+  /**
+   * @param restored the value of {@link Logs#records} in the snapshot from which the node starts
+   */
+  void start(long restored) {
+    recordsBefore = restored;
     pauseEnd = loop.now() + PAUSE_NANOS;
     loop.schedule(PAUSE_NANOS, this::check);
   }
 
+  /**
+   * Takes the snapshot that is waiting for more bytes, if there is one. May be called on any
+   * thread.
+   *
+   * @return a future that completes when the attempt has ended, even if it has failed
+   */
+  CompletableFuture<?> refresh() {
+    if (!isPostponed) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          refreshed.complete(null);
+          refreshed = done;
+        });
+    return done;
+  }
+
   private void check() {
-    long now = applied.getAsLong();
-    List<String> segmentsNow = segments.get().orElse(segmentsBefore);
-    boolean isChanged = !segmentsNow.equals(segmentsBefore);
-    boolean isDue = isChanged || (now - appliedBefore >= interval && loop.now() >= pauseEnd);
+    Optional<SnapshotMeta> newest = raft.latestSnapshot();
+    long size = newest.map(SnapshotMeta::getSize).orElse(0L);
+    long entries = raft.indexes().lastApplied() - newest.map(SnapshotMeta::getIndex).orElse(0L);
+    long records = logs.records();
+    long bytes = logs.bytes();
+    long growth = bytes - bytesBefore + RECORD_OVERHEAD * (records - recordsBefore + entries);
+    boolean hasEnoughRecords = Math.max(records - recordsBefore, entries) >= interval.records();
+    isPostponed = hasEnoughRecords && !interval.isWorthwhile(growth, size);
+    if (!hasEnoughRecords) {
+      refreshed.complete(null);
+    }
+    boolean isWanted = hasEnoughRecords && (!isPostponed || !refreshed.isDone());
+    boolean isDue =
+        checkSegments(newest.isEmpty())
+            || interval.isOverdue(growth, size)
+            || (isWanted && loop.now() >= pauseEnd);
     boolean leads = raft.state() == Role.LEADER;
-    if (!isDue || (!leads && !hasNewEntries())) {
+    if (!isDue || (!leads && entries <= 0)) {
       helpFollowers(leads);
       loop.schedule(CHECK_NANOS, this::check);
       return;
@@ -104,14 +152,13 @@ final class SnapshotSchedule {
                 loop.execute(
                     () -> {
                       if (failure == null) {
-                        appliedBefore = now;
-                        segmentsBefore = segmentsNow;
-                        if (isChanged) {
-                          nextEntry = loop.now() + SECOND_ENTRY_NANOS;
-                        }
+                        recordsBefore = records;
+                        bytesBefore = bytes;
+                        isPostponed = false;
                       } else {
                         log.debug("no snapshot was taken", failure);
                       }
+                      refreshed.complete(null);
                       long pause = Math.max(PAUSE_NANOS, PAUSE_FACTOR * (loop.now() - begin));
                       pauseEnd = loop.now() + pause;
                       // After a failure, the next attempt waits in any case.
@@ -119,10 +166,20 @@ final class SnapshotSchedule {
                     }));
   }
 
-  /** Returns whether this node has applied entries that are not in its newest snapshot. */
-  private boolean hasNewEntries() {
-    long newest = raft.latestSnapshot().map(SnapshotMeta::getIndex).orElse(0L);
-    return raft.indexes().lastApplied() > newest;
+  /**
+   * Notes a change of segments, and returns whether the segments need a snapshot without a pause.
+   * The first snapshot also comes at once, so that the archive has one of a new cluster.
+   */
+  private boolean checkSegments(boolean isFirst) {
+    Optional<List<String>> segments = logs.lastSegments();
+    if (segments.isEmpty() || segments.get().isEmpty()) {
+      return false;
+    }
+    if (!segments.get().equals(segmentsBefore)) {
+      segmentsBefore = segments.get();
+      nextEntry = loop.now() + SECOND_ENTRY_NANOS;
+    }
+    return isFirst || logs.segmentsNeedSnapshot();
   }
 
   private void helpFollowers(boolean leads) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -339,6 +340,30 @@ class ArchiveTest {
     remote.down = false;
     run(9);
     assertThat(archive.status().problem()).isEmpty();
+  }
+
+  @Test
+  void dueUploadWaitsForANewSnapshot() throws IOException {
+    Archive rare = archive(Duration.ofMinutes(1));
+    take(node.store, 10);
+    begin(rare);
+    run(2);
+    List<CompletableFuture<?>> requests = new ArrayList<>();
+    rare.refreshWith(
+        () -> {
+          requests.add(new CompletableFuture<>());
+          return requests.get(0);
+        });
+    take(node.store, 20);
+    run(50);
+    assertThat(requests).isEmpty();
+    run(20);
+    assertThat(rare.status().newestIndex()).isEqualTo(10);
+    take(node.store, 30);
+    requests.get(0).complete(null);
+    run(2);
+    assertThat(rare.status().newestIndex()).isEqualTo(30);
+    assertThat(requests).hasSize(1);
   }
 
   @Test

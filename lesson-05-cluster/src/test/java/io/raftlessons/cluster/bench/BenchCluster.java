@@ -17,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
@@ -37,7 +38,15 @@ final class BenchCluster implements AutoCloseable {
   }
 
   static BenchCluster up(Path data) throws IOException {
+    return up(data, Map.of());
+  }
+
+  /**
+   * @param variables the settings that differ from the defaults
+   */
+  static BenchCluster up(Path data, Map<String, String> variables) throws IOException {
     BenchCluster cluster = new BenchCluster(data);
+    cluster.commands.environment.putAll(variables);
     cluster.command("up", "--detach");
     return cluster;
   }

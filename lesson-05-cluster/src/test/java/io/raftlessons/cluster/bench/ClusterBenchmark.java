@@ -3,15 +3,21 @@ package io.raftlessons.cluster.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.integration.SdkServices;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.MethodOrderer;
@@ -35,6 +41,12 @@ class ClusterBenchmark {
   private static final int TRIALS = Integer.getInteger("bench.trials", 20);
   private static final int MINUTES = Integer.getInteger("bench.minutes", 1);
   private static final int STARTS = Integer.getInteger("bench.starts", 3);
+  private static final int MEGABYTES = Integer.getInteger("bench.megabytes", 35);
+  private static final int LARGE_VALUE = 2_000;
+
+  /** The time between two large puts. At full speed, the pause after a snapshot hides its cost. */
+  private static final long PACE_NANOS = 4_000_000;
+
   private static final int KEYS = 10_000;
 
   /**
@@ -271,6 +283,100 @@ class ClusterBenchmark {
       }
       assertThat(failures).isEmpty();
     }
+  }
+
+  /**
+   * Compares the bytes of a node's snapshots with those of its logs, while clients replace a large
+   * state twice. The values are a lower bound for the logs. Nothing is uploaded. {@code
+   * -Dbench.megabytes} sets the size of the state.
+   */
+  @Test
+  @Order(8)
+  void snapshotBytes() throws Exception {
+    title("snapshots of node-1, %d MB of state, values of %d bytes", MEGABYTES, LARGE_VALUE);
+    print(
+        "%-22s %9s %9s %9s %9s %9s",
+        "interval", "puts/s", "log MB", "snapshots", "their MB", "ratio");
+    snapshotBytes("1000");
+    assertThat(snapshotBytes("")).isLessThan(1.6); // 2 snapshots, or 3 if one was nearly due
+  }
+
+  private static double snapshotBytes(String interval) throws Exception {
+    Path data = data("snapshots");
+    Map<String, String> settings =
+        Map.of(
+            Settings.SNAPSHOT_INTERVAL.variable(),
+            interval,
+            Settings.SNAPSHOT_DESTINATION.variable(),
+            "none",
+            Settings.HEAP.variable(),
+            Math.max(256, 4 * MEGABYTES) + "m");
+    int keys = MEGABYTES * (1_000_000 / LARGE_VALUE);
+    try (BenchCluster cluster = BenchCluster.up(data, settings)) {
+      putLarge(cluster, keys, 0, () -> {});
+      SnapshotWrites written = new SnapshotWrites(data.resolve("node-1"));
+      long start = System.nanoTime();
+      putLarge(cluster, keys, PACE_NANOS, written::poll);
+      putLarge(cluster, keys, PACE_NANOS, written::poll);
+      double ratio = written.bytes() / (2e6 * MEGABYTES);
+      print(
+          "%-22s %9.0f %9d %9d %9.0f %9.2f",
+          interval.isEmpty() ? "not set" : interval + " records",
+          2e9 * keys / (System.nanoTime() - start),
+          2 * MEGABYTES,
+          written.count(),
+          written.bytes() / 1e6,
+          ratio);
+      return ratio;
+    }
+  }
+
+  /** Writes each key once, and runs a task at short intervals meanwhile. */
+  private static void putLarge(BenchCluster cluster, int keys, long paceNanos, Runnable poll)
+      throws Exception {
+    long start = System.nanoTime();
+    AtomicInteger next = new AtomicInteger();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      List<Future<?>> clients = new ArrayList<>();
+      for (int i = 0; i < 32; i++) {
+        int port = cluster.ingress(i % 3 + 1);
+        clients.add(
+            threads.submit(
+                () -> {
+                  try (Http http = new Http(port, TIMEOUT_MILLIS)) {
+                    for (int key = next.getAndIncrement();
+                        key < keys;
+                        key = next.getAndIncrement()) {
+                      TimeUnit.NANOSECONDS.sleep(start + key * paceNanos - System.nanoTime());
+                      assertThat(http.exchange(largePut(key))).isEqualTo(200);
+                    }
+                  }
+                  return null;
+                }));
+      }
+      await()
+          .forever()
+          .pollInSameThread()
+          .until(
+              () -> {
+                poll.run();
+                return clients.stream().allMatch(Future::isDone);
+              });
+      for (Future<?> client : clients) {
+        client.get();
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private static byte[] largePut(int key) {
+    String rest =
+        "/put HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
+            + "Content-Length: %d\r\n\r\n\"%s\""
+                .formatted(LARGE_VALUE, "v".repeat(LARGE_VALUE - 2));
+    return ("POST /KeyValue/large-" + key + rest).getBytes(StandardCharsets.US_ASCII);
   }
 
   /** Measures calls of one handler, and counts the log records that a call needs. */

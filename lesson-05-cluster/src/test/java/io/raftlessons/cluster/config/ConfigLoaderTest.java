@@ -300,6 +300,17 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void nodeProcessKnowsWhetherTheUserHasSetTheSnapshotInterval() {
+    assertThat(
+            ConfigLoader.load(Map.of(), load().environmentOf(1)).isSet(Settings.SNAPSHOT_INTERVAL))
+        .isFalse();
+    environment.put(Settings.SNAPSHOT_INTERVAL.variable(), "1000");
+    assertThat(
+            ConfigLoader.load(Map.of(), load().environmentOf(1)).isSet(Settings.SNAPSHOT_INTERVAL))
+        .isTrue();
+  }
+
+  @Test
   void destinationNoneDisablesSnapshotsInS3() {
     environment.put("RAFT_WORKER__SNAPSHOTS__DESTINATION", "none");
     assertThat(load().snapshotDestination()).isEmpty();

@@ -447,7 +447,7 @@ class PartitionedServicesTest {
         usual.keyRetention(),
         usual.leaseNanos(),
         usual.maxStaleness(),
-        usual.snapshotInterval());
+        usual.snapshotInterval().records());
   }
 
   private static SegmentedLogStore.Options segments(String directory) {

@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A schedule with a snapshot after every 100 records. Each snapshot takes 1 s. */
@@ -32,6 +33,33 @@ class SnapshotScheduleTest {
   private long applied;
   private Optional<List<String>> segments = Optional.of(List.of("first"));
   private int snapshots;
+  private long bytes;
+  private int stateBytes;
+  private boolean lacksCopies;
+  private boolean followsBytes = true;
+  private SnapshotSchedule schedule;
+
+  private final class Logs implements SnapshotSchedule.Logs {
+    @Override
+    public long records() {
+      return applied;
+    }
+
+    @Override
+    public long bytes() {
+      return bytes;
+    }
+
+    @Override
+    public Optional<List<String>> lastSegments() {
+      return segments;
+    }
+
+    @Override
+    public boolean segmentsNeedSnapshot() {
+      return lacksCopies;
+    }
+  }
 
   private final class Machine implements StateMachine {
     @Override
@@ -43,6 +71,8 @@ class SnapshotScheduleTest {
     public Snapshot snapshot() {
       return out -> {
         snapshots++;
+        lacksCopies = false;
+        out.write(new byte[stateBytes]);
         host.advance(1_000);
       };
     }
@@ -65,7 +95,10 @@ class SnapshotScheduleTest {
             stable,
             new InmemSnapshotStore(() -> 1, 2),
             host);
-    new SnapshotSchedule(host.loop("log"), raft, () -> applied, () -> segments, 100).start();
+    schedule =
+        new SnapshotSchedule(
+            host.loop("log"), raft, new Logs(), new SnapshotInterval(100, followsBytes));
+    schedule.start(0);
   }
 
   private void pass(int seconds) {
@@ -76,7 +109,7 @@ class SnapshotScheduleTest {
     }
   }
 
-  /** Lets the leader take its first snapshot, which notes the segments. */
+  /** Lets the leader take its first snapshot. */
   private void lead() throws IOException {
     start("n1");
     pass(3);
@@ -97,8 +130,73 @@ class SnapshotScheduleTest {
   }
 
   @Test
-  void newSegmentCausesASnapshotDuringThePause() throws IOException {
+  void largeStateWaitsUntilTheLogsHaveAboutAsManyBytes() throws IOException {
+    stateBytes = 4 << 20;
     lead();
+    applied = 1_000;
+    bytes = 2 << 20;
+    pass(100);
+    assertThat(snapshots).isEqualTo(1);
+    bytes = 4 << 20;
+    pass(2);
+    assertThat(snapshots).isEqualTo(2);
+    applied = 2_000;
+    pass(100);
+    assertThat(snapshots).isEqualTo(2);
+  }
+
+  @Test
+  void fewLargeRecordsCauseASnapshotDuringThePause() throws IOException {
+    lead();
+    applied = 16;
+    bytes = 16 << 20;
+    pass(2);
+    assertThat(snapshots).isEqualTo(2);
+  }
+
+  @Test
+  void intervalOfTheUserIgnoresTheBytes() throws IOException {
+    followsBytes = false;
+    stateBytes = 4 << 20;
+    lead();
+    applied = 100;
+    pass(30);
+    assertThat(snapshots).isEqualTo(2);
+    applied = 199;
+    bytes = 99 << 20;
+    pass(100);
+    assertThat(snapshots).isEqualTo(2);
+  }
+
+  @Test
+  void archiveGetsANewSnapshotOnlyAfterEnoughRecords() throws IOException {
+    stateBytes = 4 << 20;
+    lead();
+    applied = 99;
+    pass(30);
+    assertThat(schedule.refresh()).isDone();
+    applied = 100;
+    pass(2);
+    assertThat(snapshots).isEqualTo(1);
+    CompletableFuture<?> refreshed = schedule.refresh();
+    assertThat(refreshed).isNotDone();
+    pass(2);
+    assertThat(refreshed).isDone();
+    assertThat(snapshots).isEqualTo(2);
+  }
+
+  @Test
+  void newSegmentAloneCausesNoSnapshot() throws IOException {
+    lead();
+    segments = Optional.of(List.of("second"));
+    pass(100);
+    assertThat(snapshots).isEqualTo(1);
+  }
+
+  @Test
+  void recordsWithTooFewCopiesCauseASnapshotDuringThePause() throws IOException {
+    lead();
+    lacksCopies = true;
     segments = Optional.of(List.of("second"));
     pass(2);
     assertThat(snapshots).isEqualTo(2);
@@ -110,6 +208,7 @@ class SnapshotScheduleTest {
   void snapshotAfterANewSegmentWaitsForTheRecordsBeforeIt() throws IOException {
     lead();
     segments = Optional.empty();
+    lacksCopies = true;
     pass(10);
     assertThat(snapshots).isEqualTo(1);
     segments = Optional.of(List.of("second"));
@@ -133,7 +232,6 @@ class SnapshotScheduleTest {
     assertThat(raft.indexes().lastLogIndex())
         .as("the log of an idle group does not grow")
         .isEqualTo(own + 1);
-    assertThat(snapshots).isEqualTo(2);
   }
 
   /** Sends an entry without a command, which is committed. */
@@ -163,6 +261,7 @@ class SnapshotScheduleTest {
     pass(3);
     assertThat(snapshots).isEqualTo(1);
     segments = Optional.of(List.of("second"));
+    lacksCopies = true;
     pass(10);
     assertThat(snapshots).isEqualTo(1);
     append(3);

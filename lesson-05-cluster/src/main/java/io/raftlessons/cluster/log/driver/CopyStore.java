@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All copies of a node, in one log on its disk. So one sync covers the changes of all partitions.
@@ -30,21 +30,12 @@ final class CopyStore {
     /** The newest entry that describes the whole copy, without its records. */
     long description;
 
-    /** The entries with the copy's records, by the LSN of their first record. */
-    final TreeMap<Long, Records> records = new TreeMap<>();
+    final RecordIndex records = new RecordIndex();
 
     long firstEntry() {
-      return records.isEmpty()
-          ? description
-          : Math.min(description, records.firstEntry().getValue().entry());
+      return Math.min(description, records.firstEntry());
     }
   }
-
-  /**
-   * @param entry the index of the entry
-   * @param end the LSN after its last record
-   */
-  private record Records(long entry, long end) {}
 
   private final Map<String, Location> locations = new TreeMap<>();
 
@@ -105,12 +96,12 @@ final class CopyStore {
       case APPEND -> {
         Append append = change.getAppend();
         long end = append.getFirst() + append.getRecordsCount();
-        locationOf(segment).records.put(append.getFirst(), new Records(index, end));
+        locationOf(segment).records.add(index, append.getFirst(), end);
       }
       case TRIM -> {
         Location location = locationOf(segment);
         location.description = index;
-        location.records.values().removeIf(records -> records.end() <= change.getTrim().getFirst());
+        location.records.trim(change.getTrim().getFirst());
       }
       case DELETE -> locations.remove(segment);
       case SEAL, KIND_NOT_SET -> {}
@@ -153,14 +144,16 @@ final class CopyStore {
   List<ByteString> read(String segment, long first, long end, int maxBytes) throws IOException {
     List<ByteString> found = new ArrayList<>();
     Location location = locations.get(segment);
-    Map.@Nullable Entry<Long, Records> next =
-        location == null ? null : location.records.floorEntry(first);
     int bytes = 0;
-    while (location != null && next != null && first + found.size() < end) {
-      Append append = parse(store.read(next.getValue().entry(), 1).get(0)).getAppend();
+    while (location != null && first + found.size() < end) {
+      OptionalLong entry = location.records.entryOf(first + found.size());
+      if (entry.isEmpty()) {
+        break;
+      }
+      Append append = parse(store.read(entry.getAsLong(), 1).get(0)).getAppend();
       for (int i = 0; i < append.getRecordsCount(); i++) {
         long lsn = append.getFirst() + i;
-        if (lsn >= first && lsn < end) {
+        if (lsn >= first + found.size() && lsn < end) {
           ByteString record = append.getRecords(i);
           bytes += record.size();
           if (bytes > maxBytes && !found.isEmpty()) {
@@ -169,7 +162,6 @@ final class CopyStore {
           found.add(record);
         }
       }
-      next = location.records.higherEntry(next.getKey());
     }
     return found;
   }

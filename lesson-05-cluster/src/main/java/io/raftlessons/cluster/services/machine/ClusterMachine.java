@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -87,6 +88,7 @@ public final class ClusterMachine implements StateMachine {
   private final List<BuiltInGate> gates;
 
   private final ServiceMachines services;
+  private final AtomicLong commandBytes = new AtomicLong();
   private final List<Runnable> observers = new ArrayList<>();
   private Inspector inspector = (place, index, command, reply) -> {};
 
@@ -182,6 +184,7 @@ public final class ClusterMachine implements StateMachine {
   public List<byte[]> apply(List<Command> batch) {
     List<byte[]> results = new ArrayList<>(batch.size());
     for (Command command : batch) {
+      commandBytes.addAndGet(command.data().length);
       results.add(
           ServiceCommands.decode(command.data())
               .map(service -> apply(GROUP, command, Room.getDefaultInstance(), service))
@@ -189,6 +192,11 @@ public final class ClusterMachine implements StateMachine {
     }
     observers.forEach(Runnable::run);
     return results;
+  }
+
+  /** Returns the size of all applied commands of the Raft group. May be called on any thread. */
+  public long commandBytes() {
+    return commandBytes.get();
   }
 
   /**
