@@ -21,7 +21,7 @@ final class PatientClient {
   /** Time within which a healthy node answers. */
   static final Duration USUAL_LIMIT = Duration.ofSeconds(3);
 
-  /** Time that {@code status} and {@code doctor} give a node that has missed the usual limit. */
+  /** Time that commands give a node that has missed the usual limit. */
   static final Duration LONG_LIMIT = Duration.ofSeconds(15);
 
   /** Limit for one round trip. The kernel accepts a connection even if the process is slow. */
@@ -63,7 +63,12 @@ final class PatientClient {
 
   /** Returns a client that asks only once, for commands that can do without a slow node. */
   static PatientClient once(AdminHttp http) {
-    return new PatientClient(http, USUAL_LIMIT, USUAL_LIMIT, line -> {});
+    return once(http, USUAL_LIMIT);
+  }
+
+  /** Returns a client that asks only once, with this limit. */
+  static PatientClient once(AdminHttp http, Duration limit) {
+    return new PatientClient(http, limit, limit, line -> {});
   }
 
   /**

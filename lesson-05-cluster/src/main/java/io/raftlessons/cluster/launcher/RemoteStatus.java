@@ -45,6 +45,25 @@ final class RemoteStatus {
    */
   Survey read() {
     askAll();
+    return survey();
+  }
+
+  /**
+   * Returns the state like {@link #read}, for a command that needs only one node. Asks again with
+   * the given client if no node has answered and at least one is slow.
+   */
+  Survey readOrRetryWith(PatientClient patient) {
+    askAll();
+    boolean hasSlowNode =
+        replies.values().stream()
+            .flatMap(reply -> reply.failure().stream())
+            .anyMatch(failure -> failure.kind() == Kind.SLOW);
+    return hasSlowNode && views().findAny().isEmpty()
+        ? new RemoteStatus(patient, admins).read()
+        : survey();
+  }
+
+  private Survey survey() {
     List<Survey> reports =
         views()
             .map(ClusterView::fingerprint)

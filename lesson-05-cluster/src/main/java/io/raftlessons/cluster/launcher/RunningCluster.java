@@ -102,7 +102,9 @@ final class RunningCluster {
     Optional<ControlClient> launcher = launcher();
     return launcher.isPresent()
         ? StatusReport.read(launcher.get().call("status", 0))
-        : new RemoteStatus(PatientClient.once(http), config.adminUrls()).read().status();
+        : new RemoteStatus(PatientClient.once(http), config.adminUrls())
+            .readOrRetryWith(PatientClient.once(http, PatientClient.LONG_LIMIT))
+            .status();
   }
 
   /**

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,34 @@ class RemoteStatusTest {
     second.stop(0);
     assertThat(secondNode().state()).isEqualTo("no answer");
     assertThat(secondNode().end()).contains("no connection");
+  }
+
+  @Test
+  void onlyNodeIsAskedAgainIfItMissesTheFirstLimit() {
+    AtomicBoolean isFirstRequest = new AtomicBoolean(true);
+    byte[] view =
+        """
+        {"node": "node-2", "fingerprint": "7", "latest_configuration": {"index": 1, "members": [
+          {"name": "node-2", "address": "127.0.0.1:2", "ports": {"admin": %d}}]}}
+        """
+            .formatted(second.getAddress().getPort())
+            .getBytes(StandardCharsets.UTF_8);
+    second.createContext(
+        "/cluster",
+        exchange -> {
+          if (!isFirstRequest.getAndSet(false)) { // The first request never gets an answer.
+            exchange.sendResponseHeaders(200, view.length);
+            exchange.getResponseBody().write(view);
+            exchange.close();
+          }
+        });
+    AdminHttp http = new AdminHttp(ConfigLoader.load(Map.of(), Map.of()));
+    RemoteStatus status =
+        new RemoteStatus(PatientClient.once(http, Duration.ofMillis(500)), List.of(url(second)));
+
+    assertThat(status.readOrRetryWith(PatientClient.once(http)).status().nodes())
+        .extracting(StatusReport.Node::state)
+        .containsExactly(StatusReport.RUNNING);
   }
 
   /** In the case of https, the node does not even finish the handshake. */
