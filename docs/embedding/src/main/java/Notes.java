@@ -9,6 +9,8 @@ import io.raftlessons.snapshots.*;
 import io.raftlessons.wire.*;
 import java.io.*;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
@@ -49,10 +51,13 @@ public final class Notes implements StateMachine {
   private void answer(HttpExchange http, Raft raft) throws IOException {
     String path = http.getRequestURI().getRawPath();
     try {
-      String body = new String(http.getRequestBody().readAllBytes(), UTF_8);
+      var bytes = ByteBuffer.wrap(http.getRequestBody().readAllBytes());
+      String body = UTF_8.newDecoder().decode(bytes).toString();
       Object result =
           call(raft, http.getRequestMethod(), path, body).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
       send(http, result == null ? 404 : 200, Objects.requireNonNullElse(result, "not found"));
+    } catch (CharacterCodingException e) {
+      send(http, 400, "the body is not UTF-8");
     } catch (IllegalArgumentException e) {
       send(http, 400, e.getMessage());
     } catch (ExecutionException e) {

@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,8 +87,9 @@ final class HttpApi implements HttpHandler {
       }
       boolean isWrite = http.getRequestMethod().equals("PUT") && !path.startsWith("/members/");
       String advice = "\nThe change may still take effect. Send the same request again.";
-      Throwable deeper = e.getCause().getCause();
-      String cause = e.getCause() + (deeper == null ? "" : ": " + deeper.getMessage());
+      Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
+      Throwable deeper = failure.getCause();
+      String cause = failure + (deeper == null ? "" : ": " + deeper.getMessage());
       return new Answer(503, cause + (isWrite ? advice : ""));
     }
   }

@@ -84,6 +84,13 @@ class EmbeddingTest {
     }
     start("s1", "Notes", "s1", "" + ports.get("s1"), "new");
     call(ports.get("s1"), "PUT", "/notes/a", "in the snapshot");
+    HttpRequest latin1 =
+        HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + (ports.get("s1") + 1000) + "/notes/a"))
+            .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[] {(byte) 0xe4}))
+            .build();
+    assertThat(client.send(latin1, HttpResponse.BodyHandlers.ofString()).body())
+        .isEqualTo("the body is not UTF-8\n");
     call(ports.get("s1"), "POST", "/snapshots/", "");
     for (String id : List.of("s2", "s3")) {
       start(id, "Notes", id, "" + ports.get(id));
