@@ -218,6 +218,7 @@ final class Applier {
         () -> {
           Entry kept = part;
           if (ended || kept == null) {
+            state.discard();
             return;
           }
           try {
@@ -308,6 +309,7 @@ final class Applier {
     inOrderBlocking(
         () -> {
           if (ended) {
+            state.discard();
             return;
           }
           try {

@@ -174,6 +174,30 @@ class ReplicaTest {
   }
 
   @Test
+  void restoreThatAShutdownDropsIsDiscarded() {
+    List<String> calls = new ArrayList<>();
+    replica.start();
+    replica.shutdown();
+    host.settle();
+    MachineRestore restore =
+        new MachineRestore() {
+          @Override
+          public void into(StateMachine machine) {
+            calls.add("into");
+          }
+
+          @Override
+          public void discard() {
+            calls.add("discard");
+          }
+        };
+    replica.restore(LogStart.BEGINNING, null, restore, step -> {});
+    replica.restoreParts(restore);
+    host.settle();
+    assertThat(calls).containsExactly("discard", "discard");
+  }
+
+  @Test
   void failedServerReportsWhyItStopped() {
     lead();
     replica.apply(bytes("boom"));

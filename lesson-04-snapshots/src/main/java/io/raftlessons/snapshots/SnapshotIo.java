@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.replication.LogStart;
 import io.raftlessons.replication.MachineRestore;
 import io.raftlessons.replication.Replica;
+import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.snapshots.SnapshotEffect.LoadChunk;
 import io.raftlessons.snapshots.SnapshotEffect.Restore;
@@ -201,10 +202,18 @@ final class SnapshotIo {
    * snapshot.
    */
   static MachineRestore restoreFrom(SnapshotSource source, InputStream content, Replica server) {
-    return machine -> {
-      try {
-        machine.restore(MachineStreams.input(content, server));
-      } finally {
+    return new MachineRestore() {
+      @Override
+      public void into(StateMachine machine) throws IOException {
+        try {
+          machine.restore(MachineStreams.input(content, server));
+        } finally {
+          discard();
+        }
+      }
+
+      @Override
+      public void discard() {
         close(source);
       }
     };
