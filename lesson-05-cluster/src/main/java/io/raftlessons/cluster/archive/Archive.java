@@ -358,8 +358,8 @@ public final class Archive {
     }
     read();
     if (problem.isPresent()) {
-      lastArrival =
-          null; // The snapshot may be as old as the problem, so the next one must not wait.
+      // The snapshot may be as old as the problem, so the next one must not wait.
+      lastArrival = null;
     }
     uploads++;
     log.info("snapshot {} was uploaded to {}", newest.getId(), destination);

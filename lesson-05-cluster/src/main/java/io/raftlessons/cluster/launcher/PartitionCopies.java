@@ -82,9 +82,7 @@ final class PartitionCopies {
             .sorted()
             .toList();
     List<String> incomplete =
-        members.stream()
-            .filter(node -> !hasOlderRecords(node, views.get(node), partition))
-            .toList();
+        members.stream().filter(node -> !hasOlderRecords(views.get(node), partition)).toList();
     return incomplete.size() < members.size() - members.size() / 2
         ? Optional.empty()
         : Optional.of(
@@ -97,8 +95,7 @@ final class PartitionCopies {
    *
    * @param view the answer of the node; null if it does not answer
    */
-  private static boolean hasOlderRecords(
-      String node, @Nullable ClusterView view, PartitionStatus newest) {
+  private static boolean hasOlderRecords(@Nullable ClusterView view, PartitionStatus newest) {
     long end = newest.last().orElseThrow().firstLsn() - 1;
     return view != null
         && view.partitions().stream()
@@ -106,7 +103,6 @@ final class PartitionCopies {
             .anyMatch(
                 own ->
                     own.persistedLsn() >= end
-                        || (own.epoch() == newest.epoch()
-                            && !own.lacksCopies(node, own.persistedLsn())));
+                        || (own.epoch() == newest.epoch() && !own.lacksCopies(own.persistedLsn())));
   }
 }

@@ -98,29 +98,22 @@ public record PartitionStatus(
   }
 
   /**
-   * Returns whether records before the last segment may have too few copies until a snapshot of
-   * this node contains them. A segment needs no snapshot if this node has a complete copy of it, or
-   * if the nodes that committed it still take part and still are a quorum.
+   * Returns whether records before the last segment are neither in a snapshot of this node nor in
+   * its copies. Other nodes may be removed, so these records could get too few copies. A recovery
+   * from this node alone would also lose all records behind the gap.
    *
-   * @param node the name of the node that has this state
-   * @param persisted the last record in the newest snapshot of that node
+   * @param persisted the last record in the newest snapshot of this node
    */
-  public boolean lacksCopies(String node, long persisted) {
+  public boolean lacksCopies(long persisted) {
     if (segments.isEmpty()) {
       return false;
     }
-    List<String> present = last().orElseThrow().nodes();
     for (int i = 0; i + 1 < segments.size(); i++) {
       SegmentStatus segment = segments.get(i);
       long end = segments.get(i + 1).firstLsn() - 1;
-      boolean isListed = segment.nodes().contains(node);
-      boolean isHere = isListed && segment.copy().filter(own -> own.lastLsn() >= end).isPresent();
-      // A listed node without a copy has lost its disk.
-      boolean hasQuorum =
-          present.containsAll(segment.nodes())
-              && segment.nodes().size() / 2 >= present.size() / 2
-              && (!isListed || segment.copy().isPresent());
-      if (persisted < end && !isHere && !hasQuorum) {
+      boolean isEmpty = end < segment.firstLsn();
+      boolean isHere = segment.copy().filter(own -> own.lastLsn() >= end).isPresent();
+      if (persisted < end && !isEmpty && !isHere) {
         return true;
       }
     }

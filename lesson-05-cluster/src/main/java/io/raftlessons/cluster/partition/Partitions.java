@@ -542,8 +542,7 @@ public final class Partitions implements Partition.Siblings {
         long persisted = ends.length == 0 ? 0 : last(ends, partition.id());
         long newSegments =
             partition.segments().stream().filter(one -> one.firstLsn() - 1 > persisted).count();
-        if (newSegments >= MAX_NEW_SEGMENTS
-            || partition.lacksCopies(logs.identity().node(), persisted)) {
+        if (newSegments >= MAX_NEW_SEGMENTS || partition.lacksCopies(persisted)) {
           return true;
         }
       }

@@ -42,7 +42,9 @@ class ClusterBenchmark {
   private static final int MINUTES = Integer.getInteger("bench.minutes", 1);
   private static final int STARTS = Integer.getInteger("bench.starts", 3);
   private static final int MEGABYTES = Integer.getInteger("bench.megabytes", 35);
-  private static final int LARGE_VALUE = 2_000;
+
+  /** The values grow with the state, so that a larger state needs no more time. */
+  private static final int LARGE_VALUE = MEGABYTES * 2_000 / 35;
 
   /** The time between two large puts. At full speed, the pause after a snapshot hides its cost. */
   private static final long PACE_NANOS = 4_000_000;

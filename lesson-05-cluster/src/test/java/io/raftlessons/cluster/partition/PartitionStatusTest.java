@@ -16,17 +16,17 @@ class PartitionStatusTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "handover,                     abc, abc,   99, 10, false",
-    "handover while a lags,        abc, abc,   90, 10, false",
+    "handover while a lags,        abc, abc,   90, 10, true",
     "c has failed,                 abc, ab,    99, 10, false",
     "c has failed while a lags,    abc, ab,    90, 10, true",
-    "a is back,                    bc,  abc,     , 10, false",
+    "a is back,                    bc,  abc,     , 10, true",
     "a is back and c has failed,   bc,  ab,      , 10, true",
     "a has taken its snapshot,     bc,  ab,      , 99, false",
     "a has lost its disk,          abc, abc,     , 10, true",
     "the quorum has grown,         bcd, abcde,   , 10, true",
     "the chain begins too late,    abc, abc,   99,  9, true"
   })
-  void snapshotIsNeededOnlyIfRecordsMayHaveTooFewCopies(
+  void snapshotIsNeededOnlyIfThisNodeLacksOlderRecords(
       String name, String before, String after, @Nullable Long own, long persisted, boolean lacks) {
     Optional<Copy> copy = Optional.ofNullable(own).map(lsn -> new Copy(lsn, true));
     List<SegmentStatus> chain =
@@ -49,6 +49,6 @@ class PartitionStatusTest {
             0,
             0,
             0);
-    assertThat(status.lacksCopies("a", persisted)).isEqualTo(lacks);
+    assertThat(status.lacksCopies(persisted)).isEqualTo(lacks);
   }
 }
