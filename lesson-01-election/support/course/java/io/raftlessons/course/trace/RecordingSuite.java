@@ -122,20 +122,27 @@ public abstract class RecordingSuite {
       return;
     }
     Map<String, Recording> runs = new TreeMap<>();
-    List<String> files = new ArrayList<>(List.of("figures.txt"));
+    List<String> files = new ArrayList<>();
     for (FigureSpec spec : FigureSpec.parse(Files.readString(directory.resolve("figures.txt")))) {
       String svg = Figure.svg(run(runs, spec), spec);
       Path file = directory.resolve(spec.name() + ".svg");
       files.add(spec.name() + ".svg");
       GeneratedFile.assertUpToDate(file, svg);
     }
-    try (var there = Files.list(directory)) {
-      assertThat(
-              there
-                  .map(file -> String.valueOf(file.getFileName()))
-                  .filter(name -> name.matches("figures\\.txt|[^.].*\\.svg")))
-          .containsExactlyInAnyOrderElementsOf(files);
+    assertThat(figuresOfRuns(directory)).containsExactlyInAnyOrderElementsOf(files);
+  }
+
+  /** Returns the names of the files that {@link Figure} has drawn, and of no other pictures. */
+  private static List<String> figuresOfRuns(Path directory) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (var pictures = Files.newDirectoryStream(directory, "[!.]*.svg")) {
+      for (Path picture : pictures) {
+        if (Files.readString(picture).contains("class=\"diagram\"")) {
+          names.add(String.valueOf(picture.getFileName()));
+        }
+      }
     }
+    return names;
   }
 
   private Recording run(Map<String, Recording> runs, FigureSpec spec) throws IOException {

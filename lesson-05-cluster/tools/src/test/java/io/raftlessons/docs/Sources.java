@@ -69,6 +69,11 @@ final class Sources {
     return names.contains(type) || path.startsWith("wire/");
   }
 
+  /** Returns whether any package has a class with this simple name. */
+  boolean hasClass(String simpleName) {
+    return named(simpleName).findAny().isPresent();
+  }
+
   /** Returns whether a test matches, such as {@code Some*Test} or {@code core.ATest#method}. */
   boolean isTest(String selector) {
     int hash = selector.indexOf('#');

@@ -1,0 +1,84 @@
+package io.raftlessons.docs;
+
+import io.raftlessons.course.trace.TracePage;
+import java.util.List;
+
+/**
+ * An SVG picture of boxes, arrows and texts. The picture has a background of its own, so it is
+ * legible on any page. All positions and sizes are in pixels.
+ */
+final class Drawing {
+  static final int LINE_HEIGHT = 15;
+
+  private static final String FRAME =
+      """
+      <svg xmlns="http://www.w3.org/2000/svg" role="img" aria-label="%1$s" width="%2$s" height="%3$s" viewBox="0 0 %2$s %3$s">
+      <style>
+      svg { --ink: #1c2430; --dim: #5b6675; --line: #aab3c0; --paper: #ffffff; --box: #eef2f7; --mark: #b85600; --marked: #ffe6c7; }
+      @media (prefers-color-scheme: dark) { svg { --ink: #e4e9f0; --dim: #9aa6b5; --line: #566273; --paper: #12161c; --box: #212934; --mark: #f5ab5c; --marked: #4a3012; } }
+      text { font: 12px system-ui, "DejaVu Sans", sans-serif; fill: var(--ink); text-anchor: middle; }
+      .title { font-weight: 700; }
+      .code { font-family: ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospace; }
+      .label { paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round; }
+      .dim { fill: var(--dim); }
+      .start { text-anchor: start; }
+      .end { text-anchor: end; }
+      rect { fill: var(--box); stroke: var(--line); }
+      .paper { fill: var(--paper); }
+      .outside { fill: var(--paper); stroke: var(--dim); stroke-dasharray: 4 3; }
+      .marked { fill: var(--marked); stroke: var(--mark); stroke-width: 3; }
+      polyline { fill: none; stroke: var(--line); }
+      .arrow { stroke: var(--dim); stroke-width: 1.4; marker-end: url(#head); }
+      .both { marker-start: url(#head); }
+      </style>
+      <marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto-start-reverse"><path d="M0 0L8 4L0 8z" style="fill: var(--dim)"/></marker>
+      <rect class="paper" width="%2$s" height="%3$s" rx="8" style="stroke: none"/>
+      %4$s</svg>
+      """;
+
+  private final Sources sources;
+  private final StringBuilder parts = new StringBuilder();
+
+  Drawing(Sources sources) {
+    this.sources = sources;
+  }
+
+  void box(String style, int x, int y, int width, int height) {
+    parts.append(
+        "<rect class=\"%s\" x=\"%s\" y=\"%s\" width=\"%s\" height=\"%s\" rx=\"6\"/>\n"
+            .formatted(style, x, y, width, height));
+  }
+
+  void text(String style, int x, int y, String text) {
+    parts.append(
+        "<text class=\"%s\" x=\"%s\" y=\"%s\">%s</text>\n"
+            .formatted(style, x, y, TracePage.escape(text)));
+  }
+
+  /**
+   * Writes the simple names of classes below each other.
+   *
+   * @throws DocsException if no lesson has one of the classes
+   */
+  void classNames(int x, int y, List<String> names) {
+    for (int i = 0; i < names.size(); i++) {
+      if (!sources.hasClass(names.get(i))) {
+        throw new DocsException("a figure names a class that does not exist: " + names.get(i));
+      }
+      text("code", x, y + i * LINE_HEIGHT, names.get(i));
+    }
+  }
+
+  /** Draws a line through points, each of which is given as x and y. */
+  void line(String style, int... coordinates) {
+    parts.append("<polyline class=\"%s\" points=\"".formatted(style));
+    for (int i = 0; i < coordinates.length; i += 2) {
+      parts.append(i == 0 ? "" : " ").append(coordinates[i]).append(',').append(coordinates[i + 1]);
+    }
+    parts.append("\"/>\n");
+  }
+
+  String svg(String title, int width, int height) {
+    return FRAME.formatted(TracePage.escape(title), width, height, parts);
+  }
+}

@@ -1,0 +1,36 @@
+package io.raftlessons.docs;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.GeneratedFile;
+import io.raftlessons.script.ScriptSuite;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TourFiguresPageTest {
+  private final Sources sources;
+
+  TourFiguresPageTest() throws IOException {
+    sources = new Sources(ScriptSuite.root());
+  }
+
+  @Test
+  void mapsOfANodeAreUpToDate() throws IOException {
+    for (var map : NodeMap.MARKS.entrySet()) {
+      GeneratedFile.assertUpToDate(figure(map.getKey()), NodeMap.svg(sources, map.getValue()));
+    }
+  }
+
+  @Test
+  void drawingRefusesAClassThatDoesNotExist() {
+    assertThatThrownBy(() -> new Drawing(sources).classNames(0, 0, List.of("Router", "Rooter")))
+        .isInstanceOf(DocsException.class)
+        .hasMessageEndingWith("Rooter");
+  }
+
+  private static Path figure(String name) {
+    return ScriptSuite.root().resolve("lesson-05-cluster/figures/" + name + ".svg");
+  }
+}
