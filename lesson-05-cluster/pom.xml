@@ -370,6 +370,7 @@
             <include>io/raftlessons/cluster/router/**</include>
             <include>io/raftlessons/cluster/raft/**</include>
             <include>io/raftlessons/cluster/services/machine/**</include>
+            <include>io/raftlessons/cluster/state/**</include>
           </includes>
           <!-- These classes are generated. -->
           <excludes>

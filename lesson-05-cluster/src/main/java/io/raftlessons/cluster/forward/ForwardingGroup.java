@@ -63,14 +63,14 @@ public final class ForwardingGroup implements Group {
     Leader leader();
 
     /** Appends a command as the leader. Completes with the result of the state machine. */
-    CompletableFuture<byte[]> append(byte[] command);
+    CompletableFuture<byte[]> appendAsLeader(byte[] command);
 
     /**
      * Answers a query as the leader, so that it sees every write that was acknowledged before.
      *
      * @param lease whether this node may rely on its lease instead of asking the other nodes
      */
-    CompletableFuture<byte[]> read(byte[] query, boolean lease);
+    CompletableFuture<byte[]> readAsLeader(byte[] query, boolean lease);
   }
 
   private static final int MAX_UNSENT = 4096;

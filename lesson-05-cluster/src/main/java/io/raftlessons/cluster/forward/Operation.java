@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 record Operation(byte[] bytes, boolean isQuery, boolean lease) {
   /** Executes the operation as the leader, for this node's clients or for another node. */
   CompletableFuture<byte[]> executeAt(Member leader) {
-    return isQuery ? leader.read(bytes, lease) : leader.append(bytes);
+    return isQuery ? leader.readAsLeader(bytes, lease) : leader.appendAsLeader(bytes);
   }
 
   /** Returns the outcome if no answer arrives. */

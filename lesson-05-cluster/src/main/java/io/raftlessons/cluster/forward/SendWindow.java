@@ -40,7 +40,7 @@ final class SendWindow {
   }
 
   /** The calls to one partition. */
-  private static final class Lane {
+  private static final class PartitionQueue {
     final Set<Transfer> waiting = new LinkedHashSet<>();
     long waitingBytes;
     long unansweredBytes;
@@ -52,7 +52,7 @@ final class SendWindow {
   private final long maxBytes;
 
   /** The partitions with waiting or unanswered calls. The first one has the next turn. */
-  private final Map<Integer, Lane> lanes = new LinkedHashMap<>();
+  private final Map<Integer, PartitionQueue> queues = new LinkedHashMap<>();
 
   /** The unanswered calls that have left the link, and that their partition is slow to answer. */
   private final Set<Transfer> stalled = new LinkedHashSet<>();
@@ -80,15 +80,15 @@ final class SendWindow {
 
   /** Returns whether a call to a partition would be sent at once. */
   boolean hasRoom(int partition) {
-    Lane lane = lanes.get(partition);
-    return lane == null ? maySend(0) : lane.waiting.isEmpty() && maySend(lane.unansweredBytes);
+    PartitionQueue queue = queues.get(partition);
+    return queue == null ? maySend(0) : queue.waiting.isEmpty() && maySend(queue.unansweredBytes);
   }
 
   /** Returns whether a partition with this many unanswered bytes may send another call. */
   private boolean maySend(long ownBytes) {
     long reserve = limitBytes / 4;
     return unansweredBytes < limitBytes
-        || (ownBytes * lanes.size() < limitBytes
+        || (ownBytes * queues.size() < limitBytes
             && unansweredBytes - stalledBytes < limitBytes + reserve);
   }
 
@@ -98,9 +98,9 @@ final class SendWindow {
       send(call);
       return;
     }
-    Lane lane = laneOf(call);
-    lane.waiting.add(call);
-    lane.waitingBytes += call.bytes();
+    PartitionQueue queue = queueOf(call);
+    queue.waiting.add(call);
+    queue.waitingBytes += call.bytes();
     waitingBytes += call.bytes();
   }
 
@@ -110,8 +110,8 @@ final class SendWindow {
 
   /** Refuses the newest call of the partition with the longest queue. A call must be waiting. */
   void refuseOne() {
-    Lane longest =
-        Collections.max(lanes.values(), Comparator.comparingLong(lane -> lane.waitingBytes));
+    PartitionQueue longest =
+        Collections.max(queues.values(), Comparator.comparingLong(queue -> queue.waitingBytes));
     Transfer newest = longest.waiting.stream().reduce((older, newer) -> newer).orElseThrow();
     withdraw(newest);
     newest.refuse();
@@ -119,11 +119,11 @@ final class SendWindow {
 
   /** Removes a call if it is waiting. */
   void withdraw(Transfer call) {
-    Lane lane = lanes.get(call.partition());
-    if (lane != null && lane.waiting.remove(call)) {
-      lane.waitingBytes -= call.bytes();
+    PartitionQueue queue = queues.get(call.partition());
+    if (queue != null && queue.waiting.remove(call)) {
+      queue.waitingBytes -= call.bytes();
       waitingBytes -= call.bytes();
-      removeIfIdle(call.partition(), lane);
+      removeIfIdle(call.partition(), queue);
     }
   }
 
@@ -164,9 +164,9 @@ final class SendWindow {
     if (stalled.remove(call)) {
       stalledBytes -= call.bytes();
     }
-    Lane lane = laneOf(call);
-    lane.unansweredBytes -= call.bytes();
-    removeIfIdle(call.partition(), lane);
+    PartitionQueue queue = queueOf(call);
+    queue.unansweredBytes -= call.bytes();
+    removeIfIdle(call.partition(), queue);
     sendWaiting();
   }
 
@@ -185,31 +185,31 @@ final class SendWindow {
 
   private @Nullable Transfer nextInTurn() {
     if (waitingBytes > 0) {
-      for (Lane lane : lanes.values()) {
-        if (!lane.waiting.isEmpty() && maySend(lane.unansweredBytes)) {
-          return lane.waiting.iterator().next();
+      for (PartitionQueue queue : queues.values()) {
+        if (!queue.waiting.isEmpty() && maySend(queue.unansweredBytes)) {
+          return queue.waiting.iterator().next();
         }
       }
     }
     return null;
   }
 
-  private Lane laneOf(Transfer call) {
-    return lanes.computeIfAbsent(call.partition(), partition -> new Lane());
+  private PartitionQueue queueOf(Transfer call) {
+    return queues.computeIfAbsent(call.partition(), partition -> new PartitionQueue());
   }
 
-  private void removeIfIdle(int partition, Lane lane) {
-    if (lane.waiting.isEmpty() && lane.unansweredBytes == 0) {
-      lanes.remove(partition);
+  private void removeIfIdle(int partition, PartitionQueue queue) {
+    if (queue.waiting.isEmpty() && queue.unansweredBytes == 0) {
+      queues.remove(partition);
     }
   }
 
   private void send(Transfer call) {
-    Lane lane = laneOf(call);
+    PartitionQueue queue = queueOf(call);
     // The partition moves to the end, so that all others have their turn first.
-    lanes.remove(call.partition());
-    lanes.put(call.partition(), lane);
-    lane.unansweredBytes += call.bytes();
+    queues.remove(call.partition());
+    queues.put(call.partition(), queue);
+    queue.unansweredBytes += call.bytes();
     unansweredBytes += call.bytes();
     call.send();
   }

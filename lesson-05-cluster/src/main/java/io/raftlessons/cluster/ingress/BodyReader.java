@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * Reads the bodies of requests. A client that sends slowly occupies a connection and some memory,
  * but no thread.
  *
- * <p>The memory is limited: a body of more than {@value #SMALL_BYTES} bytes needs a slot for each
+ * <p>The memory is limited: a body of more than {@value #SMALL_BYTES} bytes needs a block for each
  * started {@value #SMALL_BYTES} bytes until the cluster has stored it. While the body arrives, it
- * has slots for at least 1 MiB. Further large bodies wait; small ones never wait. While others
- * wait, a client loses its slots if it sends less than {@value #SLOW_BYTES} bytes in {@value
+ * has blocks for at least 1 MiB. Further large bodies wait; small ones never wait. While others
+ * wait, a client loses its blocks if it sends less than {@value #SLOW_BYTES} bytes in {@value
  * #WATCH_SECONDS} seconds.
  *
  * <p>Receivers get large bodies one at a time, because parsing a body takes several times its size,
- * and the slots do not count that memory. Thread-safe.
+ * and the blocks do not count that memory. Thread-safe.
  */
 final class BodyReader {
   /** The longest body for a built-in service, and of a request that does not declare its length. */
@@ -39,31 +39,31 @@ final class BodyReader {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int SLOW_BYTES = 64 << 10;
 
-  /** Time in which a client must send {@link #SLOW_BYTES} while others wait for a slot. */
+  /** Time in which a client must send {@link #SLOW_BYTES} while others wait for a block. */
   private static final int WATCH_SECONDS = 2;
 
   /** Gets the body of a request, or the reason why it could not be read. */
   interface Receiver {
     /**
      * @param stored must be called when the body is no longer in the memory of this object's user.
-     *     Until then, the body keeps its slots
+     *     Until then, the body keeps its blocks
      */
     void accept(byte[] body, @Nullable HttpError failure, Runnable stored);
   }
 
   private final int longest;
   private final Duration maxTime;
-  private final BodySlots allSlots;
-  private final ToIntFunction<Request> laneOf;
+  private final BodyBlocks allBlocks;
+  private final ToIntFunction<Request> queueOf;
   private final Executor oneAtATime;
 
   /**
    * @param longest the longest body that a request may declare, in bytes
-   * @param budget the bytes of all slots without the reserve; at least twice the longest body
-   * @param reserve the bytes of the reserve of {@link BodySlots}
+   * @param budget the bytes of all blocks without the reserve; at least twice the longest body
+   * @param reserve the bytes of the reserve of {@link BodyBlocks}
    * @param maxTime time in which the rest of a body, or {@value #SLOW_BYTES} more bytes, must
-   *     arrive. For a large body that had to wait, the time starts again when it gets its slot
-   * @param laneOf returns the lane of a large body in {@link BodySlots}
+   *     arrive. For a large body that had to wait, the time starts again when it gets its block
+   * @param queueOf returns the queue of a large body in {@link BodyBlocks}
    * @param threads runs the receivers of large bodies
    */
   BodyReader(
@@ -71,11 +71,11 @@ final class BodyReader {
       long budget,
       long reserve,
       Duration maxTime,
-      ToIntFunction<Request> laneOf,
+      ToIntFunction<Request> queueOf,
       Executor threads) {
     this.longest = longest;
     this.maxTime = maxTime;
-    this.laneOf = laneOf;
+    this.queueOf = queueOf;
     // SerializedExecutor keeps finished tasks until it is idle, so its tasks must not hold bodies.
     Executor serialized = new SerializedExecutor(threads);
     Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -84,10 +84,10 @@ final class BodyReader {
           waiting.add(task);
           serialized.execute(() -> waiting.remove().run());
         };
-    allSlots = new BodySlots(slots(budget), slots(reserve));
+    allBlocks = new BodyBlocks(blocks(budget), blocks(reserve));
   }
 
-  private static int slots(long bytes) {
+  private static int blocks(long bytes) {
     return (int) ((bytes + SMALL_BYTES - 1) / SMALL_BYTES);
   }
 
@@ -118,8 +118,8 @@ final class BodyReader {
     private final Request request;
     private final int maxBytes;
 
-    /** Number of slots that the body needs if it is large. */
-    private final int slots;
+    /** Number of blocks that the body needs if it is large. */
+    private final int blocks;
 
     private final Receiver receiver;
 
@@ -134,10 +134,10 @@ final class BodyReader {
     /** Number of bytes received, including those that were discarded. */
     private final AtomicLong received = new AtomicLong();
 
-    private final AtomicInteger heldSlots = new AtomicInteger();
+    private final AtomicInteger heldBlocks = new AtomicInteger();
 
-    /** The lane of a large body. Set before the body takes slots. */
-    private volatile int lane;
+    /** The queue of a large body. Set before the body takes blocks. */
+    private volatile int queue;
 
     /** Ends the reading when the time is over. Null while no timer is running. */
     private volatile Scheduler.@Nullable Task timer;
@@ -145,21 +145,21 @@ final class BodyReader {
     Reading(Request request, Receiver receiver) {
       this.request = request;
       maxBytes = request.getLength() < 0 ? MAX_BYTES : longest;
-      slots = slots(Math.max(MAX_BYTES, Math.min(request.getLength(), maxBytes)));
+      blocks = blocks(Math.max(MAX_BYTES, Math.min(request.getLength(), maxBytes)));
       this.receiver = receiver;
       this.components = request.getComponents();
     }
 
-    /** Reads the bytes that have arrived. Continues when there are more of them, or a slot. */
+    /** Reads the bytes that have arrived. Continues when there are more of them, or a block. */
     void read() {
       while (!ended.get()) {
-        if (received.get() > SMALL_BYTES && heldSlots.get() == 0) {
-          stopTimer(); // A client that waits for a slot is not to blame for the delay.
-          lane = laneOf.applyAsInt(request);
-          if (!allSlots.take(lane, slots, this::readWithSlot)) {
+        if (received.get() > SMALL_BYTES && heldBlocks.get() == 0) {
+          stopTimer(); // A client that waits for a block is not to blame for the delay.
+          queue = queueOf.applyAsInt(request);
+          if (!allBlocks.take(queue, blocks, this::readWithBlock)) {
             return;
           }
-          slotTaken();
+          blockTaken();
         }
         Content.Chunk chunk = request.read();
         if (chunk == null) {
@@ -200,50 +200,50 @@ final class BodyReader {
     }
 
     /**
-     * Returns the array, or a copy with at least this length. A body that has its slots gets its
-     * declared length at once, because growing would need more memory than the slots cover.
+     * Returns the array, or a copy with at least this length. A body that has its blocks gets its
+     * declared length at once, because growing would need more memory than the blocks cover.
      */
     private byte[] withRoom(byte[] bytes, int length) {
       if (length <= bytes.length) {
         return bytes;
       }
       long wanted =
-          heldSlots.get() > 0 && request.getLength() > 0 ? request.getLength() : 2L * bytes.length;
+          heldBlocks.get() > 0 && request.getLength() > 0 ? request.getLength() : 2L * bytes.length;
       return Arrays.copyOf(bytes, (int) Math.max(length, Math.min(wanted, maxBytes)));
     }
 
-    /** Continues with a slot that another body has released. */
-    private void readWithSlot() {
-      slotTaken();
+    /** Continues with a block that another body has released. */
+    private void readWithBlock() {
+      blockTaken();
       read();
     }
 
-    private void slotTaken() {
-      heldSlots.set(slots);
-      watchSlot();
+    private void blockTaken() {
+      heldBlocks.set(blocks);
+      watchBlock();
       if (ended.get()) {
-        keepSlots(0); // The timer has ended the reading in the meantime.
+        keepBlocks(0); // The timer has ended the reading in the meantime.
       }
     }
 
-    private void watchSlot() {
+    private void watchBlock() {
       long before = received.get();
       schedule(
           () -> {
-            if (allSlots.hasWaitingBodies() && received.get() - before < SLOW_BYTES) {
+            if (allBlocks.hasWaitingBodies() && received.get() - before < SLOW_BYTES) {
               onTimeout();
             } else if (!ended.get()) {
-              watchSlot();
+              watchBlock();
             }
           },
           Duration.ofSeconds(WATCH_SECONDS));
     }
 
-    /** Releases all slots beyond this number. */
-    private void keepSlots(int kept) {
-      int released = heldSlots.getAndAccumulate(kept, Math::min) - kept;
+    /** Releases all blocks beyond this number. */
+    private void keepBlocks(int kept) {
+      int released = heldBlocks.getAndAccumulate(kept, Math::min) - kept;
       if (released > 0) {
-        allSlots.release(lane, released).forEach(components.getExecutor()::execute);
+        allBlocks.release(queue, released).forEach(components.getExecutor()::execute);
       }
     }
 
@@ -286,9 +286,9 @@ final class BodyReader {
       if (ended.compareAndSet(false, true)) {
         stopTimer();
         body = NO_BYTES; // Free the buffer, because the call may take long.
-        keepSlots(slots(bytes.length));
+        keepBlocks(blocks(bytes.length));
         Executor executor = bytes.length > SMALL_BYTES ? oneAtATime : Runnable::run;
-        executor.execute(() -> receiver.accept(bytes, failure, () -> keepSlots(0)));
+        executor.execute(() -> receiver.accept(bytes, failure, () -> keepBlocks(0)));
       }
     }
 

@@ -269,7 +269,7 @@ public final class Ingress implements AutoCloseable {
             MEMORY.bodies(),
             MEMORY.bodyReserve(),
             body,
-            this::laneOf,
+            this::queueOf,
             threads);
     GracefulHandler graceful =
         new GracefulHandler(
@@ -303,8 +303,8 @@ public final class Ingress implements AutoCloseable {
     return pages;
   }
 
-  private int laneOf(Request request) {
-    return registered.map(routes -> routes.laneOf(request)).orElse(BodySlots.BUILT_IN);
+  private int queueOf(Request request) {
+    return registered.map(routes -> routes.queueOf(request)).orElse(BodyBlocks.BUILT_IN);
   }
 
   private void serve(Exchange exchange, Callback callback) {

@@ -122,21 +122,21 @@ final class RegisteredRoutes {
     return !Services.NAMES.contains(service) || calls.directory().services().containsKey(service);
   }
 
-  /** Returns the lane in {@link BodySlots} of a request whose body is not read yet. */
-  int laneOf(Request request) {
+  /** Returns the queue in {@link BodyBlocks} of a request whose body is not read yet. */
+  int queueOf(Request request) {
     Target target;
     try {
       List<String> path = Exchange.pathParts(Objects.toString(request.getHttpURI().getPath(), ""));
       if (!serves(path.get(0))) {
-        return BodySlots.BUILT_IN;
+        return BodyBlocks.BUILT_IN;
       }
       target = Target.find(calls.directory(), path);
     } catch (HttpError noHandler) {
-      return BodySlots.ANY_PARTITION; // If the path is wrong, serve() reports the error.
+      return BodyBlocks.ANY_PARTITION; // If the path is wrong, serve() reports the error.
     }
     String idempotencyKey = Objects.toString(request.getHeaders().get("idempotency-key"), "");
     return target.key().isEmpty() && idempotencyKey.isEmpty()
-        ? BodySlots.ANY_PARTITION
+        ? BodyBlocks.ANY_PARTITION
         : calls.partitionOf(
             target.service(), target.key(), target.handler().getName(), idempotencyKey);
   }

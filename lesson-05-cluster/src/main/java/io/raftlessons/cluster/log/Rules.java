@@ -86,7 +86,7 @@ public final class Rules {
     SHARED_RESERVE(RuleLevel.V0_8),
 
     /** A call knows the weight of the journals of the callers that wait for it. */
-    WEIGHS_CALL_CHAINS(RuleLevel.V0_8),
+    WEIGHS_CALL_STACKS(RuleLevel.V0_8),
 
     /** The machine resolves a deadlock of calls that wait for room in the journals. */
     DETECTS_DEADLOCKS(RuleLevel.V0_8),

@@ -9,7 +9,7 @@ import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.GroupMetadata;
 import io.raftlessons.cluster.metadata.Metadata;
-import io.raftlessons.cluster.partition.KeyExpiry;
+import io.raftlessons.cluster.partition.IdlePartitionTicker;
 import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.partition.PartitionContext;
 import io.raftlessons.cluster.partition.PartitionOptions;
@@ -22,7 +22,7 @@ import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.router.Router;
 import io.raftlessons.cluster.services.invoker.AttemptQueue;
 import io.raftlessons.cluster.services.invoker.ServiceClient;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.SegmentedLogStore;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.runtime.FileStableStore;
@@ -206,7 +206,7 @@ public final class NodeBuilder {
     PartitionContext context =
         new PartitionContext(setup.partitions(), host, transport, logs, machine, capacity);
     Partitions partitions = new Partitions(context, raft, snapshots, others, random, failed);
-    new KeyExpiry(host.loop("apply"), partitions, machine, capacity).start();
+    new IdlePartitionTicker(host.loop("apply"), partitions, machine, capacity).start();
 
     // The registered services
     PartitionedServices registered =

@@ -2,7 +2,7 @@ package io.raftlessons.cluster.partition;
 
 import io.raftlessons.cluster.partition.CatchUpStatus.Snapshot;
 import io.raftlessons.cluster.partition.SnapshotFetcher.Progress;
-import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
+import io.raftlessons.cluster.state.ClusterMachine.Content;
 import io.raftlessons.runtime.EventLoop;
 import java.util.HashMap;
 import java.util.Map;

@@ -23,7 +23,7 @@ import io.raftlessons.cluster.partition.PartitionStatus.Mode;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.cluster.raft.SharedTransport;
 import io.raftlessons.cluster.services.ServiceCommands;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.EventLoop;
@@ -465,7 +465,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   /** Appends a command when the log has room. The future outlasts the segment of its record. */
   @Override
-  public CompletableFuture<byte[]> append(byte[] command) {
+  public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
     Optional<byte[]> refusal = capacity.refusal(command);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
@@ -516,7 +516,7 @@ final class Partition implements Group, Member, PartitionLog.Listener {
   }
 
   @Override
-  public CompletableFuture<byte[]> read(byte[] query, boolean lease) {
+  public CompletableFuture<byte[]> readAsLeader(byte[] query, boolean lease) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     if (refuseBeforeStart(answer)) {
       return answer;

@@ -3,7 +3,7 @@ package io.raftlessons.cluster.partition;
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.raft.SharedTransport;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.runtime.Host;
 
 /**

@@ -10,8 +10,8 @@ import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.log.wire.PartitionRecord;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.state.ClusterMachine;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

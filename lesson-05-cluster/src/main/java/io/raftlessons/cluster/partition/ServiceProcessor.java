@@ -89,7 +89,7 @@ final class ServiceProcessor implements Leadership {
 
   @Override
   public CompletableFuture<byte[]> append(byte[] command) {
-    return partition.append(command);
+    return partition.appendAsLeader(command);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.raftlessons.cluster.partition;
 
-import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
+import io.raftlessons.cluster.state.ClusterMachine.Content;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

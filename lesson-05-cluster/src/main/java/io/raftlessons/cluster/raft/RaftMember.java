@@ -51,7 +51,7 @@ public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) 
   }
 
   @Override
-  public CompletableFuture<byte[]> append(byte[] command) {
+  public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
     Optional<byte[]> refusal = capacity.refusal(command);
     return refusal.isPresent()
         ? CompletableFuture.completedFuture(refusal.get())
@@ -59,7 +59,7 @@ public record RaftMember(Raft raft, KeyValueMachine machine, Capacity capacity) 
   }
 
   @Override
-  public CompletableFuture<byte[]> read(byte[] query, boolean lease) {
+  public CompletableFuture<byte[]> readAsLeader(byte[] query, boolean lease) {
     return known(raft.read(() -> machine.query(query)));
   }
 

@@ -5,7 +5,7 @@ import io.raftlessons.cluster.capacity.KeyCapacity;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.partition.PartitionOptions;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;
 import io.raftlessons.sim.ReachCounters;
 import java.io.IOException;

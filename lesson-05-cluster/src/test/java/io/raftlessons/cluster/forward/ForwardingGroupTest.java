@@ -77,7 +77,7 @@ class ForwardingGroupTest {
     }
 
     @Override
-    public CompletableFuture<byte[]> append(byte[] command) {
+    public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
       byte[] result = machine.apply(List.of(new Command(++appended, 1, command))).get(0);
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
       loop.schedule(commitNanos, () -> answer.complete(result));
@@ -85,7 +85,7 @@ class ForwardingGroupTest {
     }
 
     @Override
-    public CompletableFuture<byte[]> read(byte[] query, boolean lease) {
+    public CompletableFuture<byte[]> readAsLeader(byte[] query, boolean lease) {
       return CompletableFuture.completedFuture(machine.query(query));
     }
   }

@@ -61,15 +61,15 @@ class SharedWindowsTest {
     }
 
     @Override
-    public CompletableFuture<byte[]> append(byte[] command) {
+    public CompletableFuture<byte[]> appendAsLeader(byte[] command) {
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
       loop.schedule(commitNanos, () -> answer.complete(new byte[1]));
       return answer;
     }
 
     @Override
-    public CompletableFuture<byte[]> read(byte[] query, boolean lease) {
-      return append(query);
+    public CompletableFuture<byte[]> readAsLeader(byte[] query, boolean lease) {
+      return appendAsLeader(query);
     }
   }
 

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlessons.cluster.log.wire.Room;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;

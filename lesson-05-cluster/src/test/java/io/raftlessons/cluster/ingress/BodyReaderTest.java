@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests which bodies are read with slots for 4 MiB and a reserve of 2 MiB. */
+/** Tests which bodies are read with blocks for 4 MiB and a reserve of 2 MiB. */
 class BodyReaderTest {
   private static final int MIB = 1 << 20;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -32,7 +32,7 @@ class BodyReaderTest {
           4 * MIB,
           2 * MIB,
           TIMEOUT,
-          request -> (int) request.getHeaders().getLongField("lane"),
+          request -> (int) request.getHeaders().getLongField("queue"),
           Runnable::run);
   private final Server server = new Server();
   private final LocalConnector connector = new LocalConnector(server);
@@ -73,22 +73,22 @@ class BodyReaderTest {
   }
 
   /**
-   * Sends a whole request. The result is done unless the body waits for slots, and contains the
+   * Sends a whole request. The result is done unless the body waits for blocks, and contains the
    * task that reports the body as stored.
    */
-  private CompletableFuture<Runnable> send(int lane, int bytes) throws InterruptedException {
-    connector.executeRequest(request(lane, bytes));
+  private CompletableFuture<Runnable> send(int queue, int bytes) throws InterruptedException {
+    connector.executeRequest(request(queue, bytes));
     return Objects.requireNonNull(handled.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
   }
 
-  private static String request(int lane, int bytes) {
-    return "POST / HTTP/1.1\r\nHost: n1\r\nLane: %d\r\nContent-Length: %d\r\n\r\n%s"
-        .formatted(lane, bytes, "x".repeat(bytes));
+  private static String request(int queue, int bytes) {
+    return "POST / HTTP/1.1\r\nHost: n1\r\nQueue: %d\r\nContent-Length: %d\r\n\r\n%s"
+        .formatted(queue, bytes, "x".repeat(bytes));
   }
 
-  private Runnable sendWithoutWaiting(int lane, int bytes) throws InterruptedException {
-    CompletableFuture<Runnable> read = send(lane, bytes);
-    assertThat(read).as("a body of %d bytes in lane %d", bytes, lane).isDone();
+  private Runnable sendWithoutWaiting(int queue, int bytes) throws InterruptedException {
+    CompletableFuture<Runnable> read = send(queue, bytes);
+    assertThat(read).as("a body of %d bytes in queue %d", bytes, queue).isDone();
     return read.join();
   }
 
@@ -107,7 +107,7 @@ class BodyReaderTest {
   }
 
   @Test
-  void bodyThatHasArrivedKeepsOnlyTheSlotsForItsLength() throws Exception {
+  void bodyThatHasArrivedKeepsOnlyTheBlocksForItsLength() throws Exception {
     for (int i = 0; i < 13; i++) {
       sendWithoutWaiting(0, MIB / 4);
     }
@@ -145,14 +145,14 @@ class BodyReaderTest {
   }
 
   @Test
-  void refusedBodyKeepsNoSlots() throws Exception {
+  void refusedBodyKeepsNoBlocks() throws Exception {
     sendWithoutWaiting(0, 2 * MIB + 1);
     sendWithoutWaiting(0, 2 * MIB);
     sendWithoutWaiting(0, 2 * MIB);
   }
 
   @Test
-  void otherLanesPassAStalledOneUntilTheReserveIsUsedUp() throws Exception {
+  void otherQueuesPassAStalledOneUntilTheReserveIsUsedUp() throws Exception {
     sendWithoutWaiting(0, 2 * MIB);
     sendWithoutWaiting(0, 2 * MIB);
     assertThat(send(0, MIB)).isNotDone();

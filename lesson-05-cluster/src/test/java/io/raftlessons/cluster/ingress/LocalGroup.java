@@ -2,8 +2,8 @@ package io.raftlessons.cluster.ingress;
 
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine;

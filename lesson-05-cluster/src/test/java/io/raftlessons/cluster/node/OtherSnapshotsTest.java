@@ -9,7 +9,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.SnapshotPiece;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
+import io.raftlessons.cluster.state.ClusterMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.partition.CatchUpStatus.Snapshot;
 import io.raftlessons.cluster.partition.SnapshotFetcher.Progress;
 import io.raftlessons.cluster.router.VirtualLoop;
-import io.raftlessons.cluster.services.machine.ClusterMachine.Content;
+import io.raftlessons.cluster.state.ClusterMachine.Content;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,8 +11,8 @@ import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.Metadata;
 import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.raft.SharedTransport;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ReferenceSuspensionRules;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
@@ -157,8 +157,9 @@ class PartitionTest {
   void callsThatArriveBeforeTheLogHasStartedAreRefused() throws Exception {
     try (RealHost host = new RealHost("n1", new InmemTransport("n1"), new RealDisk(directory))) {
       Partition partition = partition(host, logs(host), begun());
-      assertThat(partition.append(KeyValueCommands.openSession())).isCompletedExceptionally();
-      assertThat(partition.read(new byte[0], false)).isCompletedExceptionally();
+      assertThat(partition.appendAsLeader(KeyValueCommands.openSession()))
+          .isCompletedExceptionally();
+      assertThat(partition.readAsLeader(new byte[0], false)).isCompletedExceptionally();
     }
   }
 
@@ -177,7 +178,7 @@ class PartitionTest {
                       Stream.concat(
                               Stream.of(new byte[LogConfig.defaults().maxMessageBytes()]),
                               Stream.generate(KeyValueCommands::openSession).limit(taken + 1))
-                          .map(partition::append)
+                          .map(partition::appendAsLeader)
                           .toList(),
                   host.loop("log")::execute)
               .get(10, TimeUnit.SECONDS);
@@ -207,7 +208,7 @@ class PartitionTest {
       Partition partition = lead(host, machines);
 
       byte[] record = KeyValueCommands.openSession();
-      CompletableFuture<byte[]> answer = partition.append(record);
+      CompletableFuture<byte[]> answer = partition.appendAsLeader(record);
       await()
           .until(
               () -> {

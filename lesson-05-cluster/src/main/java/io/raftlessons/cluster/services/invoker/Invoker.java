@@ -53,7 +53,7 @@ public final class Invoker {
   private static final Logger LOG = LoggerFactory.getLogger(Invoker.class);
 
   /** Reads what an attempt needs from the state machine. */
-  public interface Attempts {
+  public interface AttemptStarter {
     /**
      * Calls {@code then} on the invoker's loop, before all later events. The value is empty if the
      * invocation cannot run any more.
@@ -63,7 +63,7 @@ public final class Invoker {
 
   private final EventLoop loop;
   private final Leadership leadership;
-  private final Attempts attempts;
+  private final AttemptStarter starter;
   private final ServiceClient client;
   private final LongSupplier quorumTime;
 
@@ -113,7 +113,7 @@ public final class Invoker {
   public Invoker(
       EventLoop loop,
       Leadership leadership,
-      Attempts attempts,
+      AttemptStarter starter,
       ServiceClient client,
       LongSupplier quorumTime,
       AttemptOptions options,
@@ -121,7 +121,7 @@ public final class Invoker {
       long storeNanos) {
     this.loop = loop;
     this.leadership = leadership;
-    this.attempts = attempts;
+    this.starter = starter;
     this.client = client;
     this.quorumTime = quorumTime;
     this.storeNanos = storeNanos;
@@ -342,7 +342,7 @@ public final class Invoker {
       return;
     }
     long asked = epoch;
-    attempts.start(
+    starter.start(
         id,
         start -> {
           if (epoch == asked && !current.containsKey(id)) {
@@ -366,7 +366,7 @@ public final class Invoker {
         slots.computeIfAbsent(
             attempt.deployment(),
             id -> new AttemptQueue.Slots(() -> drained == null ? options.maxAttempts() : 0));
-    Runnable load = () -> attempts.start(attempt.id(), latest -> loaded(attempt, latest));
+    Runnable load = () -> starter.start(attempt.id(), latest -> loaded(attempt, latest));
     if (attempt.enqueue(ofDeployment, start.frames(), load)) {
       attempt.open(client, start);
     } else {

@@ -271,8 +271,8 @@ final class Commands {
     invoke
         .setCaller(invocations.rules().has(Rule.KEEPS_HISTORY) ? caller.id() : "")
         .setUsesReserve(message.hasWaiter() && journals.lendsReserve());
-    if (message.hasWaiter() && invocations.rules().has(Rule.WEIGHS_CALL_CHAINS)) {
-      invoke.setCallersWeight(caller.chainWeight() + Journal.weight(command));
+    if (message.hasWaiter() && invocations.rules().has(Rule.WEIGHS_CALL_STACKS)) {
+      invoke.setCallersWeight(caller.stackWeight() + Journal.weight(command));
     }
     Invoke call = messages.placed(invoke.build());
     boolean isHere = messages.isHere(call.getId());

@@ -48,10 +48,12 @@ final class DeadlockDetector {
     this.negligibleBytes = negligibleBytes;
   }
 
-  /** Returns the size of the chain that ends in an invocation; 0 if the invocation has callees. */
+  /**
+   * Returns the size of the call stack that ends in an invocation; 0 if the invocation has callees.
+   */
   private static long rank(Invocation invocation) {
     // A fan-out would spend the room that its callees need in order to end.
-    return invocation.waitsForCallee() ? 0 : invocation.chainWeight();
+    return invocation.waitsForCallee() ? 0 : invocation.stackWeight();
   }
 
   void add(Invocation invocation) {
@@ -134,7 +136,7 @@ final class DeadlockDetector {
 
   /**
    * Returns the invocation that must continue or fail to break a deadlock: the one with the largest
-   * chain. Returns null if there is no deadlock, or if another partition has that invocation.
+   * call stack. Returns null if there is no deadlock, or if another partition has that invocation.
    */
   @Nullable Invocation chosen(Usage others) {
     boolean isHere =

@@ -108,7 +108,7 @@ public record Invocation(InvocationState state, Journal journal) {
   }
 
   /** Returns the size of this invocation and of the callers that wait for it, in bytes. */
-  long chainWeight() {
+  long stackWeight() {
     return weight() + state.getCallersWeight();
   }
 

@@ -905,7 +905,7 @@ final class Invocations {
 
   /** Ends an invocation without asking the service, and the invocations that it has called. */
   void kill(String killed) {
-    // A queue instead of recursion, because a chain of calls can be longer than the stack.
+    // A queue instead of recursion, because nested calls can be deeper than the stack of a thread.
     Deque<String> ids = new ArrayDeque<>(List.of(killed));
     while (!ids.isEmpty()) {
       String id = ids.remove();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * ticket, and the lowest ticket of each partition may use the reserve, together with the calls for
  * which it waits. Long entries count against one reserve for all partitions. Its second half is for
  * the largest invocation, a callee that has inherited the reserve and holds a lock, and the
- * innermost call of the largest of the {@link CallChains}. If all invocations wait for each other,
+ * innermost call of the largest of the {@link CallStacks}. If all invocations wait for each other,
  * the {@link DeadlockDetector} chooses one, which gets the rest of the reserve or fails.
  *
  * <p><b>The {@link Allowance}</b> lets waiting invocations continue, even if they hold the whole
@@ -51,13 +51,13 @@ final class JournalRoom {
   /** Whether {@link #current} may use the reserve as the largest invocation of all partitions. */
   private boolean isLargest;
 
-  /** Whether {@link #current} is the innermost call of the largest chain of all partitions. */
-  private boolean endsLargestChain;
+  /** Whether {@link #current} is the innermost call of the largest call stack of all partitions. */
+  private boolean endsLargestStack;
 
   /** Whether {@link #current} must continue or fail, because all other invocations wait. */
   private boolean breaksDeadlock;
 
-  private final CallChains chains;
+  private final CallStacks stacks;
   private final DeadlockDetector deadlocks;
 
   /** The sizes of the running invocations that exceed {@link #SHORT_ENTRY_BYTES}. */
@@ -81,7 +81,7 @@ final class JournalRoom {
 
   JournalRoom(Limits limits) {
     maxBytes = limits.maxJournalBytes();
-    chains = new CallChains(Math.min(SHORT_ENTRY_BYTES, maxBytes / 64));
+    stacks = new CallStacks(Math.min(SHORT_ENTRY_BYTES, maxBytes / 64));
     deadlocks = new DeadlockDetector(maxBytes / 32);
     share = limits.share(1, Usage.getDefaultInstance());
   }
@@ -90,7 +90,7 @@ final class JournalRoom {
   void add(Invocation invocation) {
     long size = invocation.weight();
     weight += size;
-    chains.add(invocation);
+    stacks.add(invocation);
     deadlocks.add(invocation);
     blockedWeight += invocation.waitsForRoom() ? size : 0;
     if (size > SHORT_ENTRY_BYTES) {
@@ -108,7 +108,7 @@ final class JournalRoom {
   void remove(Invocation invocation) {
     long size = invocation.weight();
     weight -= size;
-    chains.remove(invocation);
+    stacks.remove(invocation);
     deadlocks.remove(invocation);
     blockedWeight -= invocation.waitsForRoom() ? size : 0;
     sizes.remove(size);
@@ -120,8 +120,8 @@ final class JournalRoom {
     return invocation.status() == Status.READY && !invocation.isPaused();
   }
 
-  CallChains chains() {
-    return chains;
+  CallStacks stacks() {
+    return stacks;
   }
 
   DeadlockDetector deadlocks() {
@@ -173,7 +173,7 @@ final class JournalRoom {
     limitsLongEntries = rules.has(Rule.SHARED_RESERVE);
     current = null;
     isLargest = false;
-    endsLargestChain = false;
+    endsLargestStack = false;
     breaksDeadlock = false;
     share = newShare;
     reserve = 0;
@@ -187,7 +187,7 @@ final class JournalRoom {
         limitsLongEntries
             && invocation.weight() + SHORT_ENTRY_BYTES
                 >= Math.max(largest(), others.getLargestJournal());
-    endsLargestChain = limitsLongEntries && chains.endsLargest(invocation, others);
+    endsLargestStack = limitsLongEntries && stacks.endsLargest(invocation, others);
     Invocation chosen = deadlocks.chosen(others);
     breaksDeadlock = chosen != null && chosen.id().equals(invocation.id());
     boolean isFirst = !queue.isEmpty() && queue.first().id().equals(invocation.id());
@@ -224,25 +224,27 @@ final class JournalRoom {
    *     reserve, because their room stays in use when the handler has ended
    */
   boolean admitsMessage(int bytes, boolean isHere, boolean isAwaited) {
-    // Chains that grew within each partition's own part would leave no room for the largest one.
-    boolean extendsChain =
+    // Call stacks that grew within each partition's own part would leave no room for the largest
+    // one.
+    boolean extendsStack =
         isAwaited && isReserveOpen() && current != null && current.state().getCallersWeight() > 0;
-    long limit = isHere && !extendsChain ? share.journals() : share.messages();
+    long limit = isHere && !extendsStack ? share.journals() : share.messages();
     // A fan-out must leave room for the steps of the callees that it has already started.
     long spare = isAwaited && current != null && current.waitsForCallee() ? maxBytes / 8 : 0;
     return weight + bytes <= limit + (isAwaited ? reserve : reserve / 2)
         || ((isAwaited || bytes <= SHORT_ENTRY_BYTES) && admitsAsLargest(bytes + spare))
-        || (isAwaited && admitsAsLargestChain(bytes))
+        || (isAwaited && admitsAsLargestStack(bytes))
         || admitsInDeadlock(bytes);
   }
 
   /** Returns whether running invocations may add entries of this size to their journals. */
   boolean mayGrowBy(long bytes) {
-    if (admitsAsLargestChain(bytes) || admitsInDeadlock(bytes)) {
+    if (admitsAsLargestStack(bytes) || admitsInDeadlock(bytes)) {
       return true;
     }
     if (limitsLongEntries && bytes > SHORT_ENTRY_BYTES) {
-      // The largest chain may be waiting for the lock, so the lock's holder must be able to end.
+      // The largest call stack may be waiting for the lock, so the lock's holder must be able to
+      // end.
       boolean hasWholeReserve =
           isLargest || (current != null && current.state().getUsesReserve() && current.holdsLock());
       return total() + bytes
@@ -254,8 +256,8 @@ final class JournalRoom {
 
   /**
    * Returns the refusal of entries that do not fit. The refusal ends a large invocation, or the
-   * innermost call of the largest chain, if the room that it needs can never become free. That is
-   * the case if the holders of the room, or their callees, wait for room themselves.
+   * innermost call of the largest call stack, if the room that it needs can never become free. That
+   * is the case if the holders of the room, or their callees, wait for room themselves.
    */
   RefusedCommandException refusal(long bytes) {
     if (current == null) {
@@ -265,19 +267,19 @@ final class JournalRoom {
       return neverFits(current.weight() + bytes, deadlockedBytes() - current.weight());
     }
     boolean isLargeCall = isLargest && current.weight() > maxBytes / 4;
-    boolean isLarge = current.chainWeight() > maxBytes / 4;
+    boolean isLarge = current.stackWeight() > maxBytes / 4;
     boolean isNested = current.state().getCallersWeight() > 0;
     // Short entries may still fit into the reserve of their own partition, when their turn comes.
-    boolean mayFailChain =
-        endsLargestChain()
+    boolean mayFailStack =
+        endsLargestStack()
             && (bytes > SHORT_ENTRY_BYTES ? isLarge || isNested : isLarge && isReserveOpen());
     long needed = current.weight() + bytes;
     long held =
         others.getBlockedJournals()
             + blockedWeight
             - (current.waitsForRoom() ? current.weight() : 0)
-            + (mayFailChain ? chains.stuckWeight(current, others) : 0);
-    if ((isLargeCall || mayFailChain) && needed + held > ceiling()) {
+            + (mayFailStack ? stacks.stuckWeight(current, others) : 0);
+    if ((isLargeCall || mayFailStack) && needed + held > ceiling()) {
       return neverFits(needed, held);
     }
     return RefusedCommandException.lacksRoomIn(this);
@@ -303,14 +305,14 @@ final class JournalRoom {
     return total() - deadlocks.independentBytes(others);
   }
 
-  /** Returns whether a step fits that needs no ticket because it extends the largest chain. */
-  private boolean admitsAsLargestChain(long bytes) {
-    return endsLargestChain() && total() + bytes <= ceiling();
+  /** Returns whether a step fits that needs no ticket because it extends the largest call stack. */
+  private boolean admitsAsLargestStack(long bytes) {
+    return endsLargestStack() && total() + bytes <= ceiling();
   }
 
-  private boolean endsLargestChain() {
-    // After a call in the same command, the chain ends in the callee.
-    return endsLargestChain && current != null && !current.waitsForCallee();
+  private boolean endsLargestStack() {
+    // After a call in the same command, the call stack ends in the callee.
+    return endsLargestStack && current != null && !current.waitsForCallee();
   }
 
   /** Returns whether a step fits that needs no ticket because its invocation is the largest. */

@@ -30,7 +30,7 @@ import java.util.function.ToLongFunction;
  * @param place the Raft group or the partition to which this state belongs
  * @param channels what this machine has exchanged with each place; empty before the division
  */
-record MachineState(
+public record MachineState(
     long time,
     long epoch,
     int limits,
@@ -45,7 +45,7 @@ record MachineState(
     Placement placement,
     Place place,
     List<Channel> channels) {
-  static final MachineState EMPTY =
+  public static final MachineState EMPTY =
       new MachineState(
           0,
           0,

@@ -194,7 +194,7 @@ public final class ServiceMachine {
    * Returns whether a record at this time would fire a timer, let keys expire, or free the room of
    * outputs.
    */
-  boolean isOutdated(long logTimeMillis, Room room, Usage others) {
+  public boolean isOutdated(long logTimeMillis, Room room, Usage others) {
     if (mustConvertDelays(room)) {
       return true;
     }
@@ -532,15 +532,15 @@ public final class ServiceMachine {
   }
 
   Usage usage() {
-    CallChains chains = invocations.table().journals().chains();
+    CallStacks stacks = invocations.table().journals().stacks();
     return Usage.newBuilder()
         .setState(objects.weight())
         .setJournals(invocations.table().journals().weight())
         .setLargestJournal(invocations.table().journals().largest())
         .setBlockedJournals(invocations.table().journals().blockedWeight())
-        .setLargestChain(chains.largest())
-        .setWaitingCallers(chains.waitingWeight())
-        .setActiveCallees(chains.activeCallees())
+        .setLargestChain(stacks.largest())
+        .setWaitingCallers(stacks.waitingWeight())
+        .setActiveCallees(stacks.activeCallees())
         .setWaiting(invocations.table().journals().deadlocks().waiting())
         .setOutputs(invocations.table().endedWeight())
         .setHistories(invocations.table().historyWeight())

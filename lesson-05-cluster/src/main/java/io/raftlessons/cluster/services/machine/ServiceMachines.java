@@ -98,7 +98,7 @@ public final class ServiceMachines {
   }
 
   /** Returns whether a command receives a message that is not sent on this node yet. */
-  boolean mustWait(Place place, ServiceCommand command) {
+  public boolean mustWait(Place place, ServiceCommand command) {
     for (Place sender : sendersOf(command)) {
       long number = command.getReceive().getNumbers(sender.number());
       if (at(sender).outboxes().with(place).sent() < number) {
@@ -114,7 +114,7 @@ public final class ServiceMachines {
   }
 
   /** Applies a command for which {@link #mustWait} is false. */
-  ServiceReply apply(Place place, ServiceCommand command, long logTimeMillis, Room room) {
+  public ServiceReply apply(Place place, ServiceCommand command, long logTimeMillis, Room room) {
     if (!place.isGroup() && !hasBegun(place) && !command.hasReceive()) {
       // Nodes that have applied Divide would give another answer than those that have not.
       return Replies.refused(Status.NOT_BEGUN, "the partition does not know the deployments yet");
@@ -146,7 +146,7 @@ public final class ServiceMachines {
   }
 
   /** Returns the number of idempotency keys and workflows. May be called on any thread. */
-  long keys() {
+  public long keys() {
     return keys;
   }
 
@@ -198,7 +198,7 @@ public final class ServiceMachines {
   }
 
   /** Returns the state of the Raft group, and after the division also those of the partitions. */
-  List<MachineState> states() {
+  public List<MachineState> states() {
     return group.placement().isDivided()
         ? machines.stream().map(ServiceMachine::state).toList()
         : List.of(group.state());
@@ -209,7 +209,7 @@ public final class ServiceMachines {
    *
    * @param isNewer says for each place whether the snapshot has applied more of its log
    */
-  void restore(List<MachineState> states, Predicate<Place> isNewer) {
+  public void restore(List<MachineState> states, Predicate<Place> isNewer) {
     Placement placement = states.get(Place.GROUP.number()).placement();
     if (placement.isDivided() && placement.cluster() != cluster) {
       // The backup of another cluster, which may have had another number of partitions.
@@ -240,7 +240,7 @@ public final class ServiceMachines {
    * @throws IOException if a partition has received messages that this node's Raft group has not
    *     sent yet
    */
-  void requireCauses(List<MachineState> states, Predicate<Place> isOpen) throws IOException {
+  public void requireCauses(List<MachineState> states, Predicate<Place> isOpen) throws IOException {
     for (Place place : Place.partitions(states.size() - 1)) {
       long received = states.get(place.number()).channels().get(Place.GROUP.number()).received();
       if (states.get(Place.GROUP.number()).placement().cluster() != cluster
@@ -252,7 +252,7 @@ public final class ServiceMachines {
   }
 
   /** Takes some machines from a snapshot. The result is consistent, because both sources are. */
-  void catchUp(List<MachineState> states, Predicate<Place> isNewer) {
+  public void catchUp(List<MachineState> states, Predicate<Place> isNewer) {
     if (states.size() != machines.size() || !group.placement().isDivided()) {
       return; // The partitions in the snapshot have applied no command of registered services.
     }

@@ -40,11 +40,11 @@ import org.jspecify.annotations.Nullable;
  * Writes and reads the state of the machine. {@code services_state.proto} describes the format. The
  * same state always gives the same bytes, so replicas can compare their snapshots.
  */
-final class ServiceSnapshots {
+public final class ServiceSnapshots {
   private ServiceSnapshots() {}
 
   /** Writes the states of all places, but neither flushes nor closes the stream. */
-  static void write(List<MachineState> states, OutputStream stream) throws IOException {
+  public static void write(List<MachineState> states, OutputStream stream) throws IOException {
     for (MachineState state : states) {
       write(state, stream);
     }
@@ -139,7 +139,8 @@ final class ServiceSnapshots {
    * @param held the current states of this node, by place; may be empty
    * @throws IOException if the stream ends early or is damaged
    */
-  static List<MachineState> read(InputStream stream, List<MachineState> held) throws IOException {
+  public static List<MachineState> read(InputStream stream, List<MachineState> held)
+      throws IOException {
     try {
       List<MachineState> states = new ArrayList<>();
       do {

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.StateMachine.Snapshot;

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.wire.Lead;
 import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.UnknownCommandException;

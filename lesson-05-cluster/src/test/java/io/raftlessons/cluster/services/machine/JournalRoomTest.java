@@ -134,7 +134,7 @@ class JournalRoomTest {
   }
 
   @Test
-  void chainsThatFitOnlyInTurnFinish() {
+  void stacksThatFitOnlyInTurnFinish() {
     nestedCallsThatFitFinish(8, 15, 1);
   }
 
@@ -150,7 +150,7 @@ class JournalRoomTest {
 
   @ParameterizedTest
   @CsvSource({"1, 200", "10, 30"})
-  void chainsThatCannotFitFailWithTheLimit(int roots, int depth) {
+  void stacksThatCannotFitFailWithTheLimit(int roots, int depth) {
     startRelays(roots);
     runNestedCalls(depth, 1);
     assertThat(cluster.running().size()).isZero();
@@ -160,7 +160,7 @@ class JournalRoomTest {
   }
 
   @Test
-  void chainWaitsForTheRoomOfACallerWhoseCalleeIsSlow() throws IOException {
+  void stackWaitsForTheRoomOfACallerWhoseCalleeIsSlow() throws IOException {
     String caller = cluster.call("Counter/one/get", "");
     cluster.says(caller, callOf("Greeter", "", "greet", 0));
     cluster.says(caller, run(3), ServiceMessages.proposal(3, DOCUMENT.repeat(60)));
@@ -176,7 +176,7 @@ class JournalRoomTest {
   }
 
   @Test
-  void chainThatCanNeverFitFailsBesideASlowCallee() {
+  void stackThatCanNeverFitFailsBesideASlowCallee() {
     CallCommand small =
         CallCommand.newBuilder()
             .setServiceName("Greeter")
@@ -192,7 +192,7 @@ class JournalRoomTest {
 
   @Test
   @Tag("slow")
-  void manyChainsWithShortInputsEndOrFailWithTheLimit() {
+  void manyStacksWithShortInputsEndOrFailWithTheLimit() {
     cluster.room.setRetention(Integer.MAX_VALUE);
     String bystander = cluster.call("Counter/one/get", "");
     nestedInput = BYTES.substring(0, 3_500);
@@ -203,7 +203,7 @@ class JournalRoomTest {
   }
 
   @Test
-  void lockHolderGetsTheRestOfTheReserveIfALargerChainWaitsForItsLock() {
+  void lockHolderGetsTheRestOfTheReserveIfALargerStackWaitsForItsLock() {
     String holder = holderWithLargeCallerInItsInbox();
     assertThat(insist(holder, ServiceMessages.proposal(1, DOCUMENT.repeat(10)))).isEmpty();
   }
@@ -227,7 +227,7 @@ class JournalRoomTest {
     assertThat(insist(holder, result)).isEmpty();
   }
 
-  /** Returns a call that holds a lock, for which a chain of 1.6 MB waits. */
+  /** Returns a call that holds a lock, for which a call stack of 1.6 MB waits. */
   private String holderWithLargeCallerInItsInbox() {
     cluster.room.setRetention(Integer.MAX_VALUE);
     String holder = cluster.call("Counter/hot/add", "");

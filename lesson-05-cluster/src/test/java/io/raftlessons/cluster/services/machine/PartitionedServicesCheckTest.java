@@ -13,6 +13,7 @@ import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.Kill;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;

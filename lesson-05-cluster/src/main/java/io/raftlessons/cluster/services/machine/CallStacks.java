@@ -4,15 +4,16 @@ import com.google.common.collect.TreeMultiset;
 import io.raftlessons.cluster.services.wire.Usage;
 
 /**
- * Measures the chains of calls in one partition for {@link JournalRoom}. A chain consists of an
- * invocation that waits for no callee, and of all its waiting callers in any partition. The chains
- * of a fan-out share their callers, so the sizes of chains may be compared but not added.
+ * Measures the call stacks in one partition for {@link JournalRoom}. A call stack consists of an
+ * invocation that waits for no callee, and of all its waiting callers in any partition. The call
+ * stacks of a fan-out share their callers, so the sizes of call stacks may be compared but not
+ * added.
  */
-final class CallChains {
-  /** The size in bytes up to which a chain is small and never counts as the largest. */
+final class CallStacks {
+  /** The size in bytes up to which a call stack is small and never counts as the largest. */
   private final long smallBytes;
 
-  /** The sizes of the chains that end in this partition and are not small. */
+  /** The sizes of the call stacks that end in this partition and are not small. */
   private final TreeMultiset<Long> sizes = TreeMultiset.create();
 
   /** The size of the invocations that wait for a callee and not for room, in bytes. */
@@ -21,7 +22,7 @@ final class CallChains {
   /** The number of awaited invocations that wait neither for a callee nor for room. */
   private int activeCallees;
 
-  CallChains(long smallBytes) {
+  CallStacks(long smallBytes) {
     this.smallBytes = smallBytes;
   }
 
@@ -39,7 +40,7 @@ final class CallChains {
       waitingWeight += invocation.waitsForRoom() ? 0 : change * invocation.weight();
       return;
     }
-    long size = invocation.chainWeight();
+    long size = invocation.stackWeight();
     if (size > smallBytes) {
       sizes.setCount(size, sizes.count(size) + change);
     }
@@ -49,7 +50,7 @@ final class CallChains {
     return invocation.isAwaited() && !invocation.waitsForCallee() && !invocation.waitsForRoom();
   }
 
-  /** Returns the size of the largest chain; 0 if all are small. */
+  /** Returns the size of the largest call stack; 0 if all are small. */
   long largest() {
     return sizes.isEmpty() ? 0 : sizes.elementSet().last();
   }
@@ -62,13 +63,13 @@ final class CallChains {
     return activeCallees;
   }
 
-  /** Returns whether the largest chain of all partitions ends in this invocation. */
+  /** Returns whether the largest call stack of all partitions ends in this invocation. */
   boolean endsLargest(Invocation invocation, Usage others) {
-    // No partition counts a chain while its latest call or result is in an outbox.
+    // No partition counts a call stack while its latest call or result is in an outbox.
     return others.getOutboxes() == 0
         && !sizes.isEmpty()
         && !invocation.waitsForCallee()
-        && invocation.chainWeight() >= Math.max(largest(), others.getLargestChain());
+        && invocation.stackWeight() >= Math.max(largest(), others.getLargestChain());
   }
 
   /** Returns the size of the waiting callers that cannot end unless a refused call gets room. */

@@ -4,10 +4,10 @@ import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
-import io.raftlessons.cluster.services.machine.ClusterMachine;
 import io.raftlessons.cluster.services.machine.ServiceMachine;
 import io.raftlessons.cluster.services.wire.Due;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.runtime.EventLoop;
 import java.util.List;
 import java.util.Optional;
@@ -15,14 +15,13 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * Lets idempotency keys expire in partitions without requests. Only a record moves the time of a
- * partition, so the keys of an idle one would occupy their room for ever. The same check fires the
- * timers that a jump of the clocks has made due, and gives an idle partition the limits of a new
- * heap.
+ * Appends a record to a partition without requests if its state is outdated. Only a record moves
+ * the time and the limits of a partition. The record lets idempotency keys and long inputs expire,
+ * fires the timers that a jump of the clocks has made due, and applies the limits of a new heap.
  *
  * @param apply the loop of the state machine
  */
-public record KeyExpiry(
+public record IdlePartitionTicker(
     EventLoop apply, Partitions partitions, ClusterMachine machine, Capacity capacity) {
   private static final long CHECK_NANOS = 1_000_000_000;
 
@@ -31,7 +30,8 @@ public record KeyExpiry(
     List<Partition> all = partitions.list();
     checkLater(
         IntStream.range(0, all.size())
-            .mapToObj(number -> new PeriodicAppend(() -> all.get(number).append(due(number))))
+            .mapToObj(
+                number -> new PeriodicAppend(() -> all.get(number).appendAsLeader(due(number))))
             .toList());
   }
 

@@ -1,4 +1,4 @@
-package io.raftlessons.cluster.services.machine;
+package io.raftlessons.cluster.state;
 
 import static io.raftlessons.cluster.group.Place.GROUP;
 
@@ -8,6 +8,11 @@ import io.raftlessons.cluster.idempotency.BuiltInState;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.cluster.services.ServiceCommands;
+import io.raftlessons.cluster.services.machine.Limits;
+import io.raftlessons.cluster.services.machine.MachineState;
+import io.raftlessons.cluster.services.machine.ServiceMachines;
+import io.raftlessons.cluster.services.machine.ServiceSnapshots;
+import io.raftlessons.cluster.services.machine.SuspensionRules;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.replication.StateMachine;
