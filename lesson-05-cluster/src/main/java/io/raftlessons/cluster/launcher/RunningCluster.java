@@ -64,7 +64,7 @@ final class RunningCluster {
 
   RunningCluster(ClusterConfig config) {
     this.config = config;
-    http = new AdminHttp(config);
+    http = new AdminHttp(config, PatientClient.LONG_LIMIT); // A slow node needs long for TLS.
   }
 
   static ControlClient control(ClusterDirectory directory) {
