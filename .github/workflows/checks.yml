@@ -62,6 +62,7 @@ jobs:
             -e "s/^S3_SECRET_ACCESS_KEY=/&$(openssl rand -hex 24)/" .env.example > .env
           docker compose up --detach --wait
           until docker compose exec -T node-1 cluster doctor; do sleep 2; done
+        timeout-minutes: 5 # The job's own limit would skip the step that prints the logs.
       - name: Make a backup
         run: |
           ../cluster backup backup.zip --admin https://localhost:9070,https://localhost:29070,https://localhost:39070 \
