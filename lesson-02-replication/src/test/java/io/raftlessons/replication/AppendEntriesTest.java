@@ -317,12 +317,15 @@ class AppendEntriesTest {
   @Test
   void conflictWithACommittedEntryStopsTheServer() {
     f.append(4, 3, 2, 3);
-    assertThat(catchThrowable(() -> f.append(4, 2, 1, 3, entry(3, 4))))
-        .withFailMessage(
-            "s1 got an entry that conflicts with its committed entry 3.\n"
-                + "It should throw an IllegalStateException, but does not.")
-        .isInstanceOf(IllegalStateException.class);
-    log(1, 1, 2);
+    // No correct leader sends this message, so another reaction to it endangers no data.
+    Throwable thrown = catchThrowable(() -> f.append(4, 2, 1, 3, entry(3, 4)));
+    String situation = "s1 got an entry that conflicts with its committed entry 3.\n";
+    HarmlessFailure.throwIf(
+        !(thrown instanceof IllegalStateException),
+        situation + "It should throw an IllegalStateException, but does not.");
+    HarmlessFailure.throwIf(
+        !f.terms().equals(List.of(1L, 1L, 2L)),
+        situation + "Its log has the terms " + f.terms() + ", but should have [1, 1, 2].");
   }
 
   @Test

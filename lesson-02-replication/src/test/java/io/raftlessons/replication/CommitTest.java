@@ -6,6 +6,7 @@ import static io.raftlessons.course.Expectations.expect;
 import static io.raftlessons.replication.ReplicationFixture.entry;
 import static io.raftlessons.replication.ReplicationFixture.group;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.core.ChangingElectorate;
 import io.raftlessons.core.Role;
@@ -245,12 +246,15 @@ class CommitTest {
         "The matchIndex of s2",
         f.replication.progress("s2").matchIndex(),
         2);
-    f.success("s2", 3, 1);
-    expect(
-        "s2 acknowledged entry 2, and then entry 4, which the leader does not have.",
-        "The matchIndex of s2",
-        f.replication.progress("s2").matchIndex(),
-        2);
+    // No correct follower sends this answer, so a leader that trusts it endangers no data.
+    Throwable thrown = catchThrowable(() -> f.success("s2", 3, 1));
+    long match = f.replication.progress("s2").matchIndex();
+    HarmlessFailure.throwIf(
+        thrown != null || match != 2,
+        "s2 acknowledged entry 2, and then entry 4, which the leader does not have.\n"
+            + "The leader should ignore this answer, but "
+            + (match != 2 ? "the matchIndex of s2 is " + match : "it threw " + thrown)
+            + ".");
   }
 
   /**

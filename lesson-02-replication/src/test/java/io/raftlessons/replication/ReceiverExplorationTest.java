@@ -156,19 +156,22 @@ class ReceiverExplorationTest {
   }
 
   /**
-   * Returns whether both logs can exist in the same group, according to Log Matching (Figure 3).
+   * Returns whether both logs can exist in the same group, according to Log Matching (Figure 3). A
+   * follower with an entry of the leader's term got it from this leader, so the logs cannot
+   * conflict.
    */
-  private static boolean match(List<Long> one, List<Long> other) {
+  private static boolean match(List<Long> follower, List<Long> leader) {
+    int common = Math.min(follower.size(), leader.size());
     int same = 0;
-    while (same < Math.min(one.size(), other.size()) && one.get(same).equals(other.get(same))) {
+    while (same < common && follower.get(same).equals(leader.get(same))) {
       same++;
     }
-    for (int i = same; i < Math.min(one.size(), other.size()); i++) {
-      if (one.get(i).equals(other.get(i))) {
+    for (int i = same; i < common; i++) {
+      if (follower.get(i).equals(leader.get(i))) {
         return false;
       }
     }
-    return true;
+    return same == common || !follower.contains(TERM);
   }
 
   /** Returns all messages that a leader with this log can send. */
