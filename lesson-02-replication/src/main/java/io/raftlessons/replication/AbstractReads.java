@@ -49,7 +49,8 @@ public abstract class AbstractReads implements Reads {
 
   /**
    * Returns whether a voter counts for the quorum that confirms the reads of the current round. The
-   * voter may be the leader itself. Rounds have rising numbers.
+   * voter may be the leader itself. Rounds have rising numbers, and heartbeats may start later
+   * rounds before the current one ends.
    *
    * <p>An answer to a message that is older than the reads must never confirm them.
    *

@@ -59,8 +59,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>Entries of earlier terms must never stay in doubt only because no client sends a command.
    *
-   * <p>You can use the methods that this class has for building and adding entries. {@code
-   * Entry.Type} lists the kinds of entries.
+   * <p>You can use the two given methods that chapter 2.1 lists under "The given code": one builds
+   * an entry, and one adds it to a leader's log. {@code Entry.Type} lists the kinds of entries.
    */
   protected abstract void startTerm(Step step);
 
@@ -69,7 +69,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>The entry must never lack anything that the client has sent.
    *
-   * <p>You can use the methods that this class has for building and adding entries.
+   * <p>You can use the two given methods that chapter 2.1 lists under "The given code": one builds
+   * an entry, and one adds it to a leader's log.
    *
    * @param extensions data that the entry contains beside the command
    */
@@ -84,8 +85,9 @@ public abstract class AbstractReplication implements Replication {
    * <p>If two logs have an entry with the same index and term, they must never differ before it. A
    * follower must never lose an entry that it may have acknowledged to this leader.
    *
-   * <p>You can use {@code log.covers(index, term)}, which says whether this log has an entry,
-   * {@link #truncateFrom} and {@link #appendAll}.
+   * <p>You can use {@code log.covers(index, term)}, {@link #truncateFrom} and {@link #appendAll}.
+   * Compare entries only with {@code log.covers}: it says whether this log has an entry, and also
+   * knows the committed entries that the log has deleted to save space.
    */
   protected abstract boolean appendEntries(Step step, AppendEntries request);
 

@@ -40,6 +40,6 @@ class ReplicationScriptsTest extends ReplicationScriptSuite {
         Files.readString(root().resolve(lesson()).resolve("src/test/scripts/" + HUNG_DISK));
     List<List<String>> traces = play(Script.parse(HUNG_DISK, text));
     assertThat(traces.get(traces.size() - 1))
-        .contains("  its disk hangs", "  role=FOLLOWER leader=-", "  > b  TimeoutNow term=1");
+        .contains("  its disk hangs", "  role=FOLLOWER leader=-", "  > s2  TimeoutNow term=1");
   }
 }
