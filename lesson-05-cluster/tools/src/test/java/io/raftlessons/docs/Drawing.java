@@ -22,7 +22,6 @@ final class Drawing {
       .label { paint-order: stroke; stroke: var(--paper); stroke-width: 4px; stroke-linejoin: round; }
       .dim { fill: var(--dim); }
       .start { text-anchor: start; }
-      .end { text-anchor: end; }
       rect { fill: var(--box); stroke: var(--line); }
       .paper { fill: var(--paper); }
       .outside { fill: var(--paper); stroke: var(--dim); stroke-dasharray: 4 3; }

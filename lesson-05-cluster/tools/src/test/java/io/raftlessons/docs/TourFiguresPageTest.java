@@ -24,6 +24,13 @@ class TourFiguresPageTest {
   }
 
   @Test
+  void sequenceDiagramsAreUpToDate() throws IOException {
+    GeneratedFile.assertUpToDate(figure("tour-write"), TourDiagrams.write().svg(sources));
+    GeneratedFile.assertUpToDate(figure("tour-snapshot"), TourDiagrams.snapshot().svg(sources));
+    GeneratedFile.assertUpToDate(figure("tour-call"), TourDiagrams.serviceCall().svg(sources));
+  }
+
+  @Test
   void drawingRefusesAClassThatDoesNotExist() {
     assertThatThrownBy(() -> new Drawing(sources).classNames(0, 0, List.of("Router", "Rooter")))
         .isInstanceOf(DocsException.class)

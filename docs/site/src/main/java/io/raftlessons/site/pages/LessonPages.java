@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 /** Writes the page of a lesson. Each chapter with stages has a page of its own. */
 final class LessonPages {
+  private static final String LESSON_WITH_TOUR = "lesson-05-cluster/";
   private static final String NEEDS_A_CLONE =
       """
       <p class="note">This lesson starts real processes, so its exercises and commands need a clone
@@ -107,6 +108,11 @@ final class LessonPages {
       links.append(
           "<a href=\"%s\">%s</a>\n"
               .formatted(addresses.href(address, text.path(), ""), Html.escape(text.shortTitle())));
+    }
+    if (lesson.get(0).path().startsWith(LESSON_WITH_TOUR)) {
+      links.append(
+          "<a href=\"%s\">Tour of the code</a>\n"
+              .formatted(addresses.href(address, LESSON_WITH_TOUR + "tour.md", "")));
     }
     return links + "</nav>\n";
   }

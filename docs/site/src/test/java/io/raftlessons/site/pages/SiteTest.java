@@ -219,6 +219,13 @@ class SiteTest {
   }
 
   @Test
+  void menuOfLesson5LeadsToTheTour() {
+    assertThat(PAGES.get("lesson-05-cluster/index.html"))
+        .contains("href=\"../lesson-05-cluster/tour.html\">Tour of the code</a>");
+    assertThat(PAGES.get("lesson-05-cluster/tour.html")).contains("figures/tour-write.svg");
+  }
+
+  @Test
   void lessonWithoutItsProgramHasOnlyTextAndSaysWhy() {
     assertThat(PAGES.get("lesson-01-election/index.html"))
         .contains("id=\"workbench\"")
