@@ -55,7 +55,7 @@ class StoryTest {
   void endlessElectionsEndWithOneWholeTerm() throws IOException {
     Story story = story(variant("needsAllVotes"), Goal.ELECTION);
 
-    assertThat(story.moves()).last().asString().endsWith("ends like this one:");
+    assertThat(story.moves()).last().asString().contains("Then one term follows another.");
     assertThat(story.lastMessages().get(0)).contains("RequestVote ");
     assertThat(story.lastMessages()).anyMatch(line -> line.endsWith("granted"));
     assertThat(story.seen()).startsWith("No server becomes the only leader.");

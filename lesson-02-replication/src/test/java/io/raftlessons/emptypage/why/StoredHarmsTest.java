@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoredHarmsTest {
+  private static final String MOVE = "# Move ";
+
   private final StoredHarms stored = new StoredHarms();
   private final List<Mark> marks;
   private final Experiments experiments;
@@ -62,17 +64,25 @@ class StoredHarmsTest {
             rule.id())
         .isPresent();
     HarmStory harm = found.orElseThrow();
-    StoryPlay play = new StoryPlay(experiments.implementation(rule), experiments.goal(rule));
+    CallLog log = new CallLog();
+    StoryPlay play =
+        new StoryPlay(log.watch(experiments.implementation(rule)), experiments.goal(rule));
     CommandRun run = new CommandRun(play.servers(), play.commands(), play.wording(), play.checks());
-    List<String> script =
-        harm.story().script().stream().filter(line -> !line.startsWith("#")).toList();
+    List<String> script = harm.story().script();
 
-    script.subList(0, script.size() - 1).forEach(run::run);
+    for (String line : script.subList(0, script.size() - 1)) {
+      if (line.startsWith(MOVE)) {
+        log.beginMove(Integer.parseInt(line.substring(MOVE.length())));
+      } else if (!line.startsWith("#")) {
+        run.run(line);
+      }
+    }
 
     assertThatThrownBy(() -> run.run(script.get(script.size() - 1)))
         .isInstanceOf(Violation.class)
         .hasMessageContaining(harm.story().rule().sentence().split(" \\(|\\.$", -1)[0]);
     assertThat(harm.summary()).hasSizeBetween(3, 5);
+    new StoryClaims(harm, log).check();
   }
 
   @Test

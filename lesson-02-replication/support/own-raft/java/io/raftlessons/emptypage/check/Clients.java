@@ -124,8 +124,14 @@ public final class Clients {
       StringJoiner text = new StringJoiner("\" or \"", "\"", "\"");
       possible.forEach(text::add);
       throw Rule.LINEARIZABLE.broken(
-          "%s answers \"%s\" to %s. After the requests and answers so far, the answer must be %s.",
-          server, value, Words.request(request), text);
+          "%s answers \"%s\" to %s. After the requests and answers so far, the answer must be %s.%s",
+          server,
+          value,
+          Words.request(request),
+          text,
+          losesAnswers(request.client())
+              ? " This answer is lost, but the server cannot know that."
+              : "");
     }
     if (!losesAnswers(request.client())) {
       history.end(request.client(), value);

@@ -318,6 +318,9 @@ final class Group implements Calm.Driver {
 
   @Override
   public void deliverAll(int deaf) {
+    if (narrator != null) {
+      narrator.tickBegins();
+    }
     int due = inFlight.size();
     for (int i = 0; i < due; i++) {
       Sent message = inFlight.get(i);

@@ -38,7 +38,7 @@ public record HarmStory(
           case STATE_MACHINE_SAFETY -> "The state machines disagree";
           case APPLY_IN_ORDER -> "A state machine gets an entry out of order";
           case NO_ROLLBACK -> "A state machine loses applied entries";
-          case LINEARIZABLE -> "A client gets a wrong answer";
+          case LINEARIZABLE -> "A server sends a wrong answer";
           case NO_EXCEPTION -> "A server crashes";
           case CALLS_RETURN -> "A server hangs";
           case LEADER_IS_ELECTED, CANDIDATE_ASKS_ITS_VOTERS ->
@@ -70,9 +70,12 @@ public record HarmStory(
       summary.add(applied(facts));
     }
     summary.add(
-        move == 0
+        isHarm
             ? "The checker sees no broken rule before the harm."
-            : "The mistake shows in move " + move + ": " + asClause(seen));
+            : "The mistake shows "
+                + (move == 0 ? "at the start" : "in move " + move)
+                + ": "
+                + asClause(seen));
     summary.add(
         (facts.hasSuccessiveLeaders
                 ? "A term has two leaders"
@@ -129,7 +132,7 @@ public record HarmStory(
     for (HarmRules.Actor leader : leaders.subList(skipped, leaders.size())) {
       clauses.add(Words.server(leader.server()) + " leads term " + leader.term());
     }
-    return (skipped == 0 ? "" : "Towards the end, ") + String.join(", then ", clauses) + ".";
+    return (skipped == 0 ? "" : "After other elections, ") + String.join(", then ", clauses) + ".";
   }
 
   private static String applied(HarmRules facts) {
@@ -149,15 +152,23 @@ public record HarmStory(
   private static List<String> lastState(Referee referee, HarmRules facts) {
     List<String> lines = new ArrayList<>();
     for (int server = 0; server < referee.size(); server++) {
-      int term = facts.ledTerm(server);
       lines.add(
           Words.server(server)
-              + (term < 0 ? " does not lead" : " leads term " + term)
+              + role(referee.server(server), facts.ledTerm(server))
               + (referee.goal.hasCommands()
                   ? "; saved log: " + Words.log(referee.disk(server))
                   : ""));
     }
     return lines;
+  }
+
+  /** Describes a role. A call that the harm has interrupted may have changed the role already. */
+  private static String role(WatchedServer server, int ledTerm) {
+    if (server.isInCall) {
+      return " is in the middle of a call"
+          + (ledTerm < 0 ? "" : ", which it began as the leader of term " + ledTerm);
+    }
+    return ledTerm < 0 ? " does not lead" : " leads term " + ledTerm;
   }
 
   /** Returns a story whose script goes past the mistake, and has a comment at the mistake. */

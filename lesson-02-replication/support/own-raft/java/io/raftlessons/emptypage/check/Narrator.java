@@ -21,7 +21,10 @@ final class Narrator {
   final List<String> lines = new ArrayList<>();
 
   /** The messages that the current move has delivered, if that move is a long one. */
-  private final List<Sent> delivered = new ArrayList<>();
+  private final List<Exchange.Delivery> delivered = new ArrayList<>();
+
+  /** The ticks that have passed for all servers in the current move. */
+  private int ticks;
 
   /** The messages that the current move has sent, with their receivers as bits. */
   private final Map<Object, Integer> sent = new LinkedHashMap<>();
@@ -39,6 +42,7 @@ final class Narrator {
 
   void begins(Move move, Referee referee) {
     effects = 0;
+    ticks = 0;
     delivered.clear();
     sent.clear();
     milestones.clear();
@@ -142,8 +146,12 @@ final class Narrator {
     sent.put(one.message(), sent.getOrDefault(one.message(), 0) | (1 << one.to()));
   }
 
+  void tickBegins() {
+    ticks++;
+  }
+
   void deliveredInLongMove(Sent message) {
-    delivered.add(message);
+    delivered.add(new Exchange.Delivery(ticks, message));
   }
 
   /**
@@ -165,13 +173,13 @@ final class Narrator {
       return List.of();
     }
     Optional<Exchange> exchange =
-        failed.isStalled() ? Exchange.thatRepeats(delivered, failed) : Optional.empty();
+        failed.isStalled() ? Exchange.thatRepeats(delivered, ticks, failed) : Optional.empty();
     append("\n" + exchange.map(Exchange::heading).orElse("The last messages are:"));
-    return exchange
-        .map(Exchange::messages)
-        .orElse(delivered.subList(Math.max(0, delivered.size() - LAST_MESSAGES), delivered.size()))
-        .stream()
-        .map(Sent::inWords)
-        .toList();
+    List<Sent> last =
+        delivered.stream()
+            .skip(Math.max(0, delivered.size() - LAST_MESSAGES))
+            .map(Exchange.Delivery::message)
+            .toList();
+    return exchange.map(Exchange::messages).orElse(last).stream().map(Sent::inWords).toList();
   }
 }

@@ -68,6 +68,9 @@ public final class WatchedServer {
 
   private boolean leader;
 
+  /** Whether a call has begun and has not returned. The role of the server is then unknown. */
+  boolean isInCall;
+
   /** The highest term that this server has started with or sent. Its own term is not lower. */
   int statedTerm;
 
@@ -413,11 +416,13 @@ public final class WatchedServer {
 
   private void callOnce(Runnable call) {
     referee.calls++;
+    isInCall = true;
     guard.call(
         () -> {
           call.run();
           leader = running().isLeader();
         });
+    isInCall = false;
     if (leader) {
       mayRestartTimer();
       referee.leads(this, referee.term(campaignTerm), null);
