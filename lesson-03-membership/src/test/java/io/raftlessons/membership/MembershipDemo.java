@@ -88,37 +88,37 @@ final class MembershipDemo {
   }
 
   private void grow() throws IOException {
-    start("n1").bootstrapCluster(Configurations.ofVoters(List.of("n1"))).join();
+    start("s1").bootstrapCluster(Configurations.ofVoters(List.of("s1"))).join();
     session = KeyValueCommands.reply(apply(KeyValueCommands.openSession())).getNumber();
     count();
-    start("n2");
-    start("n3");
-    change("add n2", leader -> leader.addVoter("n2", "n2", 0, SOON));
-    change("add n3", leader -> leader.addVoter("n3", "n3", 0, SOON));
+    start("s2");
+    start("s3");
+    change("add s2", leader -> leader.addVoter("s2", "s2", 0, SOON));
+    change("add s3", leader -> leader.addVoter("s3", "s3", 0, SOON));
     count();
   }
 
   private void handOver() {
-    checkElectionQuorum("n2");
-    say.accept("n1 transfers its leadership to n2");
+    checkElectionQuorum("s2");
+    say.accept("s1 transfers its leadership to s2");
     count();
   }
 
   private void removeTheLeader() {
-    change("n2 removes itself", leader -> leader.removeServer("n2", 0, SOON));
-    await().atMost(SOON).until(() -> node("n2").state() == Role.FOLLOWER);
+    change("s2 removes itself", leader -> leader.removeServer("s2", 0, SOON));
+    await().atMost(SOON).until(() -> node("s2").state() == Role.FOLLOWER);
     count();
   }
 
   private void emptyADisk() throws IOException {
-    checkElectionQuorum("n1");
+    checkElectionQuorum("s1");
     count();
-    requireNonNull(running.remove("n3")).stop();
-    empty(directory.resolve("n3"));
-    say.accept("n3 is stopped, and its disk is emptied");
-    start("n3");
-    await().atMost(SOON).until(() -> node("n3").failure().isPresent());
-    say.accept("n3 is started and stops: " + node("n3").failure().orElseThrow().getMessage());
+    requireNonNull(running.remove("s3")).stop();
+    empty(directory.resolve("s3"));
+    say.accept("s3 is stopped, and its disk is emptied");
+    start("s3");
+    await().atMost(SOON).until(() -> node("s3").failure().isPresent());
+    say.accept("s3 is started and stops: " + node("s3").failure().orElseThrow().getMessage());
   }
 
   private static void empty(Path root) throws IOException {

@@ -39,18 +39,18 @@ class MembershipDemoTest {
     assertThat(lines.subList(0, lines.size() - 1))
         .containsExactly(
             "visits: 1",
-            "add n2: n1 n2",
-            "add n3: n1 n2 n3",
+            "add s2: s1 s2",
+            "add s3: s1 s2 s3",
             "visits: 2",
-            "n1 transfers its leadership to n2",
+            "s1 transfers its leadership to s2",
             "visits: 3",
-            "n2 removes itself: n1 n3",
+            "s2 removes itself: s1 s3",
             "visits: 4",
             "visits: 5",
-            "n3 is stopped, and its disk is emptied");
+            "s3 is stopped, and its disk is emptied");
     assertThat(lines.get(lines.size() - 1))
         .startsWith(
-            "n3 is started and stops: n1 refuses the disk of n3: it joined the group with another")
+            "s3 is started and stops: s1 refuses the disk of s3: it joined the group with another")
         .endsWith("Remove this server from the group, and add it again with a new directory");
   }
 

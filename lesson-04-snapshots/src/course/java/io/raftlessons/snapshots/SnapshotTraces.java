@@ -56,7 +56,7 @@ public final class SnapshotTraces implements LessonTraces {
   /** A group of three servers. The only faults are those that the trace describes. */
   private static final class Group {
     private static final long SECOND = 1_000_000_000L;
-    private static final List<String> IDS = List.of("n1", "n2", "n3");
+    private static final List<String> IDS = List.of("s1", "s2", "s3");
 
     private final SimWorld world = new SimWorld(1, IDS, this::start, List.of());
     private final RunRecorder recorder = RunRecorder.of(world);
