@@ -78,7 +78,9 @@ public abstract class AbstractMembership implements Membership {
   }
 
   /**
-   * Returns whether this leader may append another configuration now.
+   * Returns whether this leader may append another configuration now. Called again right after each
+   * append. At that moment, {@link #changes} knows the new entry, but {@link #history} does not: it
+   * learns of entries later in the step.
    *
    * <p>Two configurations whose majorities have no server in common must never be in use together,
    * whichever leaders have appended them. A leader that is about to go, because it has lost its
@@ -86,6 +88,7 @@ public abstract class AbstractMembership implements Membership {
    *
    * <p>You can use {@link #changes} (the requested changes), {@link #history} (the configurations
    * in the log), {@link #replication}, {@link #transfer} (of the leadership) and {@code step}.
+   * Chapter 3.1 lists their methods.
    */
   protected abstract boolean mayChange(Step step);
 
@@ -96,8 +99,8 @@ public abstract class AbstractMembership implements Membership {
    * <p>A server must never count votes or copies by an outdated configuration. The other parts
    * expect one notice for each call that changes the configuration, and none otherwise.
    *
-   * <p>You can use the types of the entries, and the methods that this class has for adopting a
-   * configuration and for sending the notice.
+   * <p>You can use {@code entry.getType()}, {@link #use}, which adopts the configuration of an
+   * entry, and {@link #configurationChanged}, which sends the notice.
    */
   @Override
   public abstract void appended(Step step, List<Entry> entries);
@@ -109,8 +112,8 @@ public abstract class AbstractMembership implements Membership {
    * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
    * configuration has changed.
    *
-   * <p>You can use {@link #history}, which holds the configurations in the log, and the method of
-   * this class that sends the notice.
+   * <p>You can use {@code history.truncate} and {@link #configurationChanged}, which sends the
+   * notice.
    */
   @Override
   public abstract void truncated(Step step, long from);
@@ -156,8 +159,8 @@ public abstract class AbstractMembership implements Membership {
    * timeout.
    *
    * <p>You can use {@code server}, which records how far the new server has caught up, {@link
-   * #changes}, which appends configurations, {@link #config}, {@code step}, and the methods of your
-   * earlier exercises.
+   * #changes}, which appends configurations, {@link #config}, {@code step}, and your answer to
+   * exercise 3.1. Chapter 3.4 lists their methods.
    */
   protected abstract void promote(Step step, Staging server);
 

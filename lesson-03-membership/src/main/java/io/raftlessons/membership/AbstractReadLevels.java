@@ -76,7 +76,8 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * acknowledged it or a later one that this server has not heard of.
    *
    * <p>You can use {@link #options}, {@link #replication}, {@link #electorate}, {@link #transfer}
-   * (of the leadership), {@code step}, and the other method of this exercise.
+   * (of the leadership), {@code step}, and the other method of this exercise. Chapter 3.7 lists
+   * their methods.
    */
   protected abstract boolean leaseHolds(Step step);
 
@@ -99,8 +100,8 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * answer or for entries that no leader sends to it. A repeated request must not cause a second
    * read.
    *
-   * <p>You can use {@code question}, {@link #electorate}, {@code step}, and the methods of this
-   * class that take a {@code Question}.
+   * <p>You can use {@link #ask} and {@link #refuse}, which both lead to an answer, {@link
+   * #isWaiting}, {@code question.follower()}, {@code electorate.members()} and {@code step.role()}.
    */
   protected abstract void onReadIndex(Step step, Question question);
 

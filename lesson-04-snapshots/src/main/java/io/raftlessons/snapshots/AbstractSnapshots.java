@@ -105,9 +105,8 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>The leader must never send bytes before it knows which ones the follower lacks.
    *
-   * <p>You can use {@link #latest}, {@link #config}, {@link #outgoing}, which holds an {@code
-   * Outgoing} for each running transfer, and the methods of this class that take an {@code
-   * Outgoing}.
+   * <p>You can use {@link #latest}, {@code config.electionTimeoutNanos()}, {@code outgoing.put}
+   * with a new {@code Outgoing}, {@link #ask} and {@link #send}.
    */
   @Override
   public abstract void fellBehind(Step step, String peer);
@@ -118,8 +117,8 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>A follower must never get a chunk that its transfer does not wait for.
    *
-   * <p>You can use {@link #outgoing}, which holds an {@code Outgoing} for each running transfer,
-   * and the methods of this class that take an {@code Outgoing}.
+   * <p>You can use {@code outgoing.get} (null without a transfer), {@code Outgoing.isLoading},
+   * {@link #ask} and {@link #send}.
    *
    * @param to the follower
    */
@@ -135,9 +134,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>An answer must never affect the transfer of another snapshot. The leader must never count
    * entries that the follower does not have.
    *
-   * <p>You can use {@link #outgoing}, which must hold an {@code Outgoing} only while its transfer
-   * runs, {@link #replication}, which sends the follower no entries during a transfer, and {@code
-   * step}.
+   * <p>You can use {@code outgoing.get}, {@code outgoing.remove}, {@code Outgoing.meta}, {@code
+   * Outgoing.answered} and {@code step.now()}. {@link #outgoing} must hold a transfer only while it
+   * runs. The follower gets no entries until the call of {@code replication.snapshotEnded}.
    */
   protected abstract void onReply(Step step, String from, InstallSnapshotReply reply);
 
@@ -184,9 +183,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>The server must not lose anything that the replaced entries contained, and an entry must
    * never be committed by an outdated configuration.
    *
-   * <p>You can use {@code meta}, {@link #incoming} (null without a transfer), {@link #membership},
-   * {@link #replication}, {@code step}, and the methods of this class that take a {@code
-   * SnapshotMeta}.
+   * <p>You can use {@code meta}, {@link #incoming} (null without a transfer), {@link #installed},
+   * {@link #keepNewest}, {@code replication.restored} with a {@code LogStart}, {@code
+   * membership.restored}, {@code step.role()} and {@code step.leader()} (empty if unknown).
    */
   @Override
   public abstract void restored(Step step, SnapshotMeta meta);

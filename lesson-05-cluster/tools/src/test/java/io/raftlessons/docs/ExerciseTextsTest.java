@@ -30,7 +30,7 @@ class ExerciseTextsTest {
    * The exercises whose solution is little more than a list of calls. Only hints name the calls.
    */
   private static final Set<String> CALLS_ARE_THE_ANSWER =
-      Set.of("2.1", "2.4", "2.7", "2.8", "3.1", "3.2", "3.5", "3.7", "3.8", "4.2", "4.5");
+      Set.of("2.1", "2.4", "2.7", "2.8", "3.1", "3.5", "3.7");
 
   private static final Pattern CODE = Pattern.compile("\\{@(?:code|link) ([^}]*)}");
 
