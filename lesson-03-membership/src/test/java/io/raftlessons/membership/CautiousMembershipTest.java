@@ -48,4 +48,28 @@ class CautiousMembershipTest {
         .isNotEmpty()
         .allMatch(HarmlessFailure::isIn);
   }
+
+  @Test
+  void onlyVoterThatIgnoresTheLeaseOptionEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "3.7",
+                "membership/ReferenceReadLevels.java",
+                "return options.leaseReads()",
+                "return true"))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
+
+  @Test
+  void serverThatSendsNoNoticeAfterATruncationEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "3.2",
+                "membership/ReferenceMembership.java",
+                "if (history.truncate(from))",
+                "if (history.truncate(from) && false)"))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
 }

@@ -295,11 +295,11 @@ class ChangesTest {
                 + "The members are %s, but should be [s1, s2, s3].",
             f.history.members())
         .containsExactly("s1", "s2", "s3");
-    expect(
-        "s1 got a configuration at index 2, and a new leader overwrote it.",
-        "The list of announced configurations (latest/committed index)",
-        f.announced,
-        List.of("2/0", "1/0"));
+    HarmlessFailure.throwIf(
+        !f.announced.equals(List.of("2/0", "1/0")),
+        "s1 got a configuration at index 2, and a new leader overwrote it.\n"
+            + "Its notices (latest/committed index) are %s, but should be [2/0, 1/0]."
+                .formatted(f.announced));
   }
 
   /**

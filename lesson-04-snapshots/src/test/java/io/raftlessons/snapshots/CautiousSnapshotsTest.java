@@ -36,4 +36,40 @@ class CautiousSnapshotsTest {
         .isNotEmpty()
         .allMatch(HarmlessFailure::isIn);
   }
+
+  @Test
+  void leaderThatTakesTheLastOffsetForInstalledEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "4.2",
+                "snapshots/ReferenceSnapshots.java",
+                "if (reply.getInstalled())",
+                "if (reply.getOffset() == sending.meta().getSize())"))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
+
+  @Test
+  void followerThatCountsARepeatedReportOfItsStoreEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "4.3",
+                "snapshots/ReferenceSnapshots.java",
+                "!incoming.isStoring(chunk)",
+                "!incoming.isSame(chunk.meta())"))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
+
+  @Test
+  void followerThatForgetsTheRestoredSnapshotEndangersNoData() throws IOException {
+    assertThat(
+            DataRuleFailures.of(
+                "4.5",
+                "snapshots/ReferenceSnapshots.java",
+                "keepNewest(meta);\n    membership.restored(",
+                "membership.restored("))
+        .isNotEmpty()
+        .allMatch(HarmlessFailure::isIn);
+  }
 }

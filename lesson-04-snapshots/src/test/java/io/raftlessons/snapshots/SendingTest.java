@@ -110,13 +110,19 @@ class SendingTest {
     f.take();
     f.replies("s2", SnapshotsFixture.meta(2, 1), CONTENT.size(), true);
     f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), 0);
-    f.replies("s2", meta, CONTENT.size(), false);
+    f.replies("s2", meta, 3, false);
     f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), 0);
+    // A follower that has all bytes answers only after its restore, so this answer is made up.
+    f.replies("s2", meta, CONTENT.size(), false);
+    boolean endedEarly = f.replication.progress("s2").matchIndex() > 0;
     f.replies("s2", meta, CONTENT.size(), true);
     HarmlessFailure.throwIf(
         f.replication.progress("s2").matchIndex() < meta.getIndex(),
         "s2 has installed the snapshot. The leader must raise its matchIndex to the end of that snapshot.");
     f.expect("The matchIndex of s2", f.replication.progress("s2").matchIndex(), meta.getIndex());
+    HarmlessFailure.throwIf(
+        endedEarly,
+        "s2 answered that it has all bytes. The leader ended the transfer, but should wait for the flag \"installed\".");
   }
 
   @Test
