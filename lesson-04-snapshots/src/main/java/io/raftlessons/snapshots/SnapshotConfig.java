@@ -82,7 +82,13 @@ public record SnapshotConfig(
   /** Creates settings of which none adapts. */
   public SnapshotConfig(
       long threshold, Duration interval, long trailing, int maxChunkBytes, long maxBytesPerSecond) {
-    this(threshold, interval, trailing, maxChunkBytes, maxBytesPerSecond, Set.of());
+    this(
+        threshold,
+        interval,
+        trailing,
+        maxChunkBytes,
+        maxBytesPerSecond,
+        EnumSet.noneOf(Adaptive.class));
   }
 
   /**
