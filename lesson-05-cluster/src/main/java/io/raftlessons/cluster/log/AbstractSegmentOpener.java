@@ -132,8 +132,8 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
 
   /**
    * Returns the LSN at which the new segment begins. Earlier records stay in the last segment, and
-   * later ones are copied, so a higher result saves work. A copy can know of commits whose records
-   * it has not received.
+   * later ones are copied, so a higher result saves work. After a manual recovery, the commit of
+   * the only copy can be below the base of its segment, or above its tail.
    *
    * <p>A record must never stay behind unless it is certainly on enough copies. The new segment
    * never begins before the last one, or leaves a gap after the records that exist.

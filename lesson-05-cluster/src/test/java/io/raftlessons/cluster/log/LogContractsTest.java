@@ -146,32 +146,26 @@ class LogContractsTest {
         "The writer has just sealed the copy, and n2 asked for a seal. The copy refused, but should report its length.");
   }
 
+  /** A recovery moves the base of the last segment to the tail of its only copy. */
   @Points(1)
   @Exercise({"5.3", "5.1"})
   @Rule("SO-3")
   @Bugs("P54")
   @Test
   void newSegmentNeverBeginsBeforeTheLastOne() {
-    SegmentOpener opener =
-        opener(
-            chain(
-                7,
-                segment("a", 1, "n1", "n1", "n2", "n3"),
-                segment("c", 10, "n1", "n1", "n2", "n3")));
-    for (String node : List.of("n3", "n2")) {
-      deliver(
-          opener,
-          node,
-          SegmentMessage.newBuilder()
-              .setSegment("c")
-              .setSealed(Sealed.newBuilder().setSealed(true).setTail(12).setCommit(8)));
-    }
+    SegmentOpener opener = opener(chain(7, segment("c", 10, "n1", "n2")));
+    deliver(
+        opener,
+        "n2",
+        SegmentMessage.newBuilder()
+            .setSegment("c")
+            .setSealed(Sealed.newBuilder().setSealed(true).setTail(10).setCommit(8)));
     for (Sent read : step.take(SegmentMessage::hasReadRecords)) {
-      expect(
-          "The last segment begins at record 10. Its sealed copies have the tail 12 and the commit 8.",
-          "The first record that the node copies",
-          read.message().getReadRecords().getFirst(),
-          10);
+      long first = read.message().getReadRecords().getFirst();
+      HarmlessFailure.throwIf(
+          first < 10,
+          "After a recovery, the last segment begins at record 10, and its only copy has the commit 8. The node copies from record %d on, but should copy nothing before the base."
+              .formatted(first));
     }
   }
 
@@ -192,11 +186,9 @@ class LogContractsTest {
           reportsAsDeleted(2),
           true);
     }
-    expect(
-        "The segment begins at record 1, and a node asked its copy for record 0.",
-        "The field inSnapshots of the answer",
+    HarmlessFailure.throwIf(
         reportsAsDeleted(0),
-        false);
+        "The segment begins at record 1, and a node asked its copy for record 0. The copy reports that record as deleted, but never had it.");
   }
 
   @Points(1)

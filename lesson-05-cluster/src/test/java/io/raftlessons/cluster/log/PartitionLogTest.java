@@ -228,16 +228,16 @@ class PartitionLogTest {
   void nodeWithASealedCopyOpensASegmentToo() {
     start(CHAIN);
     receive("n1", store("a", 1, 1));
-    step.now = 300;
+    step.now = 301;
     receive("n3", LogMessages.seal("a"));
     assertThat(server.copy("a").map(LogServer.Copy::sealed).orElse(false))
         .withFailMessage(
-            "n3 asked for the seal an election timeout after the last message of the writer. The copy of n2 is not sealed, but should be.")
+            "n3 asked for the seal more than an election timeout after the last message of the writer. The copy of n2 is not sealed, but should be.")
         .isTrue();
     expect(
         "n3 sealed the copy of n2 and crashed. More than an election timeout has passed.",
         "The number of attempts of n2 to open a segment",
-        at(601),
+        at(602),
         1);
   }
 

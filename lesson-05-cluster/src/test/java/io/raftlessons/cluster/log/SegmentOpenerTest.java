@@ -317,26 +317,27 @@ class SegmentOpenerTest {
   @Bugs("P27")
   @Test
   void newSegmentBeginsNotAfterTheLastRecord() {
-    opener.onChain(step, CHAIN);
-    sealed("n3", 3, 9);
-    sealed("n2", 3, 3);
+    opener.onChain(step, chain(7, segment("a", 3, "n1", "n2")));
+    sealed("n2", 3, 9);
     opener.send(step);
     stored("n1", 3);
     stored("n2", 3);
     stored("n3", 3);
     HarmlessFailure.throwIf(
         !step.take(SegmentMessage::hasReadRecords).isEmpty() && step.replacements.isEmpty(),
-        "All records of the sealed copies are committed. The node copies some of them, but it must copy none.");
+        "All records of the sealed copy are committed. The node copies some of them, but it must copy none.");
     HarmlessFailure.throwIf(
         step.replacements.isEmpty() && step.take(SegmentMessage::hasStore).isEmpty(),
-        "Two of three copies are sealed. The node still waits, but it must begin the new segment.");
-    String situation = "The highest tail of the sealed copies is 3, and the highest commit is 9.";
-    expect(situation, "The number of requests to replace the chain", step.replacements.size(), 1);
-    expect(
-        situation,
-        "The base of the new segment",
-        step.replacements.get(0).next().last().orElseThrow().base(),
-        3);
+        "The only copy is sealed. The node still waits, but it must begin the new segment.");
+    String situation =
+        "After a recovery, the only copy of the last segment has the tail 3 and the commit 9.";
+    HarmlessFailure.throwIf(
+        step.replacements.isEmpty(),
+        situation + " The node does not replace the chain, but its segment should begin at 3.");
+    long base = step.replacements.get(0).next().last().orElseThrow().base();
+    HarmlessFailure.throwIf(
+        base > 3, situation + " The new segment begins at " + base + ", but should begin at 3.");
+    expect(situation, "The base of the new segment", base, 3);
   }
 
   /** Lets all nodes store the first record of a partition, and returns the chains that result. */

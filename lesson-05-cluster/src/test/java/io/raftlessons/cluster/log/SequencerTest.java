@@ -76,17 +76,30 @@ class SequencerTest {
         "The first uncommitted record",
         sequencer.commit(),
         2);
-    Segment all = new Segment("a", 1, 1, "n1", 3, segment("a", 1, "n1", "n1", "n2", "n3").disks());
-    sequencer.lead(all, step.now);
-    append("y");
-    answer("n1", 3);
-    answer("n3", 3);
-    sequencer.send(step);
     expect(
-        "Two copies have record 2, but the segment needs three.",
+        "Two copies have record 1, but the segment needs three.",
         "The first uncommitted record",
-        sequencer.commit(),
-        2);
+        commitWithTwoOfThreeNeededCopies(),
+        1);
+  }
+
+  /** Returns the commit of another segment, which needs three copies and has a record on two. */
+  private long commitWithTwoOfThreeNeededCopies() {
+    Sequencer writer =
+        TestedLog.SEQUENCER.create(CONFIG, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+    writer.send(step);
+    for (String node : nodes) {
+      writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, step.now));
+    }
+    writer.lead(
+        new Segment("a", 1, 1, "n1", 3, segment("a", 1, "n1", "n1", "n2", "n3").disks()), step.now);
+    writer.append(ByteString.copyFromUtf8("x"));
+    writer.send(step);
+    for (String node : List.of("n1", "n3")) {
+      writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 2, step.now));
+    }
+    writer.send(step);
+    return writer.commit();
   }
 
   @Points(1)
