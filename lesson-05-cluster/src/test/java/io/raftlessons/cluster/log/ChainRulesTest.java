@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the chain of a partition changes, and how many copies are enough. */
 class ChainRulesTest {
-  private static final Segment FIRST = segment("a", 1, "n1", "n1", "n2", "n3");
-  private static final Segment SECOND = segment("b", 5, "n2", "n1", "n2");
+  private static final Segment FIRST = segment("s1", 1, "a", "a", "b", "c");
+  private static final Segment SECOND = segment("s2", 5, "b", "a", "b");
 
   private final ChainRules rules = TestedLog.RULES.create();
 
@@ -55,11 +55,11 @@ class ChainRulesTest {
   @Bugs("P02")
   @Test
   void sealedCopiesMeetAllCopiesThatCommit() {
-    String[] nodes = {"n1", "n2", "n3", "n4", "n5"};
+    String[] nodes = {"a", "b", "c", "d", "e"};
     int[] expected = {1, 1, 2, 3, 4};
     int[] sealed = new int[nodes.length];
     for (int copies = 1; copies <= 5; copies++) {
-      Segment segment = segment("a", 1, "n1", Arrays.copyOf(nodes, copies));
+      Segment segment = segment("s1", 1, "a", Arrays.copyOf(nodes, copies));
       sealed[copies - 1] = rules.copiesToSeal(segment);
       assertThat(sealed[copies - 1])
           .withFailMessage(
@@ -75,7 +75,7 @@ class ChainRulesTest {
 
   @Test
   void newSegmentIsAddedAtTheEndOfTheChain() {
-    Segment next = segment("c", 9, "n3", "n2", "n3");
+    Segment next = segment("s3", 9, "c", "b", "c");
     assertThat(rules.extended(chain(2, FIRST, SECOND), next))
         .isEqualTo(chain(3, FIRST, SECOND, next));
     assertThat(rules.extended(Chain.EMPTY, FIRST)).isEqualTo(chain(1, FIRST));
@@ -89,19 +89,19 @@ class ChainRulesTest {
   void segmentWithTheSameBaseIsReplaced() {
     Chain chain = chain(2, FIRST, SECOND);
     expect(
-        "The chain \"2: [a, b]\" got the segment c, and b has records.",
+        "The chain \"2: [s1, s2]\" got the segment s3, and s2 has records.",
         "The new chain",
-        text(rules.extended(chain, segment("c", 9, "n3", "n2", "n3"))),
-        "3: [a, b, c]");
-    String sameBase = text(rules.extended(chain, segment("c", 5, "n3", "n2", "n3")));
+        text(rules.extended(chain, segment("s3", 9, "c", "b", "c"))),
+        "3: [s1, s2, s3]");
+    String sameBase = text(rules.extended(chain, segment("s3", 5, "c", "b", "c")));
     HarmlessFailure.throwIf(
-        sameBase.equals("3: [a, b, c]"),
-        "The new segment c has the same base as b, so b has no records. The chain keeps b, but c must replace it.");
+        sameBase.equals("3: [s1, s2, s3]"),
+        "The new segment s3 has the same base as s2, so s2 has no records. The chain keeps s2, but s3 must replace it.");
     expect(
-        "The chain \"2: [a, b]\" got the segment c, which has the same base as b.",
+        "The chain \"2: [s1, s2]\" got the segment s3, which has the same base as s2.",
         "The new chain",
         sameBase,
-        "3: [a, c]");
+        "3: [s1, s3]");
   }
 
   @Points(2)
@@ -110,14 +110,14 @@ class ChainRulesTest {
   @Bugs("P17")
   @Test
   void segmentLeavesTheChainOnlyIfSnapshotsHaveAllItsRecords() {
-    Chain chain = chain(3, FIRST, SECOND, segment("c", 9, "n3", "n2", "n3"));
-    String[] trimmed = {"3: [a, b, c]", "3: [b, c]", "3: [b, c]", "3: [c]", "3: [c]"};
+    Chain chain = chain(3, FIRST, SECOND, segment("s3", 9, "c", "b", "c"));
+    String[] trimmed = {"3: [s1, s2, s3]", "3: [s2, s3]", "3: [s2, s3]", "3: [s3]", "3: [s3]"};
     long[] snapshots = {4, 5, 8, 9, 100};
     for (int i = 0; i < snapshots.length; i++) {
       String kept = text(rules.trimmed(chain, snapshots[i]));
       assertThat(kept)
           .withFailMessage(
-              "Segment a begins at record 1, b at 5 and c at 9. Snapshots have the records below %d.\nThe chain is %s, but should be %s.",
+              "Segment s1 begins at record 1, s2 at 5 and s3 at 9. Snapshots have the records below %d.\nThe chain is %s, but should be %s.",
               snapshots[i], kept, trimmed[i])
           .isIn(Arrays.asList(trimmed).subList(0, i + 1));
     }

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class ChainTest {
-  private static final Segment FIRST = segment("a", 1, "n1", "n1", "n2", "n3");
-  private static final Segment SECOND = segment("b", 5, "n2", "n1", "n2");
+  private static final Segment FIRST = segment("s1", 1, "a", "a", "b", "c");
+  private static final Segment SECOND = segment("s2", 5, "b", "a", "b");
 
   @Test
   void recordBelongsToTheSegmentThatBeginsWithIt() {
@@ -25,7 +25,7 @@ class ChainTest {
     Chain chain = chain(2, FIRST, SECOND);
     String text = chain.text();
     assertThat(text)
-        .startsWith("{\"segments\":[{\"base\":1,\"copies\":2,\"epoch\":1,\"id\":\"a\",");
+        .startsWith("{\"segments\":[{\"base\":1,\"copies\":2,\"epoch\":1,\"id\":\"s1\",");
     assertThat(Chain.parse(text)).isEqualTo(chain);
     assertThatThrownBy(() -> Chain.parse("{}")).hasMessageContaining("not a chain: {}");
   }

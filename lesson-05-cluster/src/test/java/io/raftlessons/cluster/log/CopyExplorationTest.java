@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Explores all sequences of up to six events at the copy of a segment. Its writer n1 sends two
- * records, n2 wants to seal the copy, and the node may crash. After each event, the test checks
- * what the node has told the others.
+ * Explores all sequences of up to six events at the copy of a segment. Its writer a sends two
+ * records, b wants to seal the copy, and the node may crash. After each event, the test checks what
+ * the node has told the others.
  */
 @Tag("slow")
 class CopyExplorationTest {
@@ -38,9 +38,9 @@ class CopyExplorationTest {
   private static final Map<String, Consumer<Run>> EVENTS = new LinkedHashMap<>();
 
   static {
-    EVENTS.put("n1 sends record 1", run -> run.receive("n1", store("a", 1, 1, "x")));
-    EVENTS.put("n1 sends record 2", run -> run.receive("n1", store("a", 2, 1, "y")));
-    EVENTS.put("n2 asks for the seal", run -> run.receive("n2", seal("a")));
+    EVENTS.put("a sends record 1", run -> run.receive("a", store("s1", 1, 1, "x")));
+    EVENTS.put("a sends record 2", run -> run.receive("a", store("s1", 2, 1, "y")));
+    EVENTS.put("b asks for the seal", run -> run.receive("b", seal("s1")));
     EVENTS.put("an election timeout passes", run -> run.step.now += 300);
     EVENTS.put("the disk has written everything", Run::sync);
     EVENTS.put("the node crashes and starts again", Run::crash);
@@ -74,14 +74,14 @@ class CopyExplorationTest {
     }
 
     private void receive(String from, SegmentMessage message) {
-      boolean sealed = server.copy("a").filter(LogServer.Copy::sealed).isPresent();
+      boolean sealed = server.copy("s1").filter(LogServer.Copy::sealed).isPresent();
       server.onMessage(step, from, message);
       if (message.hasStore()) {
         heardAt = step.now;
-      } else if (!sealed && server.copy("a").filter(LogServer.Copy::sealed).isPresent()) {
+      } else if (!sealed && server.copy("s1").filter(LogServer.Copy::sealed).isPresent()) {
         HarmlessFailure.throwIf(
             step.now - heardAt < 300,
-            "The copy still hears its writer, so it must refuse the seal of n2, after %s"
+            "The copy still hears its writer, so it must refuse the seal of b, after %s"
                 .formatted(events));
       }
       for (RecordingStep.Sent answer : List.copyOf(step.sent)) {
@@ -122,8 +122,8 @@ class CopyExplorationTest {
     }
 
     private void check() {
-      long tail = server.copy("a").map(LogServer.Copy::tail).orElse(1L);
-      List<ByteString> records = server.recent("a", 1, tail);
+      long tail = server.copy("s1").map(LogServer.Copy::tail).orElse(1L);
+      List<ByteString> records = server.recent("s1", 1, tail);
       List<ByteString> sent = RECORDS.subList(0, (int) tail - 1);
       assertThat(records)
           .withFailMessage(

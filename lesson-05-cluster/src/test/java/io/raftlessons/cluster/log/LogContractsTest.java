@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the cases in the comments of the exercises that a solution easily misses. */
 class LogContractsTest {
-  private static final List<String> NODES = List.of("n1", "n2", "n3");
+  private static final List<String> NODES = List.of("a", "b", "c");
 
   private final RecordingStep step = new RecordingStep();
   private final LogServer server = TestedLog.PARTS.server().create(CONFIG);
@@ -44,23 +44,23 @@ class LogContractsTest {
 
   private LogServer.Copy copy() {
     HarmlessFailure.throwIf(
-        server.copy("a").isEmpty(),
+        server.copy("s1").isEmpty(),
         "The node got the first record of a new segment. It has no copy, but should begin one.");
-    return server.copy("a").orElseThrow();
+    return server.copy("s1").orElseThrow();
   }
 
   private boolean reportsAsDeleted(long lsn) {
     ReadRecords read = ReadRecords.newBuilder().setFirst(lsn).setEnd(lsn + 1).build();
     server.onMessage(
-        step, "n2", SegmentMessage.newBuilder().setSegment("a").setReadRecords(read).build());
+        step, "b", SegmentMessage.newBuilder().setSegment("s1").setReadRecords(read).build());
     return step.take(SegmentMessage::hasRecords).stream()
         .anyMatch(sent -> sent.message().getRecords().getInSnapshots());
   }
 
-  /** Returns an opener on n2 that replaces the last segment of a chain. */
+  /** Returns an opener on b that replaces the last segment of a chain. */
   private SegmentOpener opener(Chain chain) {
     SegmentOpener opener =
-        TestedLog.PARTS.opener().create(CONFIG, 0, "n2", 2, "b", chain, 1, () -> NODES);
+        TestedLog.PARTS.opener().create(CONFIG, 0, "b", 2, "s2", chain, 1, () -> NODES);
     opener.onChain(step, chain);
     return opener;
   }
@@ -76,14 +76,14 @@ class LogContractsTest {
   @Bugs("P50")
   @Test
   void copyBeginsAtItsBaseAndStoresNoRecordTwice() {
-    answerTo("n1", store("a", 2, 1, "y"));
+    answerTo("a", store("s1", 2, 1, "y"));
     expect(
         "A node without a copy got record 2 of a segment that begins at record 1.",
         "The number of its copies",
-        server.copy("a").isPresent() ? 1 : 0,
+        server.copy("s1").isPresent() ? 1 : 0,
         0);
-    answerTo("n1", store("a", 1, 1, "x"));
-    answerTo("n1", store("a", 1, 1, "x", "y"));
+    answerTo("a", store("s1", 1, 1, "x"));
+    answerTo("a", store("s1", 1, 1, "x", "y"));
     String got = "A copy with record 1 got the records 1 and 2.";
     HarmlessFailure.throwIf(copy().tail() < 3, got + " It did not store record 2, but should.");
     expect(
@@ -100,7 +100,7 @@ class LogContractsTest {
   @Test
   void emptyCopyIsAcknowledgedOnlyWhenItIsOnDisk() {
     for (int message = 1; message <= 2; message++) {
-      Sent answer = answerTo("n1", store("a", 1, 1));
+      Sent answer = answerTo("a", store("s1", 1, 1));
       expect(
           "The node got message "
               + message
@@ -119,14 +119,14 @@ class LogContractsTest {
   @Bugs("P52")
   @Test
   void messageWithoutRecordsReportsTheCommitAndALivingWriter() {
-    answerTo("n1", store("a", 1, 1, "x"));
+    answerTo("a", store("s1", 1, 1, "x"));
     step.now = 299;
-    answerTo("n1", store("a", 2, 2));
+    answerTo("a", store("s1", 2, 2));
     step.now = 598;
     expect(
-        "The writer sent a message without records at time 299, and the election timeout is 300. n2 asked for a seal at time 598.",
+        "The writer sent a message without records at time 299, and the election timeout is 300. b asked for a seal at time 598.",
         "The field sealed of the answer",
-        answerTo("n2", seal("a")).message().getSealed().getSealed(),
+        answerTo("b", seal("s1")).message().getSealed().getSealed(),
         false);
     HarmlessFailure.throwIf(
         copy().commit() < 2,
@@ -139,11 +139,11 @@ class LogContractsTest {
   @Bugs("P53")
   @Test
   void sealedCopyAnswersEveryNode() {
-    answerTo("n1", store("a", 1, 1, "x"));
-    answerTo("n1", seal("a"));
+    answerTo("a", store("s1", 1, 1, "x"));
+    answerTo("a", seal("s1"));
     HarmlessFailure.throwIf(
-        !answerTo("n2", seal("a")).message().getSealed().getSealed(),
-        "The writer has just sealed the copy, and n2 asked for a seal. The copy refused, but should report its length.");
+        !answerTo("b", seal("s1")).message().getSealed().getSealed(),
+        "The writer has just sealed the copy, and b asked for a seal. The copy refused, but should report its length.");
   }
 
   /** A recovery moves the base of the last segment to the tail of its only copy. */
@@ -153,12 +153,12 @@ class LogContractsTest {
   @Bugs("P54")
   @Test
   void newSegmentNeverBeginsBeforeTheLastOne() {
-    SegmentOpener opener = opener(chain(7, segment("c", 10, "n1", "n2")));
+    SegmentOpener opener = opener(chain(7, segment("s3", 10, "a", "b")));
     deliver(
         opener,
-        "n2",
+        "b",
         SegmentMessage.newBuilder()
-            .setSegment("c")
+            .setSegment("s3")
             .setSealed(Sealed.newBuilder().setSealed(true).setTail(10).setCommit(8)));
     for (Sent read : step.take(SegmentMessage::hasReadRecords)) {
       long first = read.message().getReadRecords().getFirst();
@@ -175,7 +175,7 @@ class LogContractsTest {
   @Bugs("P55")
   @Test
   void copyReportsExactlyTheRecordsThatItHasDeleted() {
-    answerTo("n1", store("a", 1, 1, "x", "y", "z"));
+    answerTo("a", store("s1", 1, 1, "x", "y", "z"));
     server.trim(step, 0, 3);
     boolean deleted = reportsAsDeleted(2);
     server.trim(step, 0, 2);
@@ -198,12 +198,12 @@ class LogContractsTest {
   @Test
   void noSegmentLeavesTheChainIfTooFewNodesHaveAnswered() {
     SegmentOpener opener =
-        opener(chain(7, segment("a", 1, "n1", "n1", "n2", "n3"), segment("c", 10, "n2", "n2")));
+        opener(chain(7, segment("s1", 1, "a", "a", "b", "c"), segment("s3", 10, "b", "b")));
     deliver(
         opener,
-        "n2",
+        "b",
         SegmentMessage.newBuilder()
-            .setSegment("c")
+            .setSegment("s3")
             .setSealed(
                 Sealed.newBuilder().setSealed(true).setTail(12).setCommit(12).setInSnapshots(12)));
     for (String node : NODES) {
@@ -211,7 +211,7 @@ class LogContractsTest {
           opener,
           node,
           SegmentMessage.newBuilder()
-              .setSegment("b")
+              .setSegment("s2")
               .setStored(LogMessages.stored(Stored.State.OPEN, 12, 0)));
     }
     HarmlessFailure.throwIf(

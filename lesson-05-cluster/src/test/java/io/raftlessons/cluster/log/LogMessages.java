@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Builds messages and chains for tests. Node n1 has the disk 1, and so on. */
+/** Builds messages and chains for tests. Node a has the disk 1, and so on. */
 final class LogMessages {
   /** Timeouts of 300 and 60, and messages with one record. */
   static final LogConfig CONFIG = new LogConfig(300, 60, 50, 3, 1_000, 1, 1);
@@ -54,7 +54,7 @@ final class LogMessages {
   }
 
   static long diskOf(String node) {
-    return Long.parseLong(node.substring(1));
+    return node.charAt(0) - 'a' + 1;
   }
 
   static Chain chain(long version, Segment... segments) {

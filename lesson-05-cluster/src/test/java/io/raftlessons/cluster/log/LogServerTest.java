@@ -34,7 +34,7 @@ class LogServerTest {
   }
 
   private Sent answerTo(SegmentMessage message) {
-    server.onMessage(step, "n1", message);
+    server.onMessage(step, "a", message);
     List<Sent> answers = step.take(m -> true);
     expect(
         "The log server got a message " + message.getBodyCase() + ".",
@@ -53,7 +53,7 @@ class LogServerTest {
   }
 
   private Sent answerToSeal(String node) {
-    server.onMessage(step, node, seal("a"));
+    server.onMessage(step, node, seal("s1"));
     List<Sent> answers = step.take(SegmentMessage::hasSealed);
     expect(
         node + " asked the log server to seal its copy.",
@@ -66,7 +66,7 @@ class LogServerTest {
   /** Seals the copy like a node that reads its copy store. */
   private void loadSeal() {
     SealCopy seal = SealCopy.getDefaultInstance();
-    server.load(CopyChange.newBuilder().setSegment("a").setSeal(seal).build(), step.now);
+    server.load(CopyChange.newBuilder().setSegment("s1").setSeal(seal).build(), step.now);
   }
 
   private void sync() {
@@ -81,11 +81,11 @@ class LogServerTest {
 
   private LogServer.Copy copy() {
     return server
-        .copy("a")
+        .copy("s1")
         .orElseThrow(
             () ->
                 new AssertionError(
-                    "The log server got records of segment a. It has no copy, but should have one."));
+                    "The log server got records of segment s1. It has no copy, but should have one."));
   }
 
   @Points(1)
@@ -94,21 +94,21 @@ class LogServerTest {
   @Bugs("P03")
   @Test
   void sealedCopyAcceptsNoRecord() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     loadSeal();
     expect(
         "A sealed copy with record 1 got record 2.",
         "The state in its answer",
-        storedBy(store("a", 2, 1, "y")).getState(),
+        storedBy(store("s1", 2, 1, "y")).getState(),
         Stored.State.SEALED);
     expect("A sealed copy with record 1 got record 2.", "Its tail", copy().tail(), 2);
   }
 
   @Test
   void copyBeginsOnlyWithTheFirstRecordOfItsSegment() {
-    assertThat(storedBy(store("a", 2, 1, "y")).getState()).isEqualTo(Stored.State.UNKNOWN);
-    assertThat(server.copy("a")).isEmpty();
-    assertThat(storedBy(store("a", 1, 1, "x")).getState()).isEqualTo(Stored.State.OPEN);
+    assertThat(storedBy(store("s1", 2, 1, "y")).getState()).isEqualTo(Stored.State.UNKNOWN);
+    assertThat(server.copy("s1")).isEmpty();
+    assertThat(storedBy(store("s1", 1, 1, "x")).getState()).isEqualTo(Stored.State.OPEN);
   }
 
   @Points(1)
@@ -117,23 +117,23 @@ class LogServerTest {
   @Bugs("P13")
   @Test
   void deletedCopyDoesNotComeBackAsAnOpenOne() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     loadSeal();
-    server.chainChanged(step, 0, chain(1, segment("b", 1, "n2", "n2", "n3")));
+    server.chainChanged(step, 0, chain(1, segment("s2", 1, "b", "b", "c")));
     expect(
-        "Segment b has replaced segment a in the chain.",
-        "The number of copies of a",
-        server.copy("a").stream().count(),
+        "Segment s2 has replaced segment s1 in the chain.",
+        "The number of copies of s1",
+        server.copy("s1").stream().count(),
         0);
     expect(
-        "The log server got a record of segment a, which was replaced in the chain.",
+        "The log server got a record of segment s1, which was replaced in the chain.",
         "The state in its answer",
-        storedBy(store("a", 1, 1, "x")).getState(),
+        storedBy(store("s1", 1, 1, "x")).getState(),
         Stored.State.SEALED);
     expect(
-        "The log server got a record of segment a, which was replaced in the chain.",
-        "The number of copies of a",
-        server.copy("a").stream().count(),
+        "The log server got a record of segment s1, which was replaced in the chain.",
+        "The number of copies of s1",
+        server.copy("s1").stream().count(),
         0);
   }
 
@@ -143,9 +143,9 @@ class LogServerTest {
   @Bugs("P18")
   @Test
   void recordsAfterAGapAreNotStored() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     sync();
-    Stored answer = storedBy(store("a", 3, 1, "z"));
+    Stored answer = storedBy(store("s1", 3, 1, "z"));
     expectAtMost(
         "A copy with record 1 got record 3.", "The tail in its answer", answer.getTail(), 2);
     expect("A copy with record 1 got record 3.", "Its tail", copy().tail(), 2);
@@ -161,15 +161,15 @@ class LogServerTest {
   @Bugs("P19")
   @Test
   void recordsAreAcknowledgedWhenTheyAreOnDisk() {
-    Sent first = answerTo(store("a", 1, 1, "x"));
+    Sent first = answerTo(store("s1", 1, 1, "x"));
     assertThat(first.afterSync())
         .withFailMessage("A copy got record 1. It answered at once, but should wait for the disk.")
         .isTrue();
     expectAtMost(
         "A copy got record 1.", "The tail in its answer", first.message().getStored().getTail(), 2);
     sync();
-    answerTo(store("a", 2, 1, "y"));
-    Sent repeated = answerTo(store("a", 2, 1, "y"));
+    answerTo(store("s1", 2, 1, "y"));
+    Sent repeated = answerTo(store("s1", 2, 1, "y"));
     if (!repeated.afterSync()) {
       expectAtMost(
           "A copy got record 2 again, which is only in its memory, and answered at once.",
@@ -186,37 +186,37 @@ class LogServerTest {
   /** Otherwise a leader would take a node with a slow disk for one that has failed. */
   @Test
   void messageWithoutNewRecordsIsAnsweredAtOnce() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     sync();
-    storedBy(store("a", 2, 1, "y"));
-    assertThat(answerTo(store("a", 2, 1, "y")).afterSync()).isFalse();
-    assertThat(answerTo(store("a", 3, 1)).afterSync()).isFalse();
+    storedBy(store("s1", 2, 1, "y"));
+    assertThat(answerTo(store("s1", 2, 1, "y")).afterSync()).isFalse();
+    assertThat(answerTo(store("s1", 3, 1)).afterSync()).isFalse();
   }
 
   @Test
   void emptyCopyIsAcknowledgedWhenItIsOnDisk() {
-    assertThat(answerTo(store("a", 1, 1)).afterSync()).isTrue();
-    assertThat(answerTo(store("a", 1, 1)).afterSync()).as("not synced yet").isTrue();
+    assertThat(answerTo(store("s1", 1, 1)).afterSync()).isTrue();
+    assertThat(answerTo(store("s1", 1, 1)).afterSync()).as("not synced yet").isTrue();
     sync();
-    assertThat(answerTo(store("a", 1, 1)).afterSync()).isFalse();
+    assertThat(answerTo(store("s1", 1, 1)).afterSync()).isFalse();
   }
 
   @Test
   void knownRecordsAreSkipped() {
-    storedBy(store("a", 1, 1, "x"));
-    assertThat(storedBy(store("a", 1, 1, "x", "y")).getTail()).isEqualTo(3);
+    storedBy(store("s1", 1, 1, "x"));
+    assertThat(storedBy(store("s1", 1, 1, "x", "y")).getTail()).isEqualTo(3);
     assertThat(step.written.get(step.written.size() - 1).getAppend().getRecordsList())
         .isEqualTo(LogMessages.records("y"));
   }
 
   @Test
   void commitOnlyRisesAndSurvivesARestart() {
-    storedBy(store("a", 1, 1, "x", "y"));
-    storedBy(store("a", 3, 3, "z"));
-    storedBy(store("a", 4, 2));
+    storedBy(store("s1", 1, 1, "x", "y"));
+    storedBy(store("s1", 3, 3, "z"));
+    storedBy(store("s1", 4, 2));
     assertThat(copy().commit()).isEqualTo(3);
     restart();
-    assertThat(copy()).isEqualTo(new LogServer.Copy("a", 1, 4, 3, false));
+    assertThat(copy()).isEqualTo(new LogServer.Copy("s1", 1, 4, 3, false));
   }
 
   @Points(1)
@@ -225,52 +225,52 @@ class LogServerTest {
   @Bugs("P11")
   @Test
   void copyThatHearsItsWriterRefusesToBeSealed() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     step.now = 299;
     expect(
-        "A copy heard its writer at time 0, and the election timeout is 300. n2 asked for the seal at time 299.",
+        "A copy heard its writer at time 0, and the election timeout is 300. b asked for the seal at time 299.",
         "The flag \"sealed\" in its answer",
-        sealedFor("n2").getSealed(),
+        sealedFor("b").getSealed(),
         false);
     expect(
         "A copy refused a seal, and then got record 2.",
         "The state in its answer",
-        storedBy(store("a", 2, 1, "y")).getState(),
+        storedBy(store("s1", 2, 1, "y")).getState(),
         Stored.State.OPEN);
     step.now = 299 + 299;
-    assertThat(sealedFor("n2").getSealed())
+    assertThat(sealedFor("b").getSealed())
         .withFailMessage(
-            "The writer's last record arrived at time 299, and the election timeout is 300. The copy let n2 seal it at time 598, but it must refuse.")
+            "The writer's last record arrived at time 299, and the election timeout is 300. The copy let b seal it at time 598, but it must refuse.")
         .isFalse();
     step.now = 299 + 301;
     expect(
-        "A copy heard its writer at time 299, and the election timeout is 300. n2 asked for the seal at time 600.",
+        "A copy heard its writer at time 299, and the election timeout is 300. b asked for the seal at time 600.",
         "The flag \"sealed\" in its answer",
-        sealedFor("n2").getSealed(),
+        sealedFor("b").getSealed(),
         true);
   }
 
   @Test
   void restartedCopyRefusesToBeSealedForAnElectionTimeout() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     step.now = 1_000;
     restart();
-    assertThat(sealedFor("n2").getSealed()).isFalse();
+    assertThat(sealedFor("b").getSealed()).isFalse();
     step.now = 1_300;
-    assertThat(sealedFor("n2").getSealed()).isTrue();
+    assertThat(sealedFor("b").getSealed()).isTrue();
   }
 
   @Test
   void emptyCopyReportsAGapAfterARestart() {
-    storedBy(store("a", 1, 1));
+    storedBy(store("s1", 1, 1));
     restart();
-    assertThat(storedBy(store("a", 2, 1)).getGap()).isTrue();
+    assertThat(storedBy(store("s1", 2, 1)).getGap()).isTrue();
   }
 
   @Test
   void writerMaySealItsCopyAtAnyTime() {
-    storedBy(store("a", 1, 1, "x"));
-    assertThat(sealedFor("n1").getSealed()).isTrue();
+    storedBy(store("s1", 1, 1, "x"));
+    assertThat(sealedFor("a").getSealed()).isTrue();
   }
 
   @Points(1)
@@ -279,11 +279,11 @@ class LogServerTest {
   @Bugs("P20")
   @Test
   void sealIsAnsweredWhenItIsOnDiskAndStaysAfterARestart() {
-    storedBy(store("a", 1, 1, "x"));
-    Sent answer = answerToSeal("n1");
+    storedBy(store("s1", 1, 1, "x"));
+    Sent answer = answerToSeal("a");
     HarmlessFailure.throwIf(
         !answer.message().getSealed().getSealed(),
-        "The writer n1 asked for the seal. The copy refused, but it must not refuse its own writer.");
+        "The writer a asked for the seal. The copy refused, but it must not refuse its own writer.");
     assertThat(answer.afterSync())
         .withFailMessage(
             "The writer asked for the seal. The copy answered at once, but should wait until the seal is on disk.")
@@ -297,20 +297,20 @@ class LogServerTest {
     expect(
         "A sealed copy restarted, and got record 2.",
         "The state in its answer",
-        storedBy(store("a", 2, 1, "y")).getState(),
+        storedBy(store("s1", 2, 1, "y")).getState(),
         Stored.State.SEALED);
   }
 
   @Test
   void copyIsKeptUntilANewerChainLacksItsSegment() {
-    server.chainChanged(step, 0, chain(5, segment("a", 1, "n1", "n1", "n2")));
-    SegmentMessage begun = store("b", 1, 1, "x");
+    server.chainChanged(step, 0, chain(5, segment("s1", 1, "a", "a", "b")));
+    SegmentMessage begun = store("s2", 1, 1, "x");
     begun = begun.toBuilder().setStore(begun.getStore().toBuilder().setChainVersion(5)).build();
     storedBy(begun);
-    server.chainChanged(step, 0, chain(5, segment("a", 1, "n1", "n1", "n2")));
-    assertThat(server.copy("b")).as("its writer may still replace chain 5").isPresent();
-    server.chainChanged(step, 0, chain(6, segment("c", 1, "n3", "n3", "n2")));
-    assertThat(server.copy("b")).isEmpty();
+    server.chainChanged(step, 0, chain(5, segment("s1", 1, "a", "a", "b")));
+    assertThat(server.copy("s2")).as("its writer may still replace chain 5").isPresent();
+    server.chainChanged(step, 0, chain(6, segment("s3", 1, "c", "c", "b")));
+    assertThat(server.copy("s2")).isEmpty();
   }
 
   @Points(1)
@@ -319,9 +319,9 @@ class LogServerTest {
   @Bugs("P21")
   @Test
   void recordsInSnapshotsAreDeletedAndStayDeletedAfterARestart() {
-    storedBy(store("a", 1, 1, "x"));
-    storedBy(store("a", 2, 1, "y"));
-    storedBy(store("a", 3, 1, "z"));
+    storedBy(store("s1", 1, 1, "x"));
+    storedBy(store("s1", 2, 1, "y"));
+    storedBy(store("s1", 3, 1, "z"));
     server.trim(step, 0, 3);
     HarmlessFailure.throwIf(
         step.written.stream()
@@ -330,7 +330,7 @@ class LogServerTest {
     for (int start = 1; start <= 2; start++) {
       SegmentMessage read =
           SegmentMessage.newBuilder()
-              .setSegment("a")
+              .setSegment("s1")
               .setReadRecords(ReadRecords.newBuilder().setFirst(1).setEnd(4))
               .build();
       String situation =
@@ -354,12 +354,12 @@ class LogServerTest {
   @Bugs("P25")
   @Test
   void copyDoesNotClaimRecordsThatOnlySnapshotsHave() {
-    storedBy(store("a", 1, 1, "x"));
+    storedBy(store("s1", 1, 1, "x"));
     server.trim(step, 0, 9);
     expect("A copy has record 1, and snapshots have records 1 to 8.", "Its tail", copy().tail(), 2);
     ReadRecords second = ReadRecords.newBuilder().setFirst(2).setEnd(3).build();
     Sent answer =
-        answerTo(SegmentMessage.newBuilder().setSegment("a").setReadRecords(second).build());
+        answerTo(SegmentMessage.newBuilder().setSegment("s1").setReadRecords(second).build());
     assertThat(answer.message().getRecords().getInSnapshots())
         .withFailMessage(
             "The copy has deleted record 1, and never had record 2. It must not answer that it has deleted record 2.")

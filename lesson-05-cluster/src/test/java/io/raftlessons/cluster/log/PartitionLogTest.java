@@ -24,16 +24,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Node n2 of three nodes. Its timer expires after 300 to 600. */
+/** Node b of three nodes. Its timer expires after 300 to 600. */
 class PartitionLogTest {
-  private static final Chain CHAIN = chain(1, segment("a", 1, "n1", "n1", "n2", "n3"));
+  private static final Chain CHAIN = chain(1, segment("s1", 1, "a", "a", "b", "c"));
   private static final LogConfig WAITS_FOR_HOME = new LogConfig(300, 60, 50, 3, 1_000, 1, 1, 1_000);
 
   private final RecordingStep step = new RecordingStep();
   private final LogServer server = TestedLog.PARTS.server().create(CONFIG);
   private final List<ByteString> delivered = new ArrayList<>();
   private final List<String> nodesWithSnapshots = new ArrayList<>();
-  private final List<String> voters = new ArrayList<>(List.of("n1", "n2", "n3"));
+  private final List<String> voters = new ArrayList<>(List.of("a", "b", "c"));
   private PartitionLog log = create(0);
 
   /** Whether the state machine can take more records. */
@@ -54,7 +54,7 @@ class PartitionLogTest {
         config,
         TestedLog.PARTS,
         partition,
-        "n2",
+        "b",
         2,
         () -> 0,
         new OpeningDelay(config, () -> 0),
@@ -95,24 +95,24 @@ class PartitionLogTest {
         0);
   }
 
-  /** Lets n2 open the segment b, with copies on all nodes. */
+  /** Lets b open the segment s2, with copies on all nodes. */
   private void lead() {
-    Chain own = chain(1, segment("a", 1, "n2", "n1", "n2", "n3"));
+    Chain own = chain(1, segment("s1", 1, "b", "a", "b", "c"));
     start(own);
     confirm(open(own));
   }
 
-  /** Completes the attempt of n2 that waits for this chain. Returns the id of the new segment. */
+  /** Completes the attempt of b that waits for this chain. Returns the id of the new segment. */
   private String open(Chain chain) {
     log.onChain(step, chain);
-    for (String node : List.of("n1", "n3")) {
+    for (String node : List.of("a", "c")) {
       Sealed sealed = Sealed.newBuilder().setSealed(true).setTail(1).setCommit(1).build();
-      answer(node, "a", SegmentMessage.newBuilder().setSealed(sealed));
+      answer(node, "s1", SegmentMessage.newBuilder().setSealed(sealed));
     }
     List<RecordingStep.Sent> stores = step.take(SegmentMessage::hasStore);
     expectAtLeast(
         "Two of three copies are sealed, and have no records.",
-        "The number of messages of n2 for the new segment",
+        "The number of messages of b for the new segment",
         stores.size(),
         1);
     String id = stores.get(0).message().getSegment();
@@ -126,7 +126,7 @@ class PartitionLogTest {
     log.endOfStep(step);
     assertThat(log.leads())
         .withFailMessage(
-            "n2 has opened a segment, and Raft has accepted the chain. n2 does not lead, but should.")
+            "b has opened a segment, and Raft has accepted the chain. b does not lead, but should.")
         .isTrue();
     return id;
   }
@@ -142,10 +142,10 @@ class PartitionLogTest {
   }
 
   private void confirm(String segment, boolean n1LacksOlderRecords) {
-    for (String node : List.of("n1", "n2", "n3")) {
+    for (String node : List.of("a", "b", "c")) {
       Stored stored =
           LogMessages.stored(Stored.State.OPEN, 1, step.now).toBuilder()
-              .setLacksOlderRecords(n1LacksOlderRecords && node.equals("n1"))
+              .setLacksOlderRecords(n1LacksOlderRecords && node.equals("a"))
               .build();
       answer(node, segment, SegmentMessage.newBuilder().setStored(stored));
     }
@@ -154,7 +154,7 @@ class PartitionLogTest {
   /** Starts with this chain. Returns how often the chain was read since then. */
   private int start(Chain chain) {
     log.endOfStep(step);
-    expect("n2 has started.", "The number of its requests for the chain", step.chainReads, 1);
+    expect("b has started.", "The number of its requests for the chain", step.chainReads, 1);
     step.chainReads = 0;
     log.onChain(step, chain);
     log.endOfStep(step);
@@ -200,7 +200,7 @@ class PartitionLogTest {
   void nodeOpensASegmentWhenTheLeaderIsSilent() {
     start(CHAIN);
     assertThat(at(200)).isZero();
-    receive("n1", store("a", 1, 1));
+    receive("a", store("s1", 1, 1));
     assertThat(at(499)).isZero();
     assertThat(at(500)).isEqualTo(1);
   }
@@ -209,15 +209,15 @@ class PartitionLogTest {
   @Test
   void nodeOpensASegmentAlthoughARemovedLeaderStillSendsHeartbeats() {
     start(CHAIN);
-    receive("n1", store("a", 1, 1));
-    voters.remove("n1");
+    receive("a", store("s1", 1, 1));
+    voters.remove("a");
     for (long now = 50; now < 300; now += 50) {
       step.now = now;
-      receive("n1", store("a", 1, 1));
+      receive("a", store("s1", 1, 1));
     }
     assertThat(at(300)).isEqualTo(1);
-    receive("n3", LogMessages.seal("a"));
-    assertThat(server.copy("a").orElseThrow().sealed()).isTrue();
+    receive("c", LogMessages.seal("s1"));
+    assertThat(server.copy("s1").orElseThrow().sealed()).isTrue();
   }
 
   @Points(1)
@@ -227,16 +227,16 @@ class PartitionLogTest {
   @Test
   void nodeWithASealedCopyOpensASegmentToo() {
     start(CHAIN);
-    receive("n1", store("a", 1, 1));
+    receive("a", store("s1", 1, 1));
     step.now = 301;
-    receive("n3", LogMessages.seal("a"));
-    assertThat(server.copy("a").map(LogServer.Copy::sealed).orElse(false))
+    receive("c", LogMessages.seal("s1"));
+    assertThat(server.copy("s1").map(LogServer.Copy::sealed).orElse(false))
         .withFailMessage(
-            "n3 asked for the seal more than an election timeout after the last message of the writer. The copy of n2 is not sealed, but should be.")
+            "c asked for the seal more than an election timeout after the last message of the writer. The copy of b is not sealed, but should be.")
         .isTrue();
     expect(
-        "n3 sealed the copy of n2 and crashed. More than an election timeout has passed.",
-        "The number of attempts of n2 to open a segment",
+        "c sealed the copy of b and crashed. More than an election timeout has passed.",
+        "The number of attempts of b to open a segment",
         at(602),
         1);
   }
@@ -244,9 +244,9 @@ class PartitionLogTest {
   @Test
   void replacedWriterIsNotTakenForTheLeader() {
     start(CHAIN);
-    log.chainChanged(step, chain(2, CHAIN.segments().get(0), segment("b", 4, "n3", "n2", "n3")));
+    log.chainChanged(step, chain(2, CHAIN.segments().get(0), segment("s2", 4, "c", "b", "c")));
     step.now = 299;
-    receive("n1", store("a", 1, 1));
+    receive("a", store("s1", 1, 1));
     assertThat(at(600)).as("this node lacks records, so it waits twice as long").isEqualTo(1);
   }
 
@@ -258,13 +258,13 @@ class PartitionLogTest {
   void attemptOfAnotherNodeDelaysThisOneOnce() {
     start(CHAIN);
     step.now = 200;
-    receive("n3", LogMessages.seal("a"));
+    receive("c", LogMessages.seal("s1"));
     step.now = 400;
-    receive("n3", LogMessages.seal("a"));
+    receive("c", LogMessages.seal("s1"));
     String situation =
-        "n3 asked for the seal at the times 200 and 400, and the election timeout is 300. The time is ";
-    expect(situation + "499.", "The number of attempts of n2 to open a segment", at(499), 0);
-    expect(situation + "501.", "The number of attempts of n2 to open a segment", at(501), 1);
+        "c asked for the seal at the times 200 and 400, and the election timeout is 300. The time is ";
+    expect(situation + "499.", "The number of attempts of b to open a segment", at(499), 0);
+    expect(situation + "501.", "The number of attempts of b to open a segment", at(501), 1);
   }
 
   @Test
@@ -297,18 +297,18 @@ class PartitionLogTest {
     log = create(WAITS_FOR_HOME, 0);
     step.chainReads = 0;
     start(CHAIN);
-    receive("n1", store("a", 1, 1));
+    receive("a", store("s1", 1, 1));
     at(300);
     assertThat(log.openingSince()).isPresent();
   }
 
   @Test
   void restartedNodeLeavesAPartitionToItsHomeNodeEvenIfItWasTheLastLeader() {
-    for (String writer : List.of("n1", "n2")) {
+    for (String writer : List.of("a", "b")) {
       log = create(WAITS_FOR_HOME, 0);
       step.chainReads = 0;
       step.now = 5_000; // The timer has expired before Raft answers.
-      start(chain(1, segment("a", 1, writer, "n1", "n2", "n3")));
+      start(chain(1, segment("s1", 1, writer, "a", "b", "c")));
       assertThat(at(5_999)).isZero();
       assertThat(at(6_000)).isEqualTo(1);
     }
@@ -317,14 +317,14 @@ class PartitionLogTest {
   @Test
   void leaderReturnsAPartitionAtOnceToAHomeNodeThatHasStartedLate() {
     log = create(new LogConfig(300, 60, 50, 3, 1_000, 1, 1, 1), 0);
-    Chain own = chain(1, segment("a", 1, "n2", "n1", "n2", "n3"));
+    Chain own = chain(1, segment("s1", 1, "b", "a", "b", "c"));
     start(own);
     at(1);
     confirm(open(own));
     assertThat(step.take(SegmentMessage::hasTakeOver))
         .singleElement()
         .extracting(RecordingStep.Sent::to)
-        .isEqualTo("n1");
+        .isEqualTo("a");
   }
 
   @Test
@@ -333,7 +333,7 @@ class PartitionLogTest {
     at(300);
     log.onChain(step, CHAIN);
     assertThat(step.take(SegmentMessage::hasSeal)).isNotEmpty();
-    receive("n1", store("a", 1, 1));
+    receive("a", store("s1", 1, 1));
     at(500);
     assertThat(step.take(SegmentMessage::hasSeal)).isEmpty();
   }
@@ -342,10 +342,10 @@ class PartitionLogTest {
   void attemptGivesWayOnceToTheLeaderThatReplacesItsSegment() {
     start(CHAIN);
     at(300);
-    receive("n1", LogMessages.seal("a"));
+    receive("a", LogMessages.seal("s1"));
     assertThat(log.openingSince()).isEmpty();
     at(600);
-    receive("n1", LogMessages.seal("a"));
+    receive("a", LogMessages.seal("s1"));
     assertThat(log.openingSince()).hasValue(600);
   }
 
@@ -353,7 +353,7 @@ class PartitionLogTest {
   void newLeaderGetsAWholeTimeout() {
     start(CHAIN);
     step.now = 299;
-    log.chainChanged(step, chain(2, segment("b", 1, "n3", "n1", "n2", "n3")));
+    log.chainChanged(step, chain(2, segment("s2", 1, "c", "a", "b", "c")));
     assertThat(at(598)).isZero();
     assertThat(at(599)).isEqualTo(1);
   }
@@ -370,15 +370,15 @@ class PartitionLogTest {
   @Test
   void nodeTakesOverASegmentThatItDidNotKnowWhenItWasAsked() {
     start(CHAIN);
-    answer("n1", "b", SegmentMessage.newBuilder().setTakeOver(TakeOver.getDefaultInstance()));
-    log.onChain(step, chain(2, segment("b", 1, "n1", "n1", "n2", "n3")));
+    answer("a", "s2", SegmentMessage.newBuilder().setTakeOver(TakeOver.getDefaultInstance()));
+    log.onChain(step, chain(2, segment("s2", 1, "a", "a", "b", "c")));
     at(1);
     assertThat(log.openingSince()).hasValue(1);
   }
 
   @Test
   void restartedLeaderOpensASegmentAtOnce() {
-    assertThat(start(chain(1, segment("a", 1, "n2", "n1", "n2")))).isEqualTo(1);
+    assertThat(start(chain(1, segment("s1", 1, "b", "a", "b")))).isEqualTo(1);
   }
 
   @Test
@@ -386,16 +386,16 @@ class PartitionLogTest {
     start(CHAIN);
     SegmentMessage ask =
         SegmentMessage.newBuilder().setTakeOver(TakeOver.getDefaultInstance()).build();
-    log.onMessage(step, "n1", 1, ask);
+    log.onMessage(step, "a", 1, ask);
     assertThat(step.chainReads).isEqualTo(1);
   }
 
   @Test
   void onlyCommittedRecordsAreDelivered() {
     start(CHAIN);
-    receive("n1", store("a", 1, 1, "x", "y", "z"));
+    receive("a", store("s1", 1, 1, "x", "y", "z"));
     assertThat(step.take(SegmentMessage::hasReadRecords)).isEmpty();
-    receive("n1", store("a", 4, 3));
+    receive("a", store("s1", 4, 3));
     answerRead("x", "y", "z");
     assertThat(delivered).isEqualTo(records("x", "y"));
   }
@@ -403,11 +403,11 @@ class PartitionLogTest {
   @Test
   void recordsThatThisNodeLacksAreReadFromOthers() {
     start(CHAIN);
-    log.chainChanged(step, chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    log.chainChanged(step, chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "b", "c")));
     log.endOfStep(step);
-    assertThat(step.sent).singleElement().extracting(RecordingStep.Sent::to).isEqualTo("n1");
+    assertThat(step.sent).singleElement().extracting(RecordingStep.Sent::to).isEqualTo("a");
     answerRead();
-    assertThat(step.sent).singleElement().extracting(RecordingStep.Sent::to).isEqualTo("n3");
+    assertThat(step.sent).singleElement().extracting(RecordingStep.Sent::to).isEqualTo("c");
     answerRead("x", "y");
     assertThat(delivered).isEqualTo(records("x", "y"));
   }
@@ -450,15 +450,15 @@ class PartitionLogTest {
     step.now = 10;
     log.readIndex(step, 0, into(answers));
     Stored open = LogMessages.stored(Stored.State.OPEN, 1, 10);
-    answer("n2", segment, SegmentMessage.newBuilder().setStored(open));
+    answer("b", segment, SegmentMessage.newBuilder().setStored(open));
     expect(
         "The leader got a read, and only its own copy has answered.",
         "The list of its answers to reads",
         answers,
         List.of());
     Stored sealed = LogMessages.stored(Stored.State.SEALED, 1, 10);
-    answer("n1", segment, SegmentMessage.newBuilder().setStored(sealed));
-    answer("n3", segment, SegmentMessage.newBuilder().setStored(sealed));
+    answer("a", segment, SegmentMessage.newBuilder().setStored(sealed));
+    answer("c", segment, SegmentMessage.newBuilder().setStored(sealed));
     HarmlessFailure.throwIf(
         answers.isEmpty(),
         "Two of three copies are sealed. The read still waits, but the node must answer that it does not lead.");
@@ -471,7 +471,7 @@ class PartitionLogTest {
         List.of(Sequencer.NOT_LEADER));
   }
 
-  /** n1 is the first of three nodes, so it is the home of partition 0. */
+  /** a is the first of three nodes, so it is the home of partition 0. */
   @Test
   void leaderHandsOverToHomeNodeThatHasAnsweredForTenSeconds() {
     log = create(LogConfig.defaults(), 0);
@@ -485,10 +485,10 @@ class PartitionLogTest {
     assertThat(step.take(SegmentMessage::hasTakeOver))
         .singleElement()
         .extracting(RecordingStep.Sent::to)
-        .isEqualTo("n1");
+        .isEqualTo("a");
   }
 
-  /** Lets n2 lead for 12 s, while its listener is not ready to hand over. Returns the segment. */
+  /** Lets b lead for 12 s, while its listener is not ready to hand over. Returns the segment. */
   private String leadWithoutDraining() {
     log = create(LogConfig.defaults(), 0);
     drained = false;
@@ -520,8 +520,8 @@ class PartitionLogTest {
       step.now += 250_000_000;
       Stored stored = LogMessages.stored(Stored.State.OPEN, 1, step.now);
       log.onMessage(
-          step, "n2", 2, SegmentMessage.newBuilder().setSegment(id).setStored(stored).build());
-      answer("n3", id, SegmentMessage.newBuilder().setStored(stored));
+          step, "b", 2, SegmentMessage.newBuilder().setSegment(id).setStored(stored).build());
+      answer("c", id, SegmentMessage.newBuilder().setStored(stored));
     }
     assertThat(abandonedHandOvers).isEqualTo(1);
 
@@ -550,78 +550,78 @@ class PartitionLogTest {
   @Test
   void leaderThatWasRemovedHandsOverToAVoterAtOnce() {
     lead();
-    voters.remove("n2");
+    voters.remove("b");
     log.endOfStep(step);
     assertThat(step.take(SegmentMessage::hasTakeOver))
         .singleElement()
         .extracting(RecordingStep.Sent::to)
-        .isEqualTo("n1");
+        .isEqualTo("a");
     assertThat(log.leads()).isFalse();
   }
 
   @Test
   void beginAndEndOfALeadershipAreReportedOnceWithTheirReasons() {
     lead();
-    voters.remove("n2");
+    voters.remove("b");
     at(1);
-    log.chainChanged(step, chain(3, segment("c", 1, "n1", "n1", "n3")));
+    log.chainChanged(step, chain(3, segment("s3", 1, "a", "a", "c")));
     at(2);
     assertThat(leaderships)
         .containsExactly(
             "begins: this node was its last leader",
-            "ends: it is handed over to n1, because this node has lost its vote");
+            "ends: it is handed over to a, because this node has lost its vote");
   }
 
   @Test
   void leaderThatWasRemovedPrefersANodeWithAllRecords() {
     lead();
     confirm(log.chain().last().orElseThrow().id(), true);
-    voters.remove("n2");
+    voters.remove("b");
     log.endOfStep(step);
     assertThat(step.take(SegmentMessage::hasTakeOver))
         .singleElement()
         .extracting(RecordingStep.Sent::to)
-        .isEqualTo("n3");
+        .isEqualTo("c");
   }
 
   @Test
   void nodeThatNeedsDeletedRecordsLearnsWhichNodeHasASnapshot() {
     start(CHAIN);
-    log.chainChanged(step, chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n1", "n3")));
+    log.chainChanged(step, chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "a", "c")));
     log.endOfStep(step);
     SegmentMessage read = step.take(SegmentMessage::hasReadRecords).get(0).message();
     Records deleted = Records.newBuilder().setFirst(1).setInSnapshots(true).build();
-    log.onMessage(step, "n1", 1, read.toBuilder().setRecords(deleted).build());
-    assertThat(nodesWithSnapshots).containsExactly("n1");
+    log.onMessage(step, "a", 1, read.toBuilder().setRecords(deleted).build());
+    assertThat(nodesWithSnapshots).containsExactly("a");
     log.skipTo(3);
     assertThat(log.next()).isEqualTo(3);
   }
 
   /**
-   * n4 was lost for ever, and so was the old disk of n2. Only snapshots have their records now, and
+   * d was lost for ever, and so was the old disk of b. Only snapshots have their records now, and
    * no copy is left that could say so.
    */
   @Test
   void nodeAsksForSnapshotsIfNoCopyAnswers() {
-    start(chain(2, segment("a", 1, "n4", "n2", "n4"), segment("b", 3, "n1", "n1", "n2", "n3")));
+    start(chain(2, segment("s1", 1, "d", "b", "d"), segment("s2", 3, "a", "a", "b", "c")));
     assertThat(step.take(SegmentMessage::hasReadRecords))
         .singleElement()
         .extracting(RecordingStep.Sent::to)
-        .isEqualTo("n4");
+        .isEqualTo("d");
     at(2_999);
-    assertThat(nodesWithSnapshots).as("n4 may still answer").isEmpty();
+    assertThat(nodesWithSnapshots).as("d may still answer").isEmpty();
     at(3_000);
-    assertThat(nodesWithSnapshots).containsExactly("n1");
+    assertThat(nodesWithSnapshots).containsExactly("a");
     at(5_999);
     assertThat(nodesWithSnapshots).as("a snapshot can be large").hasSize(1);
     at(6_000);
-    assertThat(nodesWithSnapshots).as("that of n1 did not help").containsExactly("n1", "n3");
-    assertThat(step.take(SegmentMessage::hasReadRecords)).as("n4 may come back").isNotEmpty();
+    assertThat(nodesWithSnapshots).as("that of a did not help").containsExactly("a", "c");
+    assertThat(step.take(SegmentMessage::hasReadRecords)).as("d may come back").isNotEmpty();
   }
 
   @Test
   void nodeNeedsNoSnapshotBecauseItsStateMachineWasBusy() {
-    start(chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    start(chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "b", "c")));
     ready = false;
     at(2_000);
     ready = true;
@@ -634,7 +634,7 @@ class PartitionLogTest {
   @Test
   void nodeNeedsNoSnapshotBecauseItsOwnDiskIsSlow() {
     start(CHAIN);
-    receive("n1", store("a", 1, 4, "x", "y", "z"));
+    receive("a", store("s1", 1, 4, "x", "y", "z"));
     at(4_000);
     assertThat(nodesWithSnapshots).isEmpty();
     answerRead("x", "y", "z");
@@ -645,19 +645,19 @@ class PartitionLogTest {
   @Test
   void nodeWaitsAfterASnapshotThatDidNotHelp() {
     start(CHAIN);
-    log.chainChanged(step, chain(2, segment("b", 3, "n3", "n1", "n2", "n3")));
+    log.chainChanged(step, chain(2, segment("s2", 3, "c", "a", "b", "c")));
     log.endOfStep(step);
-    assertThat(nodesWithSnapshots).as("no copy has record 1 any more").containsExactly("n1");
+    assertThat(nodesWithSnapshots).as("no copy has record 1 any more").containsExactly("a");
     at(2_999);
     assertThat(nodesWithSnapshots).hasSize(1);
     at(3_000);
-    assertThat(nodesWithSnapshots).containsExactly("n1", "n3");
+    assertThat(nodesWithSnapshots).containsExactly("a", "c");
   }
 
-  /** The disks of n1 and n3 were replaced. They answer at once that they have no copy. */
+  /** The disks of a and c were replaced. They answer at once that they have no copy. */
   @Test
   void nodeWaitsAfterAllCopiesHaveAnsweredThatTheyLackARecord() {
-    start(chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    start(chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "b", "c")));
     answerRead();
     answerRead();
     assertThat(step.take(SegmentMessage::hasReadRecords)).isEmpty();
@@ -667,12 +667,12 @@ class PartitionLogTest {
     assertThat(step.take(SegmentMessage::hasReadRecords))
         .singleElement()
         .extracting(RecordingStep.Sent::to)
-        .isEqualTo("n1");
+        .isEqualTo("a");
   }
 
   @Test
   void recordsThatAreOnTheirWayAreNotRequestedAgain() {
-    start(chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    start(chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "b", "c")));
     RecordingStep.Sent request = requestsForRecords().get(0);
     for (long time = 200; time <= 10_000; time += 200) {
       at(time);
@@ -686,7 +686,7 @@ class PartitionLogTest {
 
   @Test
   void recordsAreRequestedAgainIfTheAnswerToAnEmptyQuestionArrivesFirst() {
-    start(chain(2, CHAIN.segments().get(0), segment("b", 3, "n3", "n2", "n3")));
+    start(chain(2, CHAIN.segments().get(0), segment("s2", 3, "c", "b", "c")));
     assertThat(requestsForRecords()).hasSize(1);
     at(60);
     answerRead();
@@ -695,11 +695,11 @@ class PartitionLogTest {
 
   @Test
   void nodeDoesNotAskItselfForASnapshot() {
-    start(chain(1, segment("a", 1, "n1", "n1", "n2", "n3")));
-    receive("n1", store("a", 1, 4, "x", "y", "z"));
+    start(chain(1, segment("s1", 1, "a", "a", "b", "c")));
+    receive("a", store("s1", 1, 4, "x", "y", "z"));
     SegmentMessage read = step.take(SegmentMessage::hasReadRecords).get(0).message();
     Records deleted = Records.newBuilder().setFirst(1).setInSnapshots(true).build();
-    log.onMessage(step, "n2", 2, read.toBuilder().setRecords(deleted).build());
-    assertThat(nodesWithSnapshots).singleElement().isNotEqualTo("n2");
+    log.onMessage(step, "b", 2, read.toBuilder().setRecords(deleted).build());
+    assertThat(nodesWithSnapshots).singleElement().isNotEqualTo("b");
   }
 }

@@ -23,16 +23,16 @@ import io.raftlessons.wire.Stored;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Node n2 opens segment b after segment a, which has copies on three nodes. */
+/** Node b opens segment s2 after segment s1, which has copies on three nodes. */
 class SegmentOpenerTest {
-  private static final Segment LAST = segment("a", 1, "n1", "n1", "n2", "n3");
+  private static final Segment LAST = segment("s1", 1, "a", "a", "b", "c");
   private static final Chain CHAIN = chain(7, LAST);
 
   private final RecordingStep step = new RecordingStep();
   private final SegmentOpener opener =
       TestedLog.PARTS
           .opener()
-          .create(CONFIG, 0, "n2", 2, "b", CHAIN, 1, () -> List.of("n1", "n2", "n3"));
+          .create(CONFIG, 0, "b", 2, "s2", CHAIN, 1, () -> List.of("a", "b", "c"));
 
   private List<String> asksToSeal() {
     return step.take(SegmentMessage::hasSeal).stream().map(RecordingStep.Sent::to).toList();
@@ -41,7 +41,7 @@ class SegmentOpenerTest {
   private void sealed(String node, long disk, long tail, long commit) {
     Sealed sealed = Sealed.newBuilder().setSealed(true).setTail(tail).setCommit(commit).build();
     opener.onMessage(
-        step, node, disk, SegmentMessage.newBuilder().setSegment("a").setSealed(sealed).build());
+        step, node, disk, SegmentMessage.newBuilder().setSegment("s1").setSealed(sealed).build());
   }
 
   private void sealed(String node, long tail, long commit) {
@@ -52,7 +52,7 @@ class SegmentOpenerTest {
     Records records =
         Records.newBuilder().setFirst(first).addAllRecords(LogMessages.records(texts)).build();
     opener.onMessage(
-        step, "n3", 3, SegmentMessage.newBuilder().setSegment("a").setRecords(records).build());
+        step, "c", 3, SegmentMessage.newBuilder().setSegment("s1").setRecords(records).build());
   }
 
   private void stored(String node, long tail) {
@@ -61,25 +61,25 @@ class SegmentOpenerTest {
         step,
         node,
         diskOf(node),
-        SegmentMessage.newBuilder().setSegment("b").setStored(stored).build());
+        SegmentMessage.newBuilder().setSegment("s2").setStored(stored).build());
     opener.send(step);
   }
 
   /** Goes on until the opener has asked Raft to replace the chain. */
   private void untilReplacement() {
     opener.onChain(step, CHAIN);
-    sealed("n3", 3, 3);
-    sealed("n2", 3, 3);
+    sealed("c", 3, 3);
+    sealed("b", 3, 3);
     opener.send(step);
-    stored("n1", 3);
-    stored("n2", 3);
-    stored("n3", 3);
+    stored("a", 3);
+    stored("b", 3);
+    stored("c", 3);
     assertThat(step.replacements).hasSize(1);
   }
 
   @Test
   void nodeFollowsANewerChain() {
-    opener.onChain(step, chain(8, segment("c", 4, "n3", "n1", "n3")));
+    opener.onChain(step, chain(8, segment("s3", 4, "c", "a", "c")));
     assertThat(opener.outcome()).contains(Outcome.FOLLOWS);
     assertThat(step.sent).isEmpty();
   }
@@ -87,9 +87,9 @@ class SegmentOpenerTest {
   @Test
   void ownCopyIsSealedLast() {
     opener.onChain(step, CHAIN);
-    assertThat(asksToSeal()).containsExactly("n1", "n3");
-    sealed("n3", 3, 3);
-    assertThat(asksToSeal()).containsExactly("n2");
+    assertThat(asksToSeal()).containsExactly("a", "c");
+    sealed("c", 3, 3);
+    assertThat(asksToSeal()).containsExactly("b");
   }
 
   @Points(1)
@@ -100,10 +100,10 @@ class SegmentOpenerTest {
   void copyOnAnotherDiskIsNotTheOneThatMustBeSealed() {
     opener.onChain(step, CHAIN);
     step.sent.clear();
-    sealed("n3", 99, 1, 1);
+    sealed("c", 99, 1, 1);
     expect(
-        "n3 has sealed a copy on a disk that the segment does not name.",
-        "The list of nodes that n2 asks next",
+        "c has sealed a copy on a disk that the segment does not name.",
+        "The list of nodes that b asks next",
         asksToSeal(),
         List.of());
   }
@@ -117,11 +117,11 @@ class SegmentOpenerTest {
     opener.onChain(step, CHAIN);
     step.sent.clear();
     SegmentMessage refusal =
-        SegmentMessage.newBuilder().setSegment("a").setSealed(Sealed.getDefaultInstance()).build();
-    opener.onMessage(step, "n3", 3, refusal);
+        SegmentMessage.newBuilder().setSegment("s1").setSealed(Sealed.getDefaultInstance()).build();
+    opener.onMessage(step, "c", 3, refusal);
     expect(
-        "n3 has refused to seal its copy.",
-        "The list of nodes that n2 asks next",
+        "c has refused to seal its copy.",
+        "The list of nodes that b asks next",
         asksToSeal(),
         List.of());
   }
@@ -133,8 +133,8 @@ class SegmentOpenerTest {
   @Test
   void recordsThatMayBeAcknowledgedAreCopiedIntoTheNewSegment() {
     opener.onChain(step, CHAIN);
-    sealed("n3", 5, 2);
-    sealed("n2", 4, 3);
+    sealed("c", 5, 2);
+    sealed("b", 4, 3);
     List<RecordingStep.Sent> reads = step.take(SegmentMessage::hasReadRecords);
     if (reads.isEmpty()) {
       opener.send(step);
@@ -143,37 +143,37 @@ class SegmentOpenerTest {
           "Two of three copies are sealed. The node still waits, but it must ask for their records.");
     }
     String situation =
-        "The sealed copies have the tails 5 on n3 and 4 on n2, and the highest commit is 3.";
+        "The sealed copies have the tails 5 on c and 4 on b, and the highest commit is 3.";
     expect(
         situation,
-        "The list of nodes that n2 asks for records",
+        "The list of nodes that b asks for records",
         reads.stream().map(RecordingStep.Sent::to).toList(),
-        List.of("n3"));
+        List.of("c"));
     long first = reads.get(0).message().getReadRecords().getFirst();
     HarmlessFailure.throwIf(
         first >= LAST.base() && first < 3,
         "A sealed copy knows that the records below 3 are committed. The node copies from record %d on, but it must begin at record 3."
             .formatted(first));
-    expect(situation, "The first record that n2 copies", first, 3);
+    expect(situation, "The first record that b copies", first, 3);
     records(3, "x", "y");
     opener.send(step);
     expect(
-        "n2 has read records 3 and 4 for the new segment.",
-        "The list of records that it sends to n1",
-        firstSentToN1(),
+        "b has read records 3 and 4 for the new segment.",
+        "The list of records that it sends to a",
+        firstSentToA(),
         List.of(3L));
-    stored("n1", 4);
+    stored("a", 4);
     expect(
-        "n1 has stored record 3 of the new segment.",
-        "The list of records that n2 sends to n1 next",
-        firstSentToN1(),
+        "a has stored record 3 of the new segment.",
+        "The list of records that b sends to a next",
+        firstSentToA(),
         List.of(4L));
   }
 
   /** Returns the first LSN of each message with a record of the new segment. */
-  private List<Long> firstSentToN1() {
+  private List<Long> firstSentToA() {
     return step.take(m -> m.getStore().getRecordsCount() > 0).stream()
-        .filter(sent -> sent.to().equals("n1"))
+        .filter(sent -> sent.to().equals("a"))
         .map(sent -> sent.message().getStore().getFirst())
         .toList();
   }
@@ -181,21 +181,21 @@ class SegmentOpenerTest {
   @Test
   void chainIsReplacedOnlyWhenEnoughNodesHaveTheCopiedRecords() {
     opener.onChain(step, CHAIN);
-    sealed("n3", 4, 3);
-    sealed("n2", 4, 3);
+    sealed("c", 4, 3);
+    sealed("b", 4, 3);
     records(3, "x");
     opener.send(step);
-    stored("n1", 4);
-    stored("n2", 3);
+    stored("a", 4);
+    stored("b", 3);
     step.now = 50;
     opener.send(step);
-    assertThat(step.replacements).as("n2 lacks a record").isEmpty();
-    stored("n2", 4);
-    assertThat(step.replacements).as("n3 has some time left").isEmpty();
+    assertThat(step.replacements).as("b lacks a record").isEmpty();
+    stored("b", 4);
+    assertThat(step.replacements).as("c has some time left").isEmpty();
     step.now = 100;
     opener.send(step);
     Segment next = step.replacements.get(0).next().last().orElseThrow();
-    assertThat(next.disks()).containsOnlyKeys("n1", "n2");
+    assertThat(next.disks()).containsOnlyKeys("a", "b");
     assertThat(next.base()).isEqualTo(3);
   }
 
@@ -206,14 +206,14 @@ class SegmentOpenerTest {
     opener.onReplaced(step, step.replacements.get(0).next(), Replaced.YES);
     assertThat(opener.outcome()).contains(Outcome.LEADS);
     assertThat(opener.sequencer().leads()).isTrue();
-    assertThat(opener.chain().segments()).extracting(Segment::id).containsExactly("a", "b");
+    assertThat(opener.chain().segments()).extracting(Segment::id).containsExactly("s1", "s2");
   }
 
   @Test
   void loserFollows() {
     untilReplacement();
     opener.onReplaced(step, step.replacements.get(0).next(), Replaced.NO);
-    opener.onChain(step, chain(8, LAST, segment("c", 3, "n3", "n1", "n3")));
+    opener.onChain(step, chain(8, LAST, segment("s3", 3, "c", "a", "c")));
     assertThat(opener.outcome()).contains(Outcome.FOLLOWS);
   }
 
@@ -238,40 +238,40 @@ class SegmentOpenerTest {
   @Test
   void answerToAnEarlierAttemptIsIgnored() {
     untilReplacement();
-    opener.onReplaced(step, chain(8, LAST, segment("x", 3, "n2", "n1", "n2")), Replaced.YES);
+    opener.onReplaced(step, chain(8, LAST, segment("x", 3, "b", "a", "b")), Replaced.YES);
     assertThat(opener.outcome()).isEmpty();
   }
 
   /** Returns the bases of the segments in the new chain. */
-  private List<Long> basesAfterSnapshots(long ofN2, long ofN3) {
-    Chain older = chain(7, LAST, segment("c", 10, "n1", "n1", "n2", "n3"));
+  private List<Long> basesAfterSnapshots(long ofB, long ofC) {
+    Chain older = chain(7, LAST, segment("s3", 10, "a", "a", "b", "c"));
     SegmentOpener next =
         TestedLog.PARTS
             .opener()
-            .create(CONFIG, 0, "n2", 2, "b", older, 1, () -> List.of("n1", "n2", "n3"));
+            .create(CONFIG, 0, "b", 2, "s2", older, 1, () -> List.of("a", "b", "c"));
     next.onChain(step, older);
-    for (String node : List.of("n3", "n2")) {
+    for (String node : List.of("c", "b")) {
       Sealed sealed =
           Sealed.newBuilder()
               .setSealed(true)
               .setTail(12)
               .setCommit(12)
-              .setInSnapshots(node.equals("n2") ? ofN2 : ofN3)
+              .setInSnapshots(node.equals("b") ? ofB : ofC)
               .build();
       next.onMessage(
           step,
           node,
           diskOf(node),
-          SegmentMessage.newBuilder().setSegment("c").setSealed(sealed).build());
+          SegmentMessage.newBuilder().setSegment("s3").setSealed(sealed).build());
     }
     next.send(step);
-    for (String node : List.of("n1", "n2", "n3")) {
+    for (String node : List.of("a", "b", "c")) {
       Stored stored = LogMessages.stored(Stored.State.OPEN, 12, 0);
       next.onMessage(
           step,
           node,
           diskOf(node),
-          SegmentMessage.newBuilder().setSegment("b").setStored(stored).build());
+          SegmentMessage.newBuilder().setSegment("s2").setStored(stored).build());
     }
     next.send(step);
     HarmlessFailure.throwIf(
@@ -289,7 +289,7 @@ class SegmentOpenerTest {
     String situation =
         "The segments begin at 1 and 10, and the new one at 12. Snapshots have the records below ";
     expect(
-        situation + "10 on n2, and below 9 on n3.",
+        situation + "10 on b, and below 9 on c.",
         "The list of bases in the new chain",
         basesAfterSnapshots(10, 9),
         List.of(1L, 10L, 12L));
@@ -317,12 +317,12 @@ class SegmentOpenerTest {
   @Bugs("P27")
   @Test
   void newSegmentBeginsNotAfterTheLastRecord() {
-    opener.onChain(step, chain(7, segment("a", 3, "n1", "n2")));
-    sealed("n2", 3, 9);
+    opener.onChain(step, chain(7, segment("s1", 3, "a", "b")));
+    sealed("b", 3, 9);
     opener.send(step);
-    stored("n1", 3);
-    stored("n2", 3);
-    stored("n3", 3);
+    stored("a", 3);
+    stored("b", 3);
+    stored("c", 3);
     HarmlessFailure.throwIf(
         !step.take(SegmentMessage::hasReadRecords).isEmpty() && step.replacements.isEmpty(),
         "All records of the sealed copy are committed. The node copies some of them, but it must copy none.");
@@ -343,7 +343,7 @@ class SegmentOpenerTest {
   /** Lets all nodes store the first record of a partition, and returns the chains that result. */
   private List<Chain> firstChains(LogConfig config, List<String> nodes) {
     SegmentOpener first =
-        TestedLog.PARTS.opener().create(config, 0, "n2", 2, "b", Chain.EMPTY, 1, () -> nodes);
+        TestedLog.PARTS.opener().create(config, 0, "b", 2, "s2", Chain.EMPTY, 1, () -> nodes);
     first.onChain(step, Chain.EMPTY);
     first.send(step);
     for (String node : nodes) {
@@ -352,7 +352,7 @@ class SegmentOpenerTest {
           node,
           diskOf(node),
           SegmentMessage.newBuilder()
-              .setSegment("b")
+              .setSegment("s2")
               .setStored(LogMessages.stored(Stored.State.OPEN, 1, 0))
               .build());
       first.send(step);
@@ -362,7 +362,7 @@ class SegmentOpenerTest {
 
   @Test
   void recordNeedsCopiesOnAMajority() {
-    List<Chain> chains = firstChains(CONFIG, List.of("n1", "n2", "n3", "n4", "n5"));
+    List<Chain> chains = firstChains(CONFIG, List.of("a", "b", "c", "d", "e"));
     Segment segment = chains.get(0).last().orElseThrow();
     assertThat(segment.copiesToCommit()).isEqualTo(3);
     assertThat(TestedLog.RULES.create().copiesToSeal(segment))
@@ -373,8 +373,8 @@ class SegmentOpenerTest {
   @Test
   void nodeThatIsAloneOpensNoSegmentIfRecordsNeedTwoCopies() {
     LogConfig twoCopies = new LogConfig(300, 60, 50, 3, 1_000, 1, 2);
-    assertThat(firstChains(twoCopies, List.of("n2"))).isEmpty();
-    Segment segment = firstChains(twoCopies, List.of("n1", "n2")).get(0).last().orElseThrow();
+    assertThat(firstChains(twoCopies, List.of("b"))).isEmpty();
+    Segment segment = firstChains(twoCopies, List.of("a", "b")).get(0).last().orElseThrow();
     assertThat(segment.copiesToCommit()).isEqualTo(2);
   }
 }

@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Test;
 
 class SequencerTest {
   private final RecordingStep step = new RecordingStep();
-  private final List<String> nodes = new ArrayList<>(List.of("n1", "n2", "n3"));
+  private final List<String> nodes = new ArrayList<>(List.of("a", "b", "c"));
   private final Sequencer sequencer =
-      TestedLog.SEQUENCER.create(CONFIG, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+      TestedLog.SEQUENCER.create(CONFIG, 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
 
   @BeforeEach
   void lead() {
     sequencer.send(step);
     nodes.forEach(node -> answer(node, 1));
-    sequencer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), step.now);
+    sequencer.lead(segment("s1", 1, "a", "a", "b", "c"), step.now);
     sequencer.send(step);
     step.sent.clear();
   }
@@ -62,11 +62,11 @@ class SequencerTest {
   @Test
   void recordIsCommittedWhenEnoughCopiesHaveIt() {
     expect("The leader of an empty segment got a record.", "Its LSN", append("x"), 1);
-    answer("n1", 2);
+    answer("a", 2);
     sequencer.send(step);
     expect(
         "One of three copies has record 1.", "The first uncommitted record", sequencer.commit(), 1);
-    answer("n3", 2);
+    answer("c", 2);
     sequencer.send(step);
     HarmlessFailure.throwIf(
         sequencer.commit() < 2,
@@ -86,16 +86,16 @@ class SequencerTest {
   /** Returns the commit of another segment, which needs three copies and has a record on two. */
   private long commitWithTwoOfThreeNeededCopies() {
     Sequencer writer =
-        TestedLog.SEQUENCER.create(CONFIG, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+        TestedLog.SEQUENCER.create(CONFIG, 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
     writer.send(step);
     for (String node : nodes) {
       writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, step.now));
     }
     writer.lead(
-        new Segment("a", 1, 1, "n1", 3, segment("a", 1, "n1", "n1", "n2", "n3").disks()), step.now);
+        new Segment("s1", 1, 1, "a", 3, segment("s1", 1, "a", "a", "b", "c").disks()), step.now);
     writer.append(ByteString.copyFromUtf8("x"));
     writer.send(step);
-    for (String node : List.of("n1", "n3")) {
+    for (String node : List.of("a", "c")) {
       writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 2, step.now));
     }
     writer.send(step);
@@ -109,12 +109,12 @@ class SequencerTest {
   @Test
   void copyOnAnotherDiskDoesNotCount() {
     append("x");
-    answer("n1", 2);
-    sequencer.onStored(step, "n2", 99, stored(Stored.State.OPEN, 2, 0));
+    answer("a", 2);
+    sequencer.onStored(step, "b", 99, stored(Stored.State.OPEN, 2, 0));
     sequencer.send(step);
     assertThat(sequencer.commit())
         .withFailMessage(
-            "Record 1 is on n1, and on n2, whose disk was emptied after the segment began. The leader committed the record,"
+            "Record 1 is on a, and on b, whose disk was emptied after the segment began. The leader committed the record,"
                 + " but it must count only the copies on the disks that the segment names.")
         .isLessThan(2);
   }
@@ -126,21 +126,21 @@ class SequencerTest {
   @Test
   void copyOnAnotherDiskDoesNotConfirmTheLeader() {
     step.now = 70;
-    answer("n1", 1);
-    sequencer.onStored(step, "n2", 99, stored(Stored.State.OPEN, 1, step.now));
+    answer("a", 1);
+    sequencer.onStored(step, "b", 99, stored(Stored.State.OPEN, 1, step.now));
     assertThat(sequencer.confirmedAt())
         .withFailMessage(
-            "Only n1 and n2 have answered, and the disk of n2 was emptied, so n2 may have forgotten a seal. The leader counts as confirmed,"
+            "Only a and b have answered, and the disk of b was emptied, so b may have forgotten a seal. The leader counts as confirmed,"
                 + " but it must count only the copies on the disks that the segment names.")
         .isLessThan(70);
   }
 
   @Test
   void copyOutsideTheSegmentDoesNotCount() {
-    sequencer.lead(segment("a", 1, "n1", "n1", "n2"), 0);
+    sequencer.lead(segment("s1", 1, "a", "a", "b"), 0);
     append("x");
-    answer("n1", 2);
-    answer("n3", 2);
+    answer("a", 2);
+    answer("c", 2);
     sequencer.send(step);
     assertThat(sequencer.commit()).isEqualTo(1);
   }
@@ -149,11 +149,11 @@ class SequencerTest {
   @Test
   void unansweredRecordsAreFollowedOnlyByHeartbeats() {
     append("x");
-    assertThat(sentTo("n2")).extracting(Store::getRecordsList).containsExactly(records("x"));
+    assertThat(sentTo("b")).extracting(Store::getRecordsList).containsExactly(records("x"));
     for (step.now = 100; step.now < 2_000; step.now += 100) {
-      answer("n1", 2);
-      answer("n3", 2);
-      assertThat(sentTo("n2"))
+      answer("a", 2);
+      answer("c", 2);
+      assertThat(sentTo("b"))
           .extracting(Store::getFirst, Store::getRecordsCount)
           .containsExactly(tuple(2L, 0));
     }
@@ -162,23 +162,23 @@ class SequencerTest {
   @Test
   void emptyCopyOfAnEarlierVersionGetsItsRecordsAgainWithoutReportingAGap() {
     append("x");
-    sentTo("n2");
+    sentTo("b");
     step.now = 301;
-    answer("n1", 2);
-    answer("n2", 1);
-    assertThat(sentTo("n2")).extracting(Store::getRecordsList).containsExactly(records("x"));
+    answer("a", 2);
+    answer("b", 1);
+    assertThat(sentTo("b")).extracting(Store::getRecordsList).containsExactly(records("x"));
   }
 
   @Test
   void severalReportsOfOneGapRepeatTheRecordsOnce() {
     append("x");
-    sentTo("n2");
+    sentTo("b");
     step.now = 10;
     Stored gap = stored(Stored.State.OPEN, 1, 5).toBuilder().setGap(true).build();
-    sequencer.onStored(step, "n2", 2, gap);
-    assertThat(sentTo("n2")).extracting(Store::getRecordsCount).containsExactly(1);
-    sequencer.onStored(step, "n2", 2, gap.toBuilder().setSentAt(6).build());
-    assertThat(sentTo("n2")).isEmpty();
+    sequencer.onStored(step, "b", 2, gap);
+    assertThat(sentTo("b")).extracting(Store::getRecordsCount).containsExactly(1);
+    sequencer.onStored(step, "b", 2, gap.toBuilder().setSentAt(6).build());
+    assertThat(sentTo("b")).isEmpty();
   }
 
   /** A node that learned of these records would fetch them from another node too. */
@@ -186,22 +186,22 @@ class SequencerTest {
   void copyLearnsOfUnsentCommitsOnlyIfItsDiskHoldsItUp() {
     append("x");
     append("y");
-    answer("n1", 3);
-    answer("n3", 3);
-    assertThat(sentTo("n2")).extracting(Store::getCommit).containsExactly(2L);
+    answer("a", 3);
+    answer("c", 3);
+    assertThat(sentTo("b")).extracting(Store::getCommit).containsExactly(2L);
     Stored syncing = stored(Stored.State.OPEN, 1, 0).toBuilder().setUnsynced(1).build();
-    sequencer.onStored(step, "n2", 2, syncing);
+    sequencer.onStored(step, "b", 2, syncing);
     step.now = 60;
-    assertThat(sentTo("n2")).extracting(Store::getCommit).containsExactly(3L);
+    assertThat(sentTo("b")).extracting(Store::getCommit).containsExactly(3L);
   }
 
   @Test
   void lateAnswerDoesNotUndoProgress() {
     append("x");
     append("y");
-    answer("n1", 3);
-    answer("n2", 3);
-    answer("n2", 2);
+    answer("a", 3);
+    answer("b", 3);
+    answer("b", 2);
     sequencer.send(step);
     assertThat(sequencer.commit()).isEqualTo(3);
   }
@@ -210,20 +210,20 @@ class SequencerTest {
   void copyWithAGapGetsTheMissingRecordsAtOnce() {
     append("x");
     append("y");
-    sentTo("n2");
+    sentTo("b");
     Stored gap = stored(Stored.State.OPEN, 1, 0).toBuilder().setGap(true).build();
-    sequencer.onStored(step, "n2", 2, gap);
-    assertThat(sentTo("n2")).extracting(Store::getFirst).containsExactly(1L);
+    sequencer.onStored(step, "b", 2, gap);
+    assertThat(sentTo("b")).extracting(Store::getFirst).containsExactly(1L);
   }
 
   @Test
   void nextRecordsWaitUntilTheLastOnesAreStored() {
     append("x");
-    assertThat(sentTo("n2")).extracting(Store::getRecordsCount).containsExactly(1);
+    assertThat(sentTo("b")).extracting(Store::getRecordsCount).containsExactly(1);
     append("y");
-    assertThat(sentTo("n2")).isEmpty();
-    answer("n2", 2);
-    assertThat(sentTo("n2")).extracting(Store::getFirst).containsExactly(2L);
+    assertThat(sentTo("b")).isEmpty();
+    answer("b", 2);
+    assertThat(sentTo("b")).extracting(Store::getFirst).containsExactly(2L);
   }
 
   @Test
@@ -235,9 +235,9 @@ class SequencerTest {
   @Test
   void writerStopsWithoutAnswersOfEnoughCopies() {
     step.now = 100;
-    answer("n1", 1);
+    answer("a", 1);
     step.now = 301;
-    assertThat(sentTo("n2")).as("not even heartbeats").isEmpty();
+    assertThat(sentTo("b")).as("not even heartbeats").isEmpty();
     assertThat(sequencer.leads()).isFalse();
     assertThat(append("x")).isEqualTo(-1);
   }
@@ -257,21 +257,19 @@ class SequencerTest {
     assertThat(sequencer.leads()).as("leads after running for a timeout without answers").isFalse();
   }
 
-  /**
-   * Returns after how many milliseconds n3 can take over, if it is silent for a while after 8 s.
-   */
+  /** Returns after how many milliseconds c can take over, if it is silent for a while after 8 s. */
   private long millisUntilTakeOver(long silentMillis) {
     Sequencer writer =
         TestedLog.SEQUENCER.create(
-            LogConfig.defaults(), 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+            LogConfig.defaults(), 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
     writer.send(step);
-    writer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), 0);
+    writer.lead(segment("s1", 1, "a", "a", "b", "c"), 0);
     long millis = 0;
-    while (!writer.canTakeOver("n3", step.now) && millis < 60_000) {
+    while (!writer.canTakeOver("c", step.now) && millis < 60_000) {
       millis += 100;
       step.now = millis * 1_000_000;
       boolean isSilent = millis > 8_000 && millis < 8_000 + silentMillis;
-      for (String node : isSilent ? List.of("n1", "n2") : nodes) {
+      for (String node : isSilent ? List.of("a", "b") : nodes) {
         long sentAt = step.now - 60_000_000;
         writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, 1, sentAt));
       }
@@ -292,11 +290,12 @@ class SequencerTest {
 
   @Test
   void nodeWhoseDiskWasTooSlowForTwoSegmentsIsTriedAgainAfterThirtySeconds() {
-    Chain before = new Chain(1, List.of(segment("z", 1, "n1", "n1", "n2")));
+    Chain before = new Chain(1, List.of(segment("z", 1, "a", "a", "b")));
     Sequencer writer =
-        TestedLog.SEQUENCER.create(LogConfig.defaults(), 0, "a", before, 1, List.of(), () -> nodes);
+        TestedLog.SEQUENCER.create(
+            LogConfig.defaults(), 0, "s1", before, 1, List.of(), () -> nodes);
     writer.send(step);
-    writer.lead(segment("a", 1, "n1", "n1", "n2"), 0);
+    writer.lead(segment("s1", 1, "a", "a", "b"), 0);
     for (long millis = 400; millis <= 31_000; millis += 100) {
       step.now = millis * 1_000_000;
       long sentAt = millis == 400 ? 0 : step.now;
@@ -310,11 +309,11 @@ class SequencerTest {
 
   @Test
   void writerIsDeposedWhenItCanCommitNothingMore() {
-    sequencer.onStored(step, "n2", 2, stored(Stored.State.SEALED, 1, 0));
+    sequencer.onStored(step, "b", 2, stored(Stored.State.SEALED, 1, 0));
     sequencer.send(step);
     assertThat(sequencer.leads()).isTrue();
     assertThat(sequencer.mustBeReplaced(0)).isTrue();
-    sequencer.onStored(step, "n3", 3, stored(Stored.State.SEALED, 1, 0));
+    sequencer.onStored(step, "c", 3, stored(Stored.State.SEALED, 1, 0));
     sequencer.send(step);
     assertThat(sequencer.leads()).isFalse();
   }
@@ -322,11 +321,11 @@ class SequencerTest {
   @Test
   void heartbeatTellsTheCommit() {
     append("x");
-    answer("n1", 2);
-    answer("n2", 2);
-    answer("n3", 2);
+    answer("a", 2);
+    answer("b", 2);
+    answer("c", 2);
     step.now = 60;
-    assertThat(sentTo("n3"))
+    assertThat(sentTo("c"))
         .singleElement()
         .satisfies(
             store -> {
@@ -342,13 +341,13 @@ class SequencerTest {
   @Test
   void leadershipIsConfirmedByAsManyCopiesAsACommitNeeds() {
     step.now = 70;
-    answer("n1", 1);
+    answer("a", 1);
     expectAtMost(
         "One of three copies has answered the message of time 70.",
         "confirmedAt",
         sequencer.confirmedAt(),
         0);
-    answer("n2", 1);
+    answer("b", 1);
     HarmlessFailure.throwIf(
         sequencer.confirmedAt() < 70,
         "Two of three copies have answered the message of time 70, so confirmedAt should be 70. It is earlier.");
@@ -379,19 +378,19 @@ class SequencerTest {
     sequencer.send(step);
     List<String> asked =
         step.take(SegmentMessage::hasStore).stream().map(RecordingStep.Sent::to).toList();
-    answerMessageOf(9, "n1", "n2", "n3");
+    answerMessageOf(9, "a", "b", "c");
     expect(
         "The leader got a read. The copies have only answered an earlier message.",
         "The list of its answers to reads",
         answers,
         List.of());
-    answerMessageOf(10, "n1");
+    answerMessageOf(10, "a");
     expect(
         "The leader got a read. One of three copies has answered a later message.",
         "The list of its answers to reads",
         answers,
         List.of());
-    answerMessageOf(10, "n3");
+    answerMessageOf(10, "c");
     HarmlessFailure.throwIf(
         answers.isEmpty(),
         "Two of three copies have confirmed the leader after a read arrived, so the leader should answer. The read still waits.");
@@ -401,8 +400,8 @@ class SequencerTest {
         answers,
         List.of(1L));
     HarmlessFailure.throwIf(
-        !asked.equals(List.of("n1", "n2", "n3")),
-        "A read arrived. The leader asked %s, but it must ask n1, n2 and n3 at once."
+        !asked.equals(List.of("a", "b", "c")),
+        "A read arrived. The leader asked %s, but it must ask a, b and c at once."
             .formatted(asked));
   }
 
@@ -410,9 +409,9 @@ class SequencerTest {
   void segmentIsReplacedToIncludeANodeThatAnswersSteadily() {
     Sequencer patient =
         TestedLog.SEQUENCER.create(
-            LogConfig.defaults(), 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+            LogConfig.defaults(), 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
     patient.send(step);
-    patient.lead(segment("a", 1, "n1", "n1", "n2"), 0);
+    patient.lead(segment("s1", 1, "a", "a", "b"), 0);
     for (long millis = 0; millis <= 6_000; millis += 100) {
       step.now = millis * 1_000_000;
       for (String node : nodes) {
@@ -425,12 +424,12 @@ class SequencerTest {
 
   @Test
   void segmentIsReplacedAsSoonAsANewVoterHasAnsweredForOneSecond() {
-    nodes.remove("n3");
+    nodes.remove("c");
     Sequencer writer =
         TestedLog.SEQUENCER.create(
-            LogConfig.defaults(), 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
-    writer.lead(segment("a", 1, "n1", "n1", "n2"), 0);
-    nodes.add("n3");
+            LogConfig.defaults(), 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
+    writer.lead(segment("s1", 1, "a", "a", "b"), 0);
+    nodes.add("c");
     writer.send(step);
     for (long millis = 0; millis <= 2_000; millis += 100) {
       step.now = millis * 1_000_000;
@@ -445,7 +444,7 @@ class SequencerTest {
   @Test
   void segmentIsReplacedAtOnceIfANodeWithACopyWasRemoved() {
     assertThat(sequencer.mustBeReplaced(step.now)).isFalse();
-    nodes.remove("n3");
+    nodes.remove("c");
     assertThat(sequencer.mustBeReplaced(step.now)).isTrue();
   }
 
@@ -453,14 +452,14 @@ class SequencerTest {
   void nodeThatIsTooSlowForTheLoadIsTriedAgainAfterThirtySeconds() {
     LogConfig small = new LogConfig(300_000_000, 60_000_000, 50_000_000, 100, 4, 1, 1);
     Sequencer writer =
-        TestedLog.SEQUENCER.create(small, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+        TestedLog.SEQUENCER.create(small, 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
     writer.send(step);
-    writer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), 0);
+    writer.lead(segment("s1", 1, "a", "a", "b", "c"), 0);
     for (long millis = 100; millis <= 31_000; millis += 100) {
       step.now = millis * 1_000_000;
       writer.append(ByteString.copyFromUtf8("x"));
       for (String node : nodes) {
-        long tail = node.equals("n3") ? 1 : writer.tail();
+        long tail = node.equals("c") ? 1 : writer.tail();
         writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, tail, step.now));
       }
       writer.send(step);
@@ -472,13 +471,13 @@ class SequencerTest {
   void segmentIsReplacedAtOnceIfOnlyANodeThatFellBehindIsLeft() {
     LogConfig small = new LogConfig(300_000_000, 60_000_000, 50_000_000, 100, 4, 1, 1);
     Sequencer writer =
-        TestedLog.SEQUENCER.create(small, 0, "a", Chain.EMPTY, 1, List.of(), () -> nodes);
+        TestedLog.SEQUENCER.create(small, 0, "s1", Chain.EMPTY, 1, List.of(), () -> nodes);
     writer.send(step);
-    writer.lead(segment("a", 1, "n1", "n1", "n2", "n3"), 0);
+    writer.lead(segment("s1", 1, "a", "a", "b", "c"), 0);
     for (String text : List.of("u", "v", "w", "x", "y", "z")) { // four of them stay in memory
       writer.append(ByteString.copyFromUtf8(text));
-      for (String node : List.of("n1", "n2", "n3")) {
-        long tail = node.equals("n3") ? 1 : writer.tail();
+      for (String node : List.of("a", "b", "c")) {
+        long tail = node.equals("c") ? 1 : writer.tail();
         writer.onStored(step, node, diskOf(node), stored(Stored.State.OPEN, tail, step.now));
       }
       writer.send(step);
@@ -486,10 +485,10 @@ class SequencerTest {
     assertThat(writer.commit()).isEqualTo(7);
     assertThat(writer.mustBeReplaced(step.now)).isFalse();
     writer.append(ByteString.copyFromUtf8("w"));
-    for (int answers = 0; answers < 12; answers++) { // n2 is down
+    for (int answers = 0; answers < 12; answers++) { // b is down
       step.now += 100_000_000;
-      writer.onStored(step, "n1", 1, stored(Stored.State.OPEN, writer.tail(), step.now));
-      writer.onStored(step, "n3", 3, stored(Stored.State.OPEN, 1, step.now));
+      writer.onStored(step, "a", 1, stored(Stored.State.OPEN, writer.tail(), step.now));
+      writer.onStored(step, "c", 3, stored(Stored.State.OPEN, 1, step.now));
       writer.send(step);
     }
     assertThat(writer.leads()).isTrue();
