@@ -322,7 +322,8 @@ class ElectionTest {
   class Section52Counting {
     /**
      * Figure 2, persistent state. A vote counts only when it is on disk, and that includes the
-     * candidate's own.
+     * candidate's own. Only a single voter can break this rule: the requests of a larger group
+     * leave after the sync, so no other vote arrives before the candidate's own.
      */
     @Points(1)
     @Exercise({"1.4", "1.2"})
@@ -330,23 +331,26 @@ class ElectionTest {
     @Bugs({"B25-own-vote", "E26"})
     @Test
     void ownVoteCountsOnlyWhenItIsOnDisk() {
-      ElectionFixture server = group(3).stored(4, "").start();
-      server.becomeCandidate();
-      server.receive(vote("s2", 5, true));
-      server.receive(vote("s3", 5, true));
+      ElectionFixture alone = group(1).stored(3, "").start();
+      alone.campaign(false);
       expect(
-          "s2 and s3 voted for s1, but its own vote is not on disk yet.",
+          "s1 is the only voter, and its own vote is not on disk yet.",
           "The role of s1",
-          server.core.role(),
+          alone.core.role(),
           Role.CANDIDATE);
-      server.persisted(hardState(4, "s1"));
+      alone.campaign(false);
+      alone.persisted(hardState(4, "s1"));
       expect(
-          "s2 and s3 voted for s1 in term 5, but its own vote on disk is of term 4.",
+          "s1 is the only voter and campaigns in term 5, but its own vote on disk is of term 4.",
           "The role of s1",
-          server.core.role(),
+          alone.core.role(),
           Role.CANDIDATE);
 
+      ElectionFixture server = group(3).stored(4, "").start();
+      server.becomeCandidate();
       server.persist();
+      server.receive(vote("s2", 5, true));
+      server.receive(vote("s3", 5, true));
 
       HarmlessFailure.throwIf(
           server.core.role() != Role.LEADER,
@@ -438,12 +442,16 @@ class ElectionTest {
           .isEqualTo(Role.CANDIDATE);
       server.receive(vote("s3", 1, false));
       server.receive(vote("s4", 1, false));
-      server.receive(vote("stranger", 1, true));
       expect(
-          "s1 got two of five votes, two refusals, and the vote of a nonmember.",
+          "s1 got two of five votes, and two refusals.",
           "The role of s1",
           server.core.role(),
           Role.CANDIDATE);
+      // A candidate asks only voters, so no correct server sends this vote.
+      server.receive(vote("stranger", 1, true));
+      HarmlessFailure.throwIf(
+          server.core.role() != Role.CANDIDATE,
+          "s1 has two of five votes, and got the vote of a nonmember. It must stay a candidate.");
     }
 
     @Points(1)

@@ -163,7 +163,7 @@ class VotingTest {
     @Bugs("E01")
     @Test
     void candidateThatSteppedDownKeepsItsVote() {
-      ElectionFixture server = started(3);
+      ElectionFixture server = started(5);
       server.becomeCandidate();
       server.receive(heartbeat("s2", 1));
 

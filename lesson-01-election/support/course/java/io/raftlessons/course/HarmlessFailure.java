@@ -4,7 +4,8 @@ package io.raftlessons.course;
  * Fails a graded test because a server is too cautious: it refuses, waits, keeps or copies more
  * than it has to. The test gives no points, but the limit for rules that protect data does not
  * apply. A test of such a rule calls {@link #throwIf} before each assertion that a safe server can
- * fail. A test with several cases checks all of them for danger first.
+ * fail, and for an input that no correct server sends. A test with several cases checks all of them
+ * for danger first.
  */
 public final class HarmlessFailure {
   /** The last line of the message. A grade stores only the text of a failure, and not its type. */
