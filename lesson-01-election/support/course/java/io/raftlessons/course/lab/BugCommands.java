@@ -1,7 +1,6 @@
 package io.raftlessons.course.lab;
 
 import io.raftlessons.course.Bug;
-import io.raftlessons.course.Bug.Edit;
 import io.raftlessons.course.CommandFailedException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
@@ -24,25 +23,25 @@ import java.util.List;
 
 /** Runs the commands of {@code ./lab} that put a lesson's known bugs into the reference. */
 record BugCommands(Lesson lesson, PrintStream out) {
-  /** Describes a bug, and runs the tests that detect it. */
-  void bug(String id) throws IOException, InterruptedException {
+  /**
+   * Describes a bug, and runs tests that detect it.
+   *
+   * @param options the options that {@link BugReport#of} reads
+   */
+  void bug(String id, List<String> options) throws IOException, InterruptedException {
+    BugReport report = BugReport.of(options);
     try (MutantCompiler compiler = new MutantCompiler();
         ZooJvm jvm = new ZooJvm(lesson.directory(), Duration.ofSeconds(120))) {
       for (Bug bug : chosen(id)) {
+        report.description(bug).forEach(out::println);
         out.println();
-        out.println(bug.heading());
-        out.println(bug.file());
-        for (Edit edit : bug.edits()) {
-          edit.find().lines().forEach(line -> out.println("- " + line));
-          edit.replace().lines().forEach(line -> out.println("+ " + line));
+        for (Outcome outcome : jvm.run(compiler.compile(lesson, bug), report.tests(bug))) {
+          report.result(outcome).forEach(out::println);
         }
-        out.println(bug.text());
-        for (Outcome outcome : jvm.run(compiler.compile(lesson, bug), bug.expect())) {
-          out.println("%-6s %s".formatted(outcome.colour(), outcome.test()));
-          out.println("         " + outcome.why());
-        }
+        out.println();
       }
     }
+    report.moreCommands(id).forEach(out::println);
   }
 
   /** Runs the student's tests against all bugs. */

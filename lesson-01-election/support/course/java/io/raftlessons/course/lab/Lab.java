@@ -80,7 +80,7 @@ public final class Lab {
         System.out.print(hint(args.get(1), args.subList(2, args.size())));
         return true;
       case "bug":
-        bugs.bug(args.get(1));
+        bugs.bug(args.get(1), args.subList(2, args.size()));
         return true;
       case "hunt":
         bugs.hunt();

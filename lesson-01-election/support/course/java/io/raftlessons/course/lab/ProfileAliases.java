@@ -79,7 +79,7 @@ public abstract class ProfileAliases {
   private void bug(String id) throws IOException, InterruptedException {
     Lesson owner = bugs.owner(id);
     if (owner.equals(lesson)) {
-      bugs.bug(id);
+      bugs.bug(id, List.of());
     } else {
       OnlySelected.requireSelected("bug " + id, owner.name());
     }

@@ -64,7 +64,7 @@ final class LabCommands {
     }
     String name = words.get(words.size() - 1);
     return switch (words.get(0)) {
-      case "bug" -> bugs.contains(name) ? "" : "no bug " + name;
+      case "bug" -> bug(String.join(" ", words.subList(1, words.size())));
       case "grade", "gradescope", "zoo", "matrix" -> forInstructors(words);
       case "hint" ->
           String.join(" ", words).matches("hint raft [1-8]")
@@ -85,6 +85,11 @@ final class LabCommands {
         yield tests(words.subList(exercise ? 1 : 0, words.size()));
       }
     };
+  }
+
+  private String bug(String arguments) {
+    String id = arguments.replaceAll(" --(all|diff)\\b", "");
+    return bugs.contains(id) ? "" : "no bug " + id;
   }
 
   private String forInstructors(List<String> words) {

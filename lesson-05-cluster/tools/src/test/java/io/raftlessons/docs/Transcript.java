@@ -134,7 +134,8 @@ final class Transcript implements AutoCloseable {
       throw new DocsException("no bug " + id);
     }
     List<String> lines = new ArrayList<>();
-    lines.add("$ ./lab bug " + id);
+    // Without the option, the command runs only the first test of the bug.
+    lines.add("$ ./lab bug " + id + (bug.expect().indexOf(test) > 0 ? " --all" : ""));
     lines.add("RED    " + test);
     lines.addAll(failure(lesson, bug, test));
     return lines;

@@ -26,7 +26,8 @@ class BugZooPageTest {
       in a release. The field `related` cites reports of a similar bug with another cause or in another place. This
       distinction is model-labelled, from excerpts of the reports. `etcd-io/etcd#7331` means an issue or pull request on GitHub.
 
-      `./lab bug E01` shows how the tests fail with one bug. This command checks for each bug of lesson 1 that its tests pass without
+      `./lab bug E01` shows the first test that fails with one bug. `--all` shows all of its tests, and `--diff` the changed
+      lines, which may solve an exercise. This command checks for each bug of lesson 1 that its tests pass without
       the bug and fail with it:
 
       ```

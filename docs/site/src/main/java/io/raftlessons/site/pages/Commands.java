@@ -85,7 +85,7 @@ final class Commands {
     String literal = block.getLiteral();
     if (literal.startsWith("$ " + KNOWN_BUG)) {
       String[] commandAndOutput = literal.split("\n", 2);
-      String bug = commandAndOutput[0].substring(("$ " + KNOWN_BUG).length());
+      String bug = commandAndOutput[0].substring(("$ " + KNOWN_BUG).length()).replace(" --all", "");
       block.setLiteral(commandAndOutput[1]);
       block.insertAfter(
           Markdown.block(

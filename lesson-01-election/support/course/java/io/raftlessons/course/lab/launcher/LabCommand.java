@@ -115,8 +115,13 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         return word(1).equals("--all") ? lesson : ofExercise(word(1));
       case "bug":
         require(
-            words.size() == 2 && !word(1).isEmpty(),
+            !word(1).isEmpty() && !word(1).startsWith("--"),
             "name a bug: ./lab bug E10. docs/bug-zoo.md lists them");
+        for (String option : words.subList(2, words.size())) {
+          require(
+              option.equals("--all") || option.equals("--diff"),
+              "bug has no option '" + option + "'. Its options are --all and --diff");
+        }
         return ofBug(word(1));
       case "zoo", "matrix":
         return ofBug(word(1));

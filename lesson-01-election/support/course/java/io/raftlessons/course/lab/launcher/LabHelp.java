@@ -22,7 +22,9 @@ final class LabHelp {
         ./lab duplicateVotesCountOnce
                                runs only this graded test, and shows all that your code printed
         ./lab hint #.3         prints the next of three hints
-        ./lab bug E10          puts a known bug into the reference and runs the tests that detect it
+        ./lab bug E10          puts a known bug into the reference and shows the first test that fails
+        ./lab bug E10 --all    runs every test that detects the bug, and shows each failure in full
+        ./lab bug E10 --diff   also shows the changed lines. Warning: they may solve an exercise
         ./lab hunt             runs your own tests (My...Test.java) against all bugs of this lesson
         ./lab trace figure8    makes a page that shows a scenario step by step, and opens it
         ./lab play             opens a page on which you steer the servers by hand, and explains it

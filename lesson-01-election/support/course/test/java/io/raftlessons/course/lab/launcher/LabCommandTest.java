@@ -33,6 +33,7 @@ class LabCommandTest {
     "hint 2.3, 2",
     "start --all, 1",
     "bug R08, 2",
+    "bug R08 --diff --all, 2",
     "bug E99, 1",
     "trace deposed-leader, 2",
     "reference CommitTest#some, 2",
@@ -76,6 +77,8 @@ class LabCommandTest {
   @CsvSource({
     "hint, name an exercise: ./lab hint 1.3",
     "bug, name a bug",
+    "bug --all, name a bug",
+    "bug E10 --full, bug has no option",
     "grade, name the folder with the submissions",
     "grade nowhere, there is no folder",
     "grade . --roster nothing.csv, there is no file",
