@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * {@link #main} with a directory. A second run in the same directory continues with higher terms.
  */
 final class ElectionDemo {
-  private static final List<String> IDS = List.of("n1", "n2", "n3");
+  private static final List<String> IDS = List.of("s1", "s2", "s3");
 
   /** How long the demo waits for a leader. */
   private static final Duration SOON = Duration.ofSeconds(60);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class ElectionDemoTest {
-  private static final Pattern LEADS = Pattern.compile("(n[123]) leads in term (\\d+)");
-  private static final Pattern STARTS = Pattern.compile("(n[123]) starts with term (\\d+), .*");
+  private static final Pattern LEADS = Pattern.compile("(s[123]) leads in term (\\d+)");
+  private static final Pattern STARTS = Pattern.compile("(s[123]) starts with term (\\d+), .*");
 
   private final List<String> lines = new ArrayList<>();
   @TempDir Path directory;
