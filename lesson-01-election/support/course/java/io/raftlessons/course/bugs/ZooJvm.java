@@ -39,6 +39,9 @@ public final class ZooJvm implements AutoCloseable {
   /** How many times its time limit a test may take if it gets too little processor time. */
   private static final int PATIENCE = 3;
 
+  /** The exit code of a process that a signal has ended is this number plus the signal. */
+  private static final int SIGNALS = 128;
+
   private final Path directory;
   private final Duration limit;
   private final List<String> command;
@@ -171,8 +174,11 @@ public final class ZooJvm implements AutoCloseable {
     /**
      * Returns the outcome of a test. If the worker does not send one, returns an outcome with the
      * reason, or {@code null} if the deadline has passed. The deadline proves no fault of the test.
+     *
+     * @throws IOException if a signal has ended the worker, which is no fault of the test either
      */
-    @Nullable Outcome next(String test, Duration limit, long deadline) throws InterruptedException {
+    @Nullable Outcome next(String test, Duration limit, long deadline)
+        throws IOException, InterruptedException {
       Outcome outcome = poll(limit, deadline);
       isOver = outcome == null || outcome == ENDED || !outcome.test().equals(test);
       if (outcome == null && left(limit, deadline) <= 0) {
@@ -181,6 +187,11 @@ public final class ZooJvm implements AutoCloseable {
       if (outcome == null) {
         String why = "the test did not end within " + limit.toSeconds() + " s";
         return new Outcome(test, Colour.RED, limit.toMillis(), why);
+      }
+      if (isOver && process.waitFor(1, TimeUnit.SECONDS) && process.exitValue() > SIGNALS) {
+        throw new IOException(
+            "signal %d has ended the JVM of the tests. Check the free memory of this machine"
+                .formatted(process.exitValue() - SIGNALS));
       }
       return isOver
           ? new Outcome(test, Colour.BROKEN, 0, "the JVM ended during the test")

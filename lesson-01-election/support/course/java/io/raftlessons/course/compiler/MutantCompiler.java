@@ -3,11 +3,14 @@ package io.raftlessons.course.compiler;
 import com.sun.source.util.JavacTask;
 import io.raftlessons.course.BrokenBugException;
 import io.raftlessons.course.Bug;
+import io.raftlessons.course.CommandFailedException;
 import io.raftlessons.course.Lesson;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.StringWriter;
+import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
+import org.objectweb.asm.Opcodes;
 
 /**
  * Compiles a source file with a bug in it, in memory and against the class path of this JVM. The
@@ -45,6 +49,9 @@ public final class MutantCompiler implements AutoCloseable {
   private final JavaCompiler compiler;
   private final StandardJavaFileManager files;
 
+  /** The problems with entries of the class path, such as a damaged jar. */
+  private final DiagnosticCollector<JavaFileObject> libraryMessages = new DiagnosticCollector<>();
+
   public MutantCompiler() throws IOException {
     this(entry -> true);
   }
@@ -53,10 +60,11 @@ public final class MutantCompiler implements AutoCloseable {
   public MutantCompiler(Predicate<String> visible) throws IOException {
     compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
-      throw new IllegalStateException(
-          "there is no Java compiler in " + System.getProperty("java.home"));
+      throw new CommandFailedException(
+          "there is no Java compiler in %s. Use a JDK instead of a JRE"
+              .formatted(System.getProperty("java.home")));
     }
-    files = compiler.getStandardFileManager(null, null, null);
+    files = compiler.getStandardFileManager(libraryMessages, null, null);
     files.setLocationFromPaths(
         StandardLocation.CLASS_PATH,
         Stream.of(classPath().split(File.pathSeparator)).filter(visible).map(Path::of).toList());
@@ -68,6 +76,26 @@ public final class MutantCompiler implements AutoCloseable {
    */
   public static String classPath() {
     return System.getProperty(COMPILE_PATH, System.getProperty("java.class.path"));
+  }
+
+  /**
+   * Returns the options that select the release of Java. The release is that of this JDK, unless
+   * ASM cannot read its class files. The release then is the newest one that ASM can read.
+   */
+  public static List<String> releaseOptions() {
+    return releaseOptions(Runtime.version().feature());
+  }
+
+  static List<String> releaseOptions(int jdk) {
+    // ASM has a constant such as V21 for each release that it can read.
+    int newest =
+        Stream.of(Opcodes.class.getFields())
+            .map(Field::getName)
+            .filter(name -> name.matches("V\\d+"))
+            .mapToInt(name -> Integer.parseInt(name.substring(1)))
+            .max()
+            .orElseThrow();
+    return jdk <= newest ? List.of() : List.of("--release", Integer.toString(newest));
   }
 
   /**
@@ -85,7 +113,8 @@ public final class MutantCompiler implements AutoCloseable {
    * Compiles some files, and returns their classes by name.
    *
    * @param sources the texts of the files, by their paths below the source root
-   * @param failed creates the exception for the errors that the compiler reports
+   * @param failed creates the exception for the errors that the compiler finds in the sources
+   * @throws CommandFailedException if the compiler itself fails
    */
   public Map<String, byte[]> compile(
       Map<String, String> sources, Function<String, RuntimeException> failed) {
@@ -93,18 +122,27 @@ public final class MutantCompiler implements AutoCloseable {
     InMemory output = new InMemory(files);
     List<Source> units = new ArrayList<>();
     sources.forEach((file, text) -> units.add(new Source(file, text)));
-    JavaCompiler.CompilationTask task =
-        compiler.getTask(
-            null,
-            output,
-            messages,
-            List.of("-g", "-proc:none", "-nowarn", "-implicit:none"),
-            null,
-            units);
-    if (!task.call()) {
-      throw failed.apply(errors(messages));
+    List<String> options = new ArrayList<>(releaseOptions());
+    options.addAll(List.of("-g", "-proc:none", "-nowarn", "-implicit:none"));
+    StringWriter crash = new StringWriter();
+    if (compiler.getTask(crash, output, messages, options, null, units).call()) {
+      return output.classes();
     }
-    return output.classes();
+    String errors = errors(messages);
+    String ofLibraries = errors(libraryMessages);
+    if (!errors.isEmpty() && ofLibraries.isEmpty()) {
+      throw failed.apply(errors);
+    }
+    if (crash.toString().contains(StackOverflowError.class.getName())) {
+      throw failed.apply("the code is nested too deeply for the compiler");
+    }
+    throw new CommandFailedException(
+        "the Java compiler has failed. Check the free memory and the libraries: "
+            + (ofLibraries + "\n" + crash)
+                .strip()
+                .lines()
+                .limit(3)
+                .collect(Collectors.joining(" ")));
   }
 
   /** Returns a task that parses a file, whatever errors it has. */
@@ -129,8 +167,11 @@ public final class MutantCompiler implements AutoCloseable {
 
   private static String error(Diagnostic<? extends JavaFileObject> message) {
     JavaFileObject source = message.getSource();
-    String file = source == null ? "" : " of " + source.getName().replaceFirst(".*/", "");
-    return "line " + message.getLineNumber() + file + ": " + message.getMessage(null);
+    if (source == null) {
+      return message.getMessage(null);
+    }
+    String file = source.getName().replaceFirst(".*/", "");
+    return "line " + message.getLineNumber() + " of " + file + ": " + message.getMessage(null);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.raftlessons.course.exercise;
 
 import com.sun.source.util.JavacTask;
+import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
@@ -37,7 +38,7 @@ public final class CompilerErrors extends RuntimeException {
   public static void check(Lesson lesson) throws IOException {
     try {
       StudentCode.compile(lesson);
-    } catch (IllegalStateException broken) {
+    } catch (DoesNotCompileException broken) {
       List<String> lines = of(lesson);
       if (!lines.isEmpty()) {
         throw new CompilerErrors(lines);
@@ -78,14 +79,15 @@ public final class CompilerErrors extends RuntimeException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter output = new StringWriter();
     try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
-      List<String> options =
+      List<String> options = new ArrayList<>(MutantCompiler.releaseOptions());
+      options.addAll(
           List.of(
               "-proc:none",
               "-nowarn",
               "-Xmaxerrs",
               Integer.toString(MAX_ERRORS),
               "-cp",
-              MutantCompiler.classPath());
+              MutantCompiler.classPath()));
       ((JavacTask) compiler.getTask(output, manager, null, options, null, files)).analyze();
     }
     return output.toString().lines().filter(line -> !line.contains("-Xmaxerrs")).toList();

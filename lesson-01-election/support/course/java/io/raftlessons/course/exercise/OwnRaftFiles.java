@@ -1,6 +1,7 @@
 package io.raftlessons.course.exercise;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.RefusedFilesException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,8 @@ public final class OwnRaftFiles {
    * Returns a main file of this lesson, such as MyRaft.java, among files in any directories; empty
    * if there is none.
    *
-   * @throws IOException if there are two versions, and neither is recognizable as a stray copy
+   * @throws RefusedFilesException if there are two versions, and neither is recognizable as a stray
+   *     copy
    */
   public Optional<SourceFile> main(String name, List<SourceFile> all) throws IOException {
     List<SourceFile> named =
@@ -92,7 +94,8 @@ public final class OwnRaftFiles {
   /**
    * Returns the file of a main class, such as MyRaft.java, and the other files of its solution.
    *
-   * @throws IOException if a helper has two versions, and neither is recognizable as a stray copy
+   * @throws RefusedFilesException if a helper has two versions, and neither is recognizable as a
+   *     stray copy
    */
   public List<SourceFile> usedBy(SourceFile main, List<SourceFile> all) throws IOException {
     Predicate<SourceFile> isBeside = file -> file.directory().equals(main.directory());
@@ -173,7 +176,7 @@ public final class OwnRaftFiles {
     SourceFile first = left.get(0);
     for (SourceFile other : left) {
       if (!other.text().equals(first.text())) {
-        throw new IOException(
+        throw new RefusedFilesException(
             "there are two versions of %s: %s and %s. Remove one of them"
                 .formatted(first.name(), first.path(), other.path()));
       }

@@ -6,6 +6,7 @@ import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
 import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 import static org.objectweb.asm.Opcodes.NEW;
 
+import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.ExerciseId;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
@@ -81,7 +82,7 @@ public final class StudentCode {
   /**
    * Compiles the files of a lesson without running them.
    *
-   * @throws IllegalStateException if they do not compile
+   * @throws DoesNotCompileException if they do not compile
    */
   public static StudentCode compile(Lesson lesson) {
     try {
@@ -97,7 +98,7 @@ public final class StudentCode {
         String file = part.name() + ".java";
         if (!compiled.containsKey(part.type())
             && texts.keySet().stream().anyMatch(path -> path.endsWith(file))) {
-          throw new IllegalStateException(
+          throw new DoesNotCompileException(
               "%s%n%s has no class %s".formatted(BROKEN, file, part.type()));
         }
       }
@@ -113,7 +114,7 @@ public final class StudentCode {
     if (!last.texts().equals(texts)) {
       try {
         last = compile(texts, entry -> USUAL_LIBRARIES.matcher(entry).find());
-      } catch (IllegalStateException mayNeedAnotherLibrary) {
+      } catch (DoesNotCompileException mayNeedAnotherLibrary) {
         last = compile(texts, entry -> true);
       }
     }
@@ -125,7 +126,7 @@ public final class StudentCode {
     try (MutantCompiler compiler = new MutantCompiler(libraries)) {
       return new Compiled(
           texts,
-          compiler.compile(texts, errors -> new IllegalStateException(BROKEN + "\n" + errors)));
+          compiler.compile(texts, errors -> new DoesNotCompileException(BROKEN + "\n" + errors)));
     }
   }
 

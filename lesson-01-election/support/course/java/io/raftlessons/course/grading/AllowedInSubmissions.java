@@ -142,7 +142,8 @@ public final class AllowedInSubmissions {
           members("java.lang.invoke.MethodHandles$Lookup", "nothing"),
           members("java.lang.invoke.MethodHandle", "nothing"),
           members("java.lang.invoke.MethodType", "nothing"),
-          members("java.lang.runtime.ObjectMethods", "bootstrap"));
+          members("java.lang.runtime.ObjectMethods", "bootstrap"),
+          members("java.lang.runtime.SwitchBootstraps", "typeSwitch|enumSwitch"));
 
   /** Classes that appear in the signatures of bootstrap methods. */
   private static final Set<String> SIGNATURES =

@@ -1,5 +1,6 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.compiler.MutantLoader;
@@ -77,7 +78,7 @@ public final class GradeRun {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (IllegalStateException broken) {
+    } catch (DoesNotCompileException broken) {
       String why = String.valueOf(broken.getMessage());
       tests.forEach(test -> grades.add(Grade.notRun(test.id(), why)));
       return;

@@ -1,11 +1,11 @@
 package io.raftlessons.course.grading;
 
+import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.exercise.StudentCode;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,10 +34,10 @@ public final class SubmittedParts {
         return red(refusal.get());
       }
       return new Outcome(CHECK, Colour.GREEN, 0, String.join("\n", code.warnings()));
-    } catch (UncheckedIOException | LinkageError ours) {
-      return new Outcome(CHECK, Colour.BROKEN, 0, ours.toString());
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (DoesNotCompileException e) {
       return red(String.valueOf(e.getMessage()).replaceAll("\\s+", " "));
+    } catch (RuntimeException | Error ours) {
+      return new Outcome(CHECK, Colour.BROKEN, 0, ours.toString());
     }
   }
 

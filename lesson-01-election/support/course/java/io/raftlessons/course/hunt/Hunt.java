@@ -1,6 +1,7 @@
 package io.raftlessons.course.hunt;
 
 import io.raftlessons.course.Bug;
+import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.ZooJvm;
@@ -43,6 +44,7 @@ public final class Hunt {
    */
   private static final int REFERENCE_RUNS = 3;
 
+  private static final String FAILS = " fails on the reference: ";
   private static final String FILES = "My\\w*Test\\.java";
 
   /**
@@ -62,6 +64,11 @@ public final class Hunt {
     public int points() {
       int all = detected.size() + missed.size();
       return all == 0 ? 0 : (BONUS * detected.size() + all - 1) / all;
+    }
+
+    /** Returns whether one of the student's tests has failed on the reference. */
+    public boolean hasFailedTest() {
+      return problems.stream().anyMatch(problem -> problem.contains(FAILS));
     }
 
     public List<String> lines() {
@@ -186,12 +193,12 @@ public final class Hunt {
         try {
           Map<String, byte[]> compiled =
               compiler.compile(
-                  Map.of(name, TextFile.readString(file)), IllegalArgumentException::new);
+                  Map.of(name, TextFile.readString(file)), DoesNotCompileException::new);
           refused(compiled)
               .ifPresentOrElse(
                   what -> problems.add(name + " uses " + what + ", which is not allowed"),
                   () -> classes.putAll(compiled));
-        } catch (IllegalArgumentException | StackOverflowError e) {
+        } catch (DoesNotCompileException e) {
           problems.add(name + " does not compile: " + e.getMessage());
         }
       }
@@ -261,7 +268,7 @@ public final class Hunt {
       for (Outcome outcome : outcomes) {
         if (outcome.colour() != Colour.GREEN) {
           green.remove(outcome.test());
-          problems.add(outcome.test() + " fails on the reference: " + outcome.why());
+          problems.add(outcome.test() + FAILS + outcome.why());
         }
       }
     }

@@ -91,9 +91,20 @@ public final class GradeFolder {
   }
 
   public void grade(Path submissions) throws IOException, InterruptedException {
+    try {
+      gradeAll(submissions);
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "The grading has stopped, and its results are incomplete. Check the free disk space and the permissions, and grade again: "
+              + e);
+    }
+  }
+
+  private void gradeAll(Path submissions) throws IOException, InterruptedException {
     Grader.checkSetup(lesson);
     out.println(sandbox.inWords());
     List<SubmissionFolder.Entry> all = SubmissionFolder.list(submissions);
+    roster.requireAStudent(all);
     Files.createDirectories(grades);
     if (submissions.toRealPath().startsWith(grades.toRealPath())) {
       throw new UsageException(
@@ -107,8 +118,9 @@ public final class GradeFolder {
       out.println(submissions + " is empty: there is nothing to grade");
     }
     writeTables();
+    Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
     for (SubmissionFolder.Entry submission : all) {
-      rows.add(gradeOne(submission));
+      rows.add(gradeOne(grader, submission));
       writeTables();
     }
     writeImports();
@@ -120,11 +132,11 @@ public final class GradeFolder {
     }
   }
 
-  private Row gradeOne(SubmissionFolder.Entry submission) throws IOException, InterruptedException {
+  private Row gradeOne(Grader grader, SubmissionFolder.Entry submission)
+      throws IOException, InterruptedException {
     String name = submission.name();
     Path work = Files.createTempDirectory("submission");
     try {
-      Grader grader = new Grader(lesson, sandbox, Grader.Limits.usual());
       Score score = grader.grade(name, submission.files(), work);
       Optional<Hunt.Result> hunt = grader.hunt(work);
       Map<String, String> failed = new TreeMap<>();
@@ -296,20 +308,26 @@ public final class GradeFolder {
     GradeImports imports = new GradeImports(lesson, Instant.now());
     List<String> unknown = new ArrayList<>();
     for (Row row : rows) {
-      if (row.points().isPresent()
-          && !imports.add(roster.student(row.submission()), row.points().getAsInt())) {
-        unknown.add(row.submission().name());
+      for (Map<String, String> student : roster.students(row.submission())) {
+        if (row.points().isPresent() && !imports.add(student, row.points().getAsInt())) {
+          unknown.add(row.submission().name());
+        }
       }
     }
     imports.write(grades);
-    if (!unknown.isEmpty() && unknown.size() < rows.size()) {
+    if (roster.isGiven() && !imports.hasMoodle()) {
+      out.println(
+          "There is no moodle.csv, because the roster identifies no graded student for Moodle. "
+              + GradeImports.NEEDS);
+    }
+    if (!unknown.isEmpty() && (roster.isGiven() || unknown.size() < rows.size())) {
       out.println(
           "These submissions are not in the tables for Moodle and Canvas, because their students are unknown: "
               + String.join(", ", unknown));
     }
   }
 
-  private static void deleteAllIn(Path directory) throws IOException {
+  static void deleteAllIn(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         if (!path.equals(directory)) {

@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Writes the grades as tables that Moodle and Canvas can import. {@code moodle.csv} has the columns
@@ -25,6 +26,10 @@ final class GradeImports {
   /** The columns that identify a student in Canvas. The name alone does not identify a student. */
   private static final List<String> CANVAS =
       List.of("Student", "ID", "SIS User ID", "SIS Login ID", "Section");
+
+  /** Tells an instructor which columns a roster needs. */
+  static final String NEEDS =
+      "Moodle needs a value in the column 'Username', 'ID number' or 'Email address', and Canvas in 'ID', 'SIS User ID' or 'SIS Login ID'.";
 
   /** The maximum grade of the assignment. Moodle ignores grades above this maximum. */
   private static final int MOODLE_MAX = 100;
@@ -44,6 +49,11 @@ final class GradeImports {
     moodle.add(line(MOODLE, "Grade", "Last modified (grade)"));
     canvas.add(line(CANVAS, "Lesson " + lesson.number()));
     canvas.add(line(List.of("    Points Possible", "", "", "", ""), 100));
+  }
+
+  /** Returns the columns that describe a student in Moodle or Canvas. */
+  static List<String> columns() {
+    return Stream.concat(MOODLE.stream(), CANVAS.stream()).toList();
   }
 
   /**
@@ -66,12 +76,22 @@ final class GradeImports {
 
   /** Writes the tables that contain at least one grade. */
   void write(Path directory) throws IOException {
-    if (moodle.size() > 1) {
+    if (hasMoodle()) {
       Files.write(directory.resolve("moodle.csv"), moodle);
     }
     if (canvas.size() > 2) {
       Files.write(directory.resolve("canvas.csv"), canvas);
     }
+  }
+
+  /** Returns whether the table for Moodle contains a grade. */
+  boolean hasMoodle() {
+    return moodle.size() > 1;
+  }
+
+  /** Returns whether Moodle or Canvas can identify a student. */
+  static boolean isKnown(Map<String, String> student) {
+    return isKnown(student, MOODLE) || isKnown(student, CANVAS);
   }
 
   private static boolean isKnown(Map<String, String> student, List<String> columns) {

@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.BrokenBugException;
 import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.RefusedFilesException;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.compiler.MutantCompiler;
@@ -21,7 +22,6 @@ import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +54,10 @@ public final class Grader {
     }
   }
 
+  /** The end of a message about a failure of the grader. */
+  static final String ADVICE =
+      " (check the JDK, the course's files, the free memory, --test-seconds, and --heap or -Dgrade.heap)";
+
   private static final Duration TO_COMPILE = Duration.ofSeconds(60);
 
   /** System properties that an instructor can set, and that the JVM of a submission also needs. */
@@ -70,17 +74,29 @@ public final class Grader {
   private final boolean strict;
 
   private final List<GradedTest> tests;
+  private final ControlRun control;
 
   public Grader(Lesson lesson, Sandbox sandbox, Limits limits) {
     this(lesson, sandbox, limits, GradedTests.of(lesson), true);
   }
 
   Grader(Lesson lesson, Sandbox sandbox, Limits limits, List<GradedTest> tests, boolean strict) {
+    this(lesson, sandbox, limits, tests, strict, new ControlRun(lesson));
+  }
+
+  private Grader(
+      Lesson lesson,
+      Sandbox sandbox,
+      Limits limits,
+      List<GradedTest> tests,
+      boolean strict,
+      ControlRun control) {
     this.lesson = lesson;
     this.sandbox = sandbox;
     this.limits = limits;
     this.tests = tests;
     this.strict = strict;
+    this.control = control;
   }
 
   /**
@@ -121,15 +137,21 @@ public final class Grader {
   /** Throws if the grader itself has failed, for example because a JVM could not start. */
   private static void requireVerdict(Outcome outcome) throws IOException {
     if (outcome.colour() == Colour.BROKEN) {
-      throw new IOException(outcome.why() + " (check --heap or -Dgrade.heap, and the free memory)");
+      throw new IOException(outcome.why() + ADVICE);
     }
+  }
+
+  /** Throws if our own solution also fails one of the tests that a submission has failed. */
+  private void requireControl(List<String> failed, Duration limit, long deadline)
+      throws IOException, InterruptedException {
+    control.require(failed, root -> jvm(sandbox, limits, settings(root)), limit, deadline);
   }
 
   /** Returns a grader that ends each part after this time, or earlier if its limits say so. */
   Grader within(Duration time) {
     Duration total = time.compareTo(limits.total()) < 0 ? time : limits.total();
     return new Grader(
-        lesson, sandbox, new Limits(limits.test(), total, limits.heap()), tests, strict);
+        lesson, sandbox, new Limits(limits.test(), total, limits.heap()), tests, strict, control);
   }
 
   List<SeparateExercise> separateExercises() {
@@ -147,9 +169,16 @@ public final class Grader {
     if (tests.isEmpty()) {
       return Optional.empty();
     }
+    long deadline = System.nanoTime() + limits.total().toNanos();
+    Hunt.Result result;
     try (ZooJvm jvm = jvm(sandbox, limits, List.of())) {
-      return Optional.of(new Hunt(lesson, jvm).run(work, tests, limits.total()));
+      result = new Hunt(lesson, jvm).run(work, tests, limits.total());
     }
+    if (result.hasFailedTest()) {
+      // Any one graded test shows whether a JVM of this grader can run tests.
+      requireControl(List.of(this.tests.get(0).id()), limits.test(), deadline);
+    }
+    return Optional.of(result);
   }
 
   /**
@@ -219,9 +248,7 @@ public final class Grader {
     Submission submission;
     try {
       submission = Submission.stage(lesson, sources, work);
-    } catch (FileSystemException e) {
-      throw e; // a file that this machine cannot open is not the student's mistake
-    } catch (IOException e) {
+    } catch (RefusedFilesException e) {
       return score(name, none(String.valueOf(e.getMessage())));
     }
     if (submission.missing().size() == StudentPart.of(lesson).size()) {
@@ -246,7 +273,7 @@ public final class Grader {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limits.total().toNanos();
     List<Grade> grades;
-    try (ZooJvm jvm = jvm(sandbox, limits, settings(submission))) {
+    try (ZooJvm jvm = jvm(sandbox, limits, settings(submission.exercises()))) {
       if (strict) {
         List<Outcome> checked =
             jvm.run(Map.of(), List.of(SubmittedParts.CHECK), TO_COMPILE, deadline);
@@ -254,6 +281,7 @@ public final class Grader {
           requireVerdict(checked.get(0));
         }
         if (checked.isEmpty() || checked.get(0).colour() != Colour.GREEN) {
+          requireControl(List.of(SubmittedParts.CHECK), TO_COMPILE, deadline);
           return none(
               checked.isEmpty() ? "the submission exceeded its time limit" : checked.get(0).why());
         }
@@ -261,16 +289,21 @@ public final class Grader {
       }
       grades = run(jvm, tests, deadline);
     }
-    return FollowUpFailures.removed(
-        tests,
-        grades,
-        (some, replaced) -> {
-          List<String> settings = settings(submission);
-          replaced.forEach((key, value) -> settings.add("-D" + key + "=" + value));
-          try (ZooJvm jvm = jvm(sandbox, limits, settings)) {
-            return run(jvm, some, deadline);
-          }
-        });
+    List<Grade> own =
+        FollowUpFailures.removed(
+            tests,
+            grades,
+            (some, replaced) -> {
+              List<String> settings = settings(submission.exercises());
+              replaced.forEach((key, value) -> settings.add("-D" + key + "=" + value));
+              try (ZooJvm jvm = jvm(sandbox, limits, settings)) {
+                return run(jvm, some, deadline);
+              }
+            });
+    List<String> failed =
+        own.stream().filter(grade -> grade.state() == Grade.State.FAILED).map(Grade::test).toList();
+    requireControl(failed, limits.test(), deadline);
+    return own;
   }
 
   private List<Grade> run(ZooJvm jvm, List<GradedTest> some, long deadline)
@@ -286,13 +319,13 @@ public final class Grader {
     return grades;
   }
 
-  private List<String> settings(Submission submission) {
+  private List<String> settings(Path exercises) {
     List<String> settings =
         new ArrayList<>(
             List.of(
                 "-Draft.impl=mine",
                 "-Draft.mine=" + lesson.number(),
-                "-Draft.exercises=" + submission.exercises().toAbsolutePath()));
+                "-Draft.exercises=" + exercises.toAbsolutePath()));
     for (String key : SETTINGS) {
       if (System.getProperty(key) != null) {
         settings.add("-D" + key + "=" + System.getProperty(key));

@@ -96,6 +96,11 @@ public final class GradescopeRun {
             EXERCISES,
             budget.share(MAX_LATER_PARTS, 0),
             limited -> Optional.of(limited.grade(submission, work)));
+    if (score.isEmpty() && failed.isEmpty()) {
+      // The grader ends a slow submission in time, so the grader itself has overrun its share.
+      failed.add(EXERCISES);
+      notGraded.put(EXERCISES, "the grader was too slow. Submit again, or tell your instructor");
+    }
     hasGrade = !track.isSeparate() && failed.isEmpty();
     boolean hasHunt = !Hunt.tests(work).isEmpty();
     List<Part> waiting = new ArrayList<>();

@@ -3,7 +3,12 @@ package io.raftlessons.course.submissions;
 import io.raftlessons.course.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -13,40 +18,92 @@ import java.util.TreeMap;
 public final class Roster {
   private static final String SUBMISSION = "submission";
 
-  private final Map<String, Map<String, String>> students = new TreeMap<>();
+  /** Other usual names of a column of Moodle, in the order in which they are tried. */
+  private static final Map<String, List<String>> SYNONYMS =
+      Map.of(
+          "Email address", List.of("Email", "Mail", "E-Mail-Adresse"),
+          "Username", List.of("Anmeldename"),
+          "ID number", List.of("ID-Nummer"));
 
-  private Roster() {}
+  /** The file of the table; empty if the instructor has given no roster. */
+  private final Optional<Path> file;
+
+  /** The names and ids of the students, by the name of their submission. */
+  private final Map<String, Set<Map<String, String>>> students = new TreeMap<>();
+
+  private Roster(Optional<Path> file) {
+    this.file = file;
+  }
 
   /** Returns an empty roster. */
   public static Roster none() {
-    return new Roster();
+    return new Roster(Optional.empty());
   }
 
   /**
    * Reads a roster.
    *
-   * @throws UsageException if the table has no column {@code submission}
+   * @throws UsageException if the file is not a table with the column {@code submission}
    */
   public static Roster read(Path file) throws IOException {
-    Roster roster = new Roster();
-    for (Map<String, String> row : Csv.read(file)) {
-      String submission = row.get(SUBMISSION);
-      if (submission == null) {
-        throw new UsageException(
-            file + " has no column '" + SUBMISSION + "'. Its columns are " + row.keySet());
-      }
-      roster.students.put(submission, row);
+    Roster roster = new Roster(Optional.of(file));
+    for (Map<String, String> row : Csv.read(file, SUBMISSION)) {
+      roster
+          .students
+          .computeIfAbsent(composed(row.getOrDefault(SUBMISSION, "")), any -> new LinkedHashSet<>())
+          .add(student(row));
     }
     return roster;
   }
 
+  /** Returns the cells of a row by the names that Moodle and Canvas have for their columns. */
+  private static Map<String, String> student(Map<String, String> row) {
+    Map<String, String> student = new TreeMap<>();
+    for (String column : GradeImports.columns()) {
+      Optional.ofNullable(row.get(Csv.key(column))).ifPresent(cell -> student.put(column, cell));
+      for (String synonym : SYNONYMS.getOrDefault(column, List.of())) {
+        Optional.ofNullable(row.get(Csv.key(synonym)))
+            .ifPresent(cell -> student.putIfAbsent(column, cell));
+      }
+    }
+    return student;
+  }
+
+  /** Joins each accent with its letter, because macOS separates the two in the names of files. */
+  private static String composed(String name) {
+    return Normalizer.normalize(name, Normalizer.Form.NFC);
+  }
+
   /**
-   * Returns the names and ids of the student who has submitted a submission, by column. If the
-   * roster does not contain the submission, returns only what the submission's name reveals.
+   * Returns the names and ids of each student of a submission, by column. If the roster does not
+   * contain the submission, returns only what the submission's name reveals.
    */
-  Map<String, String> student(SubmissionFolder.Entry submission) {
-    String name = submission.name();
-    return students.getOrDefault(
-        name, students.getOrDefault(name.replaceFirst("(?i)\\.zip$", ""), submission.student()));
+  List<Map<String, String>> students(SubmissionFolder.Entry submission) {
+    String name = composed(submission.name());
+    String unzipped = name.replaceFirst("(?i)\\.zip$", "");
+    return List.copyOf(
+        students.getOrDefault(name, students.getOrDefault(unzipped, Set.of(submission.student()))));
+  }
+
+  /** Returns whether the instructor has given a roster. */
+  boolean isGiven() {
+    return file.isPresent();
+  }
+
+  /**
+   * Checks that a given roster leads to a table for Moodle or Canvas.
+   *
+   * @throws UsageException if there are submissions, but none of their students is known
+   */
+  void requireAStudent(List<SubmissionFolder.Entry> submissions) {
+    if (file.isPresent()
+        && !submissions.isEmpty()
+        && submissions.stream()
+            .flatMap(submission -> students(submission).stream())
+            .noneMatch(GradeImports::isKnown)) {
+      throw new UsageException(
+          "%s identifies no student of these submissions. The column '%s' needs the names in the folder, such as '%s'. %s"
+              .formatted(file.get(), SUBMISSION, submissions.get(0).name(), GradeImports.NEEDS));
+    }
   }
 }

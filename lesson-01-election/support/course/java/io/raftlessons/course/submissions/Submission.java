@@ -1,12 +1,12 @@
 package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.RefusedFilesException;
 import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,8 +47,7 @@ public record Submission(
    *
    * @param sources directories, zip files and single files
    * @param exercises the source root
-   * @throws IOException if a file cannot be read, if it is too large, or if there are two versions
-   *     of it
+   * @throws RefusedFilesException if a file is damaged or too large, or if it has two versions
    */
   public static Submission stage(Lesson lesson, List<Path> sources, Path exercises)
       throws IOException {
@@ -91,19 +90,20 @@ public record Submission(
    * Copies each class that needs no Raft into a source root of its own. Returns the names of the
    * copied files that are not compiled with the exercises.
    */
-  private static Set<String> stageStandalone(SubmittedFiles submitted, Path exercises) {
+  private static Set<String> stageStandalone(SubmittedFiles submitted, Path exercises)
+      throws IOException {
     Set<String> names = new TreeSet<>();
     for (String main : submitted.standaloneFiles()) {
       StagedPart part = new StagedPart(exercises, main);
       try {
         List<SourceFile> solution = submitted.solution(main);
-        submitted
-            .byPath(solution)
-            .forEach((path, text) -> write(part.ownRoot().resolve(path), text));
+        for (Map.Entry<String, String> file : submitted.byPath(solution).entrySet()) {
+          write(part.ownRoot().resolve(file.getKey()), file.getValue());
+        }
         solution.stream()
             .filter(file -> !OwnRaftFiles.isInPackageOfExercises(file))
             .forEach(file -> names.add(file.name()));
-      } catch (IOException twoVersions) {
+      } catch (RefusedFilesException twoVersions) {
         write(part.refusalFile(), String.valueOf(twoVersions.getMessage()));
       }
     }
@@ -126,17 +126,10 @@ public record Submission(
     return missing.isEmpty() ? List.of() : List.of(whatIsMissing());
   }
 
-  /**
-   * Writes a file. A failure is an unchecked exception, because the grader would treat an {@code
-   * IOException} as a fault of the submission.
-   */
-  private static void write(Path file, String text) {
-    try {
-      Files.createDirectories(file.resolveSibling(""));
-      Files.writeString(file, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Writes a file, and creates its directory. */
+  private static void write(Path file, String text) throws IOException {
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, text);
   }
 
   /** Returns which files are missing and, if there are other files, which were found instead. */

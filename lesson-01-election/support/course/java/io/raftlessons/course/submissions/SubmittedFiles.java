@@ -1,8 +1,10 @@
 package io.raftlessons.course.submissions;
 
+import io.raftlessons.course.RefusedFilesException;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +59,7 @@ final class SubmittedFiles {
    *
    * @param lesson the number of the lesson that is graded
    * @param sources directories, zip files and single files
-   * @throws IOException if a file cannot be read, or if it is too large
+   * @throws RefusedFilesException if a file is too large, or if a zip file is damaged
    */
   static SubmittedFiles read(String lesson, List<Path> sources) throws IOException {
     SubmittedFiles submitted = new SubmittedFiles(lesson);
@@ -74,7 +76,7 @@ final class SubmittedFiles {
   /**
    * Returns the files of the student's own Raft by their paths below a source root.
    *
-   * @throws IOException if there are two versions of a file
+   * @throws RefusedFilesException if there are two versions of a file
    */
   Map<String, String> ownRaft() throws IOException {
     return byPath(solution(OwnRaftFiles.MY_RAFT));
@@ -88,7 +90,7 @@ final class SubmittedFiles {
   /**
    * Returns a main file and its helpers, or no file if the main file is not submitted.
    *
-   * @throws IOException if there are two versions of a file
+   * @throws RefusedFilesException if there are two versions of a file
    */
   List<SourceFile> solution(String mainFile) throws IOException {
     Optional<SourceFile> main = ownRaft.main(mainFile, javaFiles);
@@ -105,7 +107,7 @@ final class SubmittedFiles {
   /**
    * Returns the texts of the exercises and the tests by name, such as {@code MyElection.java}.
    *
-   * @throws IOException if there are two versions of a file
+   * @throws RefusedFilesException if there are two versions of a file
    */
   Map<String, String> texts() throws IOException {
     Map<String, String> texts = new TreeMap<>();
@@ -114,7 +116,7 @@ final class SubmittedFiles {
       String first = texts.put(file.name(), file.text());
       String origin = origins.put(file.name(), file.path());
       if (first != null && !first.equals(file.text())) {
-        throw new IOException(
+        throw new RefusedFilesException(
             "two versions of %s were handed in: %s and %s"
                 .formatted(file.name(), origin, file.path()));
       }
@@ -184,8 +186,8 @@ final class SubmittedFiles {
           }
         }
       }
-    } catch (ZipException e) {
-      throw new IOException(name + " cannot be unzipped: " + e.getMessage(), e);
+    } catch (ZipException | EOFException e) {
+      throw new RefusedFilesException(name + " cannot be unzipped: " + e.getMessage());
     }
   }
 
@@ -209,14 +211,15 @@ final class SubmittedFiles {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       javaBytes += bytes.length;
       if (javaBytes > MAX_JAVA_BYTES) {
-        throw new IOException("the Java files have more than " + MAX_JAVA_BYTES + " bytes");
+        throw new RefusedFilesException(
+            "the Java files have more than " + MAX_JAVA_BYTES + " bytes");
       }
       if (bytes.length <= MAX_BYTES) {
         javaFiles.add(new SourceFile(path, TextFile.decode(bytes).normalized()));
         return;
       }
       if (java.get().startsWith("My")) {
-        throw new IOException(name + " is larger than " + MAX_BYTES + " bytes");
+        throw new RefusedFilesException(name + " is larger than " + MAX_BYTES + " bytes");
       }
     }
     if (!name.startsWith(".")) {

@@ -1,6 +1,8 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.RefusedFilesException;
 import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
@@ -63,8 +65,8 @@ public final class RaftFiles {
     // The compiler opens every jar that it sees, so it gets only those that a solution may use.
     try (MutantCompiler compiler =
         new MutantCompiler(entry -> entry.matches(".*(classes|lesson-02|jspecify|slf4j-api).*"))) {
-      return compiler.compile(texts, IllegalStateException::new);
-    } catch (IllegalStateException broken) {
+      return compiler.compile(texts, DoesNotCompileException::new);
+    } catch (DoesNotCompileException broken) {
       throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
     }
   }
@@ -110,7 +112,7 @@ public final class RaftFiles {
     SourceFile first = read(main);
     try {
       return rule.usedBy(first, sources);
-    } catch (IOException twoVersions) {
+    } catch (RefusedFilesException twoVersions) {
       throw new UsageException(String.valueOf(twoVersions.getMessage()));
     }
   }

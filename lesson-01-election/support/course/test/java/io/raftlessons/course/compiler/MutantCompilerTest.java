@@ -9,12 +9,14 @@ import io.raftlessons.course.Bug;
 import io.raftlessons.course.Bug.Edit;
 import io.raftlessons.course.Lesson;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.objectweb.asm.ClassReader;
 
 /** Tests how a bug is compiled, and the errors if this is not possible. */
 class MutantCompilerTest {
@@ -107,6 +109,37 @@ class MutantCompilerTest {
     assertThatThrownBy(() -> second.source(in("p3/C.java", "", "")))
         .isInstanceOf(BrokenBugException.class)
         .hasMessageContaining("neither lesson-02 nor a lesson before it has p3/C.java");
+  }
+
+  @Test
+  void jdkThatIsNewerThanAsmCompilesForTheNewestReleaseThatAsmReads() {
+    List<String> options = MutantCompiler.releaseOptions(999);
+    assertThat(options).hasSize(2).startsWith("--release");
+    int release = Integer.parseInt(options.get(1));
+    assertThat(new ClassReader(emptyClassFile(release)).getItemCount()).isOne();
+    assertThatThrownBy(() -> new ClassReader(emptyClassFile(release + 1)))
+        .hasMessageContaining("Unsupported class file major version");
+    assertThat(MutantCompiler.releaseOptions(release)).isEmpty();
+  }
+
+  /** Returns a class file without constants. The major version is 44 more than the release. */
+  private static byte[] emptyClassFile(int release) {
+    return ByteBuffer.allocate(24)
+        .putInt(0xCAFEBABE)
+        .putInt(44 + release)
+        .putShort((short) 1)
+        .array();
+  }
+
+  @Test
+  void codeThatOverflowsTheStackOfTheCompilerIsAnErrorInTheSource() throws IOException {
+    String text = "class My { int i = " + "(".repeat(100_000) + "1" + ")".repeat(100_000) + "; }";
+    try (MutantCompiler compiler = new MutantCompiler(entry -> false)) {
+      assertThatThrownBy(
+              () -> compiler.compile(Map.of("My.java", text), IllegalStateException::new))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("nested too deeply");
+    }
   }
 
   private static Map<String, byte[]> compile(Bug bug) throws IOException {

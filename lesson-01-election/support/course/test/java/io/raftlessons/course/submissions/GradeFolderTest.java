@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.CommandFailedException;
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.UsageException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,6 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Grades folders whose submissions contain no code that can run, so that the tests are quick. */
 class GradeFolderTest {
@@ -165,7 +168,19 @@ class GradeFolderTest {
     assertThat(grade("canvas.csv", Roster.read(roster)))
         .endsWith("\"Doe; \"\"J\"\"\",\"\",\"\",\"jdoe\",\"\",0");
     assertThat(console.toString(StandardCharsets.UTF_8))
-        .contains("because their students are unknown: unknown");
+        .contains("because their students are unknown: unknown", "There is no moodle.csv");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"submission,Matrikel\nteam,1", "submission,Email\nother,a@b", "submission,ID"})
+  void rosterThatIdentifiesNoStudentIsRejectedBeforeTheGrading(String table) throws Exception {
+    submission("team/notes.txt", "");
+    Path roster = Files.writeString(directory.resolve("roster.csv"), table);
+    assertThatThrownBy(() -> grade("grades.csv", Roster.read(roster)))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll("roster.csv", "team", "Email address");
+    assertThat(directory.resolve("grades/grades.csv")).doesNotExist();
   }
 
   @Test
