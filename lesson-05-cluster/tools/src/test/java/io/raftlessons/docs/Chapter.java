@@ -26,6 +26,7 @@ final class Chapter {
           "Your turn",
           "What production does");
 
+  private static final String LIST_ITEM = "[*-] .*";
   private static final String READING_HEADING = "## Read the code";
   private static final int READING_LINKS = 3;
 
@@ -46,6 +47,7 @@ final class Chapter {
     List<String> problems = new ArrayList<>();
     if (kind != Kind.OVERVIEW) {
       sections(problems);
+      goalsAndQuestions(problems);
     }
     if (kind != Kind.CHAPTER && !endsWithReadingList()) {
       problems.add(
@@ -75,6 +77,31 @@ final class Chapter {
       } else {
         problems.add(page.path() + ": no section \"" + section + "\" at its place");
       }
+    }
+  }
+
+  private void goalsAndQuestions(List<String> problems) {
+    List<String> lines = page.prose().stream().map(Page.Line::text).toList();
+    long goals =
+        lines.stream()
+            .takeWhile(line -> !line.startsWith("## "))
+            .dropWhile(line -> !line.startsWith("**Goals.**"))
+            .dropWhile(line -> !line.matches(LIST_ITEM))
+            .takeWhile(line -> !line.isBlank())
+            .filter(line -> line.matches(LIST_ITEM))
+            .count();
+    if (goals < 2 || goals > 3) {
+      problems.add(page.path() + ": begin with \"**Goals.**\" and a list of two or three goals");
+    }
+    long questions =
+        lines.stream()
+            .dropWhile(line -> !line.equals("## Questions"))
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("## "))
+            .filter(line -> line.contains("<details>"))
+            .count();
+    if (questions < 2) {
+      problems.add(page.path() + ": no section \"Questions\" with at least two folded answers");
     }
   }
 

@@ -292,6 +292,19 @@ class CheckersTest {
   }
 
   @Test
+  void chapterNeedsTwoGoalsAndTwoQuestions() {
+    String text = "**Goals.**\n\n* a\n%s\n## Questions\n<details>\n%s\n## Next\n<details>";
+    assertThat(chapterProblems(text.formatted("", ""))).contains("goals", "Questions");
+    assertThat(chapterProblems(text.formatted("* b", "<details>")))
+        .doesNotContain("goals", "Questions");
+  }
+
+  private static String chapterProblems(String text) {
+    Page page = new Page(Path.of("README.md"), text.lines().toList());
+    return new Chapter(page, Chapter.Kind.CHAPTER).problems().toString();
+  }
+
+  @Test
   void readmeThatDoesNotEndWithThreeLinksToCodeIsReported() {
     String two = "## Read the code\n\n1. [A](A.java) is\n   first.\n2. [B](B.java)\n";
     String three = two + "3. [C](C.java)\n";

@@ -61,7 +61,8 @@ final class Glossary {
       Matcher bold = BOLD.matcher(line.text());
       while (bold.find()) {
         String noun = bold.group(1).toLowerCase(Locale.ROOT);
-        if (!terms.contains(noun) && !terms.contains(noun.replaceFirst("s$", ""))) {
+        boolean isHeading = noun.endsWith("."); // such as "Goals." at the start of a paragraph
+        if (!isHeading && !terms.contains(noun) && !terms.contains(noun.replaceFirst("s$", ""))) {
           missing.add(chapter.at(line) + ": not in the glossary: " + bold.group(1));
         }
       }
