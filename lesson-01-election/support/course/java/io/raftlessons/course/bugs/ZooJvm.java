@@ -188,7 +188,7 @@ public final class ZooJvm implements AutoCloseable {
         String why = "the test did not end within " + limit.toSeconds() + " s";
         return new Outcome(test, Colour.RED, limit.toMillis(), why);
       }
-      if (isOver && process.waitFor(1, TimeUnit.SECONDS) && process.exitValue() > SIGNALS) {
+      if (isOver && process.waitFor(1, TimeUnit.SECONDS) && isSignal(process.exitValue())) {
         throw new IOException(
             "signal %d has ended the JVM of the tests. Check the free memory of this machine"
                 .formatted(process.exitValue() - SIGNALS));
@@ -239,5 +239,10 @@ public final class ZooJvm implements AutoCloseable {
     void kill() {
       process.destroyForcibly().onExit().join();
     }
+  }
+
+  /** Returns whether an exit code stands for a signal. {@code System.exit(-1)} gives 255. */
+  private static boolean isSignal(int exitCode) {
+    return exitCode > SIGNALS && exitCode <= SIGNALS + 64;
   }
 }
