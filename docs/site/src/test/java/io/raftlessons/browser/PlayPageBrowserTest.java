@@ -162,7 +162,7 @@ class PlayPageBrowserTest {
   void undoRedoAndReloadShowTheSameStep() throws IOException {
     open(new ElectionPlay(), "split-vote", ColorScheme.LIGHT, 1280, 800);
     awaitStep(10, 10);
-    String leader = page.textContent("#card-b");
+    String leader = page.textContent("#card-s2");
     assertThat(leader).contains("leader");
     page.keyboard().press("u");
     awaitStep(9, 10);
@@ -170,14 +170,14 @@ class PlayPageBrowserTest {
     awaitStep(9, 10);
     page.keyboard().press("r");
     awaitStep(10, 10);
-    assertThat(page.textContent("#card-b")).isEqualTo(leader);
+    assertThat(page.textContent("#card-s2")).isEqualTo(leader);
     page.keyboard().press("u");
     awaitStep(9, 10);
-    page.click("#card-c [data-command='crash c']"); // continues in another way
+    page.click("#card-s3 [data-command='crash s3']"); // continues in another way
     awaitStep(10, 10);
-    assertThat(page.locator("#card-c")).containsText("is down");
+    assertThat(page.locator("#card-s3")).containsText("is down");
     page.click("#copy");
-    assertThat(page.inputValue("#text")).contains("\ncrash c\n----\n");
+    assertThat(page.inputValue("#text")).contains("\ncrash s3\n----\n");
   }
 
   @Test
