@@ -126,7 +126,7 @@ class GraderFailureTest {
     TimeBudget none = new TimeBudget(Duration.ZERO, System::nanoTime);
     GradescopeRun run = new GradescopeRun(grader("exit 1"), Track.EXERCISES, none, "", results);
     // The thread that hangs must not create files while JUnit deletes the directory.
-    Path unwritable = pipe.resolve("work");
+    Path unwritable = Path.of("/dev/null/work");
     // While the pipe is open for writing, the grader waits for the content of the file.
     try (FileChannel writer = FileChannel.open(pipe, READ, WRITE)) {
       writer.write(ByteBuffer.allocate(1));
