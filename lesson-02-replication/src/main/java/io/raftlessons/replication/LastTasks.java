@@ -2,7 +2,6 @@ package io.raftlessons.replication;
 
 import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +18,7 @@ final class LastTasks {
   private static final Logger LOG = LoggerFactory.getLogger(LastTasks.class);
 
   /** How long a caller waits for the state machine. The server itself waits without a limit. */
-  private static final Duration CALLER_WAIT = Duration.ofSeconds(30);
+  private static final long CALLER_WAIT_SECONDS = 30;
 
   /**
    * @param calls names the calls of the program that run on the loop
@@ -104,7 +103,7 @@ final class LastTasks {
 
   private void failLater(ServerFuture<@Nullable Void> caller) {
     if (!ended.isDone()) {
-      raft.schedule(CALLER_WAIT.toNanos(), () -> failIfBusy(caller));
+      raft.schedule(CALLER_WAIT_SECONDS * 1_000_000_000, () -> failIfBusy(caller));
     }
   }
 
@@ -120,7 +119,7 @@ final class LastTasks {
             + " has stopped, but a call of "
             + loop.calls()
             + " has not returned after "
-            + CALLER_WAIT.toSeconds()
+            + CALLER_WAIT_SECONDS
             + " s. Its stores stay open and its directory stays locked until that call returns."
             + " Do not close the database of the state machine. Close the server again later, or"
             + " end the process";
