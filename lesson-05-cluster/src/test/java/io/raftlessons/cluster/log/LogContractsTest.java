@@ -188,7 +188,7 @@ class LogContractsTest {
     }
     HarmlessFailure.throwIf(
         reportsAsDeleted(0),
-        "The segment begins at record 1, and a node asked its copy for record 0. The copy reports that record as deleted, but never had it.");
+        "The segment begins at record 1, and a node asked its copy for record 0. The copy reports that record as deleted, but should not, because it never had it.");
   }
 
   @Points(1)
