@@ -18,10 +18,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Knows how full the cluster is. Each node keeps the whole state in memory, so the member with the
  * smallest heap determines how much data the cluster accepts. The Raft group stores the size of
  * each heap, so all nodes agree on the limit, even if that member is not running.
+ *
+ * <p>If every member has room for full journals beside full data, the journals do not count as
+ * data. Otherwise both share one room.
  *
  * <p>Thread-safe.
  */
@@ -77,19 +80,26 @@ public final class Capacity {
   public record State(LongSupplier all, LongSupplier running, LongSupplier ended, int partitions) {}
 
   /**
-   * The member that limits the cluster, and the bytes of state for which its heap has room.
+   * The member that limits the cluster, and the budget of its heap.
    *
-   * @param smallestHeap the smallest heap in MiB; 0 if a member has not published its heap
+   * @param smallestHeap the smallest nominal heap in MiB; 0 if a member has not published its heap
+   * @param journalsHaveOwnRoom whether every member can hold full journals beside full data
    */
   private record Limit(
       Map<String, Long> heaps,
       Collection<String> members,
       String node,
-      long bytes,
-      long smallestHeap) {}
+      MemoryBudget memory,
+      long smallestHeap,
+      boolean journalsHaveOwnRoom) {
+    /** Returns the bytes of data for which the cluster has room. */
+    long bytes() {
+      return memory.data();
+    }
+  }
 
   private final String node;
-  private final long heap;
+  private final MemoryBudget memory;
   private final MemberValues heaps;
   private final State state;
   private final KeyCapacity keys;
@@ -104,12 +114,12 @@ public final class Capacity {
 
   /**
    * @param node the name of this node
-   * @param heap the maximum heap of this node in bytes
+   * @param memory the budget of this node
    */
-  public Capacity(String node, long heap, State state, KeyCapacity keys) {
+  public Capacity(String node, MemoryBudget memory, State state, KeyCapacity keys) {
     this.node = node;
-    this.heap = heap;
-    heaps = new MemberValues(HEAPS, node, heap);
+    this.memory = memory;
+    heaps = new MemberValues(HEAPS, all -> MemberHeaps.write(all, node, memory));
     this.state = state;
     this.keys = keys;
   }
@@ -187,13 +197,23 @@ public final class Capacity {
   public void describeTo(ServiceCommand.Builder command) {
     long smallest = smallestHeap();
     if (smallest > 0) {
-      double ratio = ratio();
-      // The journals must not keep their own handlers from ending.
-      command.setHeap(smallest).setFull(ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL);
+      command.setHeap(smallest).setFull(isFullForHandlers());
     }
   }
 
-  /** Returns the smallest heap of all members in MiB; 0 if a member has not published its heap. */
+  /** Returns whether accepted calls must wait. Their journals must not keep them from ending. */
+  private boolean isFullForHandlers() {
+    Limit now = limit();
+    double ratio = ratio();
+    if (now.journalsHaveOwnRoom()) {
+      // Ended calls keep their least share in a full cluster, and that share holds journals, too.
+      double ended = (double) state.ended().getAsLong() / now.bytes();
+      return ratio - Math.min(ended, LEAST_OUTPUT_SHARE) >= 1;
+    }
+    return ratioWithoutRunningCalls(ratio) >= 1 || ratio >= OVERFULL;
+  }
+
+  /** Returns the smallest nominal heap in MiB; 0 if a member has not published its heap. */
   public long smallestHeap() {
     return limit().smallestHeap();
   }
@@ -216,15 +236,23 @@ public final class Capacity {
   }
 
   private Limit limit(Map<String, Long> published, Collection<String> names) {
-    Map<String, Long> all = new TreeMap<>(published);
-    all.keySet().retainAll(names);
-    long smallestHeap =
-        all.isEmpty() || all.size() < names.size() ? 0 : Collections.min(all.values()) >> 20;
-    all.put(node, heap);
-    Map.Entry<String, Long> smallest =
-        Collections.min(all.entrySet(), Map.Entry.comparingByValue());
-    long bytes = new MemoryBudget(smallest.getValue()).data();
-    return new Limit(published, names, smallest.getKey(), bytes, smallestHeap);
+    Map<String, MemoryBudget> all = MemberHeaps.read(published, names);
+    boolean areAllKnown = !all.isEmpty() && all.size() == names.size();
+    Comparator<MemoryBudget> byHeap = Comparator.comparingLong(MemoryBudget::heapBytes);
+    long smallestHeap = areAllKnown ? Collections.min(all.values(), byHeap).heapBytes() >> 20 : 0;
+    all.put(node, memory);
+    Map.Entry<String, MemoryBudget> smallest =
+        Collections.min(all.entrySet(), Map.Entry.comparingByValue(byHeap));
+    long largestState = smallest.getValue().largestState();
+    boolean journalsHaveOwnRoom =
+        all.values().stream().allMatch(one -> one.roomForState() >= largestState);
+    return new Limit(
+        published,
+        names,
+        smallest.getKey(),
+        smallest.getValue(),
+        smallestHeap,
+        journalsHaveOwnRoom);
   }
 
   /**
@@ -234,6 +262,7 @@ public final class Capacity {
    * @throws IOException if the state does not fit into the heap; the message says which heap does
    */
   public void requireRoom(long bytes) throws IOException {
+    long heap = memory.maxHeapBytes();
     if (bytes + MemoryBudget.EMPTY_NODE > heap) {
       throw new IOException(
           "the data of this node does not fit into its heap of %d MiB: set 'heap' to %dm or more"
@@ -243,13 +272,17 @@ public final class Capacity {
 
   /** Returns how full the cluster is. From 1 on, it accepts no more data. */
   public double ratio() {
-    long room = limit().bytes();
-    return (double) (state.all().getAsLong() + keys.bytesTakenFrom(room)) / room;
+    Limit now = limit();
+    long uncounted = now.journalsHaveOwnRoom() ? state.running().getAsLong() : 0;
+    return (double) (stateBytes() - uncounted + keys.bytesTakenFrom(now.bytes())) / now.bytes();
   }
 
   /** Returns a value of {@link #ratio} without the calls that have not ended. */
   private double ratioWithoutRunningCalls(double ratio) {
-    return ratio - (double) state.running().getAsLong() / limit().bytes();
+    Limit now = limit();
+    return now.journalsHaveOwnRoom()
+        ? ratio
+        : ratio - (double) state.running().getAsLong() / now.bytes();
   }
 
   /** Returns how full the room for idempotency keys is. From 1 on, new keys are refused. */
@@ -310,6 +343,25 @@ public final class Capacity {
 
   public Optional<String> warning() {
     return ratio() < WARNING ? Optional.empty() : Optional.of(describe());
+  }
+
+  /**
+   * Returns a sentence for operators if the data approaches the size beside which full journals
+   * would stop their own calls. Ended calls do not count, because they make room.
+   */
+  public Optional<String> journalWarning() {
+    Limit now = limit();
+    long safeBytes = Math.max(0, (long) (OVERFULL * now.bytes()) - now.memory().fullJournals());
+    double dataBytes = ratioWithoutRunningCalls(ratio()) * now.bytes() - state.ended().getAsLong();
+    if (now.journalsHaveOwnRoom() || Math.max(0, dataBytes) < WARNING * safeBytes) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the data may leave too little room for the journals: beside more than %d MiB of data in the heap of %s, many large calls can stall or end a node. Delete data, or restart the nodes with a larger 'heap'. With 1.5 GiB of memory for each node, 'heap = auto' holds full journals beside %d MiB"
+            .formatted(
+                safeBytes >> 20,
+                now.node(),
+                MemoryBudget.automatic(MemoryBudget.LARGEST_AUTOMATIC_HEAP).data() >> 20));
   }
 
   /** Returns a sentence for operators if the room for idempotency keys is nearly full. */

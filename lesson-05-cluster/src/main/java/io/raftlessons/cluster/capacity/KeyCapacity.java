@@ -23,6 +23,7 @@ public final class KeyCapacity {
   /** How full the cluster may become through keys. */
   private static final double FULLEST = 0.95;
 
+  private final long ownRetentionMillis;
   private final MemberValues retentions;
   private final LongSupplier keys;
   private final long maxKeys;
@@ -34,7 +35,8 @@ public final class KeyCapacity {
    */
   public KeyCapacity(String node, Duration retention, LongSupplier keys, long maxKeys) {
     this.maxKeys = maxKeys;
-    retentions = new MemberValues(RETENTIONS, node, retention.toMillis());
+    ownRetentionMillis = retention.toMillis();
+    retentions = new MemberValues(RETENTIONS, all -> all.put(node, ownRetentionMillis));
     this.keys = keys;
   }
 
@@ -51,7 +53,7 @@ public final class KeyCapacity {
    * cannot delete keys.
    */
   long retention(Collection<String> members) {
-    long longest = retentions.own();
+    long longest = ownRetentionMillis;
     for (String member : members) {
       longest = Math.max(longest, retentions.published().getOrDefault(member, 0L));
     }

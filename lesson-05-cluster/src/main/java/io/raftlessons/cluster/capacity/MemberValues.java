@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.type.TypeReference;
@@ -24,22 +25,18 @@ final class MemberValues {
   private static final Logger log = LoggerFactory.getLogger(MemberValues.class);
 
   private final String key;
-  private final String node;
-  private final long own;
+
+  /** Writes the entries of this node into the numbers of all nodes. */
+  private final Consumer<Map<String, Long>> writeOwn;
+
   private volatile Map<String, Long> published = Map.of();
 
   /**
    * @param key the key under which the Raft group stores the numbers by node, as JSON
-   * @param own the number of this node
    */
-  MemberValues(String key, String node, long own) {
+  MemberValues(String key, Consumer<Map<String, Long>> writeOwn) {
     this.key = key;
-    this.node = node;
-    this.own = own;
-  }
-
-  long own() {
-    return own;
+    this.writeOwn = writeOwn;
   }
 
   /** Returns the numbers that the Raft group has on this node. Former members may be among them. */
@@ -71,8 +68,9 @@ final class MemberValues {
 
   private CompletableFuture<Boolean> publish(Metadata group, Optional<String> known) {
     Map<String, Long> all = parse(known.orElse(""));
-    Long before = all.put(node, own);
-    return before != null && before == own
+    Map<String, Long> before = new TreeMap<>(all);
+    writeOwn.accept(all);
+    return all.equals(before)
         ? CompletableFuture.completedFuture(true)
         : group.compareAndSet(key, known, JSON.writeValueAsString(all));
   }

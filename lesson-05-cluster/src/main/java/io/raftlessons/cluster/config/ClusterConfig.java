@@ -120,7 +120,7 @@ public final class ClusterConfig {
     return Optional.of(get(Settings.CA_FILE)).filter(file -> !file.isEmpty()).map(Path::of);
   }
 
-  /** Returns the maximum heap size of a node, in the format of {@code -Xmx}. */
+  /** Returns the maximum heap size of a node, in the format of {@code -Xmx}, or "auto". */
   public String heap() {
     return text(Settings.HEAP);
   }

@@ -10,42 +10,43 @@ import io.raftlessons.cluster.services.protocol.FrameDecoder;
  * #budgetedState}. Each stage of a <em>call in progress</em> has a share of the node's own heap.
  * With a common pool, new calls could take the memory that older calls need to finish.
  *
- * <p>From the default heap on, the sum of these shares, {@link #fullNode}, fits into the heap. A
- * smaller heap has no room for the longest input and the journals' reserve at the same time. No
- * rule keeps the following within the sum, so each can exhaust the heap of a loaded node:
+ * <p>All shares follow from the <em>nominal heap</em>. With {@code heap = auto}, the JVM may grow
+ * beyond the nominal heap, so that the {@link #wholeSum} fits.
  *
- * <ul>
- *   <li>a state beyond {@link #budgetedState}. The limit of the journals does not shrink when data
- *       is added, because accepted calls would fail. So journals that use all their reserves exceed
- *       the budgeted state beside more than a quarter of {@link #data}
- *   <li>data that has changed while a node was away. A node that catches up from a snapshot shares
- *       unchanged values, journal entries and outputs with its old state, and holds both versions
- *       of the rest. Two different states fit up to {@link #fullState}
- *   <li>replaced values that a snapshot keeps alive while it is written
- * </ul>
+ * <p>If the user sets a size, the nominal heap is the whole heap. From 256 MiB on, such a heap
+ * holds a {@link #fullNode} with the {@link #budgetedState}. It has no room for full journals
+ * beside much data, or for the second state of a loaded node.
  *
- * <p>The sum also leaves out buffers that have limits of their own: the transport's queue of 16 MiB
- * for each node, the windows of unread streams, and the copies of the one large body that the
- * ingress parses at a time.
- *
- * @param heapBytes the heap of the node
+ * @param heapBytes the nominal heap of the node
+ * @param maxHeapBytes the size to which the JVM may grow its heap; at least {@code heapBytes}
  */
-public record MemoryBudget(long heapBytes) {
+public record MemoryBudget(long heapBytes, long maxHeapBytes) {
+  /** The system property that is true if the launcher has chosen the size of the heap. */
+  public static final String AUTOMATIC_PROPERTY = "raft.automaticHeap";
+
+  /** The heap to which {@link #OBJECTS}, {@link #OUTPUTS} and {@link #JOURNALS} apply. */
+  public static final long BASE_HEAP = 256L << 20;
+
+  /** The heap with {@code heap = auto}, if the machine has enough memory. */
+  public static final long LARGEST_AUTOMATIC_HEAP = 1L << 30;
+
   public static final MemoryBudget OF_THIS_PROCESS =
-      new MemoryBudget(Runtime.getRuntime().maxMemory());
+      Boolean.getBoolean(AUTOMATIC_PROPERTY)
+          ? automatic(Runtime.getRuntime().maxMemory())
+          : new MemoryBudget(Runtime.getRuntime().maxMemory());
 
   /** The heap for classes, connections and the buffers of the logs. */
   public static final long EMPTY_NODE = 40L << 20;
 
-  /** The limit for the state of all objects with the default heap; see {@link #growth}. */
+  /** The limit for the state of all objects with the base heap; see {@link #growth}. */
   public static final long OBJECTS = 48L << 20;
 
-  /** The limit for the outputs of ended calls with the default heap; see {@link #growth}. */
+  /** The limit for the outputs of ended calls with the base heap; see {@link #growth}. */
   public static final long OUTPUTS = 32L << 20;
 
   /**
-   * The limit for the journals with the default heap; see {@link #growth}. The steps of handlers
-   * may add a quarter, and then take turns with a reserve of another half. Small entries have an
+   * The limit for the journals with the base heap; see {@link #growth}. The steps of handlers may
+   * add a quarter, and then take turns with a reserve of another half. Small entries have an
    * allowance of an eighth.
    */
   public static final long JOURNALS = 64L << 20;
@@ -59,8 +60,11 @@ public record MemoryBudget(long heapBytes) {
   /** The part of the heap beyond {@link #EMPTY_NODE} that is for data. Two states must fit. */
   private static final double DATA_SHARE = 0.45;
 
-  /** The default heap of a node, in MiB. */
-  private static final double DEFAULT_HEAP = 256;
+  /** The largest nominal heap with {@code heap = auto}. It leaves room for garbage in 1 GiB. */
+  private static final long LARGEST_NOMINAL_HEAP = 384L << 20;
+
+  /** The transport's queues in a cluster of five nodes: 16 MiB for each peer. */
+  private static final long SEND_QUEUES = 64L << 20;
 
   /**
    * The heap that one byte of {@link #builtInCalls} may cost. The router keeps each call as a
@@ -68,15 +72,36 @@ public record MemoryBudget(long heapBytes) {
    */
   private static final int BUILT_IN_COST = 4;
 
+  /** Creates the budget for a heap whose size the user has set. */
+  public MemoryBudget(long heapBytes) {
+    this(heapBytes, heapBytes);
+  }
+
+  /**
+   * Returns the budget with the largest nominal heap whose {@link #wholeSum} fits. The nominal heap
+   * does not shrink below {@link #BASE_HEAP}, because a cluster may already store that much.
+   */
+  public static MemoryBudget automatic(long maxHeapBytes) {
+    if (maxHeapBytes > LARGEST_AUTOMATIC_HEAP) {
+      // The user has overridden the launcher's choice, for example in _JAVA_OPTIONS.
+      return new MemoryBudget(maxHeapBytes);
+    }
+    long nominal = LARGEST_NOMINAL_HEAP;
+    while (nominal > BASE_HEAP && new MemoryBudget(nominal).wholeSum() > maxHeapBytes) {
+      nominal -= 1 << 20;
+    }
+    return new MemoryBudget(Math.min(nominal, maxHeapBytes), maxHeapBytes);
+  }
+
   /**
    * Returns the factor for {@link #OBJECTS}, {@link #OUTPUTS} and {@link #JOURNALS}. The state
    * machine applies old records with these values, so none of them may ever change.
    *
-   * @param mebibytes the smallest heap of all nodes. Below the default heap, the factor stays 1,
-   *     because the state may already be that large
+   * @param mebibytes the smallest nominal heap of all nodes. Below the base heap, the factor stays
+   *     1, because the state may already be that large
    */
   public static double growth(long mebibytes) {
-    return Math.max(1, mebibytes / DEFAULT_HEAP);
+    return Math.max(1, mebibytes / (double) (BASE_HEAP >> 20));
   }
 
   /** Returns the smallest heap whose {@link #data} is this large. */
@@ -95,10 +120,25 @@ public record MemoryBudget(long heapBytes) {
   }
 
   /**
-   * Returns the largest state for which the sum has room: a full one, and the journals' reserves.
+   * Returns the state for which the nominal heap has room: a full one, and the journals' reserves.
    */
   public long budgetedState() {
     return fullState() + journals() / 2 + journals() / 8;
+  }
+
+  /** Returns the size of the journals if they use all their reserves and the allowance. */
+  public long fullJournals() {
+    return journals() + journals() / 4 + journals() / 2 + journals() / 8;
+  }
+
+  /** Returns the size of a state with full data and full journals, without idempotency keys. */
+  public long largestState() {
+    return fullState() + fullJournals();
+  }
+
+  /** Returns the size of the state for which the whole heap has room beside all other shares. */
+  public long roomForState() {
+    return budgetedState() + Math.max(0, maxHeapBytes - heapBytes - buffers());
   }
 
   private long journals() {
@@ -107,11 +147,11 @@ public record MemoryBudget(long heapBytes) {
 
   /**
    * Returns the longest input or message that a node accepts from clients and services: 8 MiB with
-   * the default heap. The node needs several copies of it for a moment. The state machine must not
-   * use this limit, because nodes can have different heaps.
+   * the base heap. The node needs several copies of it for a moment. The state machine must not use
+   * this limit, because nodes can have different heaps.
    */
   public int longestMessage() {
-    long heaps = Math.max(1, Math.round(heapBytes / DEFAULT_HEAP / (1 << 20)));
+    long heaps = Math.max(1, Math.round(heapBytes / (double) BASE_HEAP));
     return (int) Math.min(FrameDecoder.MAX_CONTENT_BYTES, heaps * (8 << 20));
   }
 
@@ -167,12 +207,12 @@ public record MemoryBudget(long heapBytes) {
   /**
    * Returns the heap that a node needs if all shares and their reserves are used up.
    *
-   * @param stateBytes the size of the state, at most {@link #budgetedState}
+   * @param stateBytes the size of the state
    */
   long fullNode(long stateBytes) {
     return EMPTY_NODE
         + stateBytes
-        + (long) (data() * KEY_SHARE)
+        + keys()
         + bodies()
         + bodyReserve()
         + BUILT_IN_COST * builtInCalls(stateBytes)
@@ -180,5 +220,23 @@ public record MemoryBudget(long heapBytes) {
         + answers(stateBytes)
         + attempts()
         + longestMessage(); // The oldest attempt may exceed the share of the attempts.
+  }
+
+  /**
+   * Returns the heap for a full node with the largest state, its buffers, and a second state. A
+   * node holds a second state while it catches up from a snapshot, or while clients replace the
+   * values of a snapshot that it is writing.
+   */
+  long wholeSum() {
+    return fullNode(largestState()) + buffers() + largestState() + keys();
+  }
+
+  private long keys() {
+    return (long) (data() * KEY_SHARE);
+  }
+
+  /** Returns the send queues, and two copies of the one large body that the ingress parses. */
+  private long buffers() {
+    return SEND_QUEUES + 2L * longestMessage();
   }
 }

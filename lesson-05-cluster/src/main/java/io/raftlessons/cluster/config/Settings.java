@@ -220,13 +220,15 @@ public final class Settings {
           "The maximum number of calls that run at the same time in one deployment of a registered service; further"
               + " ones wait. Each partition gets an equal part of this number, at least one call.");
 
-  public static final Setting<Long> HEAP =
+  public static final Setting<Optional<Long>> HEAP =
       add(
           "heap",
-          "256m",
-          ValueType.size("64m", "64g"),
+          "auto",
+          ValueType.size("64m", "64g").or("auto"),
           "The maximum heap size of one node. Each node keeps all data in memory, so the smallest heap of all"
-              + " nodes limits how much the cluster can store: about 90 MiB with the default.");
+              + " nodes limits how much the cluster can store. With auto, the heap grows up to 1 GiB, or less on a"
+              + " small machine, and holds up to 154 MiB of data beside full journals. With a size, data and"
+              + " journals share one room: 93 MiB with 256m.");
 
   public static final Setting<List<String>> JVM_OPTIONS =
       add(

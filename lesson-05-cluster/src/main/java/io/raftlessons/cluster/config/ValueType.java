@@ -74,6 +74,15 @@ public record ValueType<T>(
     return new ValueType<>(describe, accepts.and(check), parse, respell);
   }
 
+  /** Returns this type, which also accepts a word that stands for no value. */
+  ValueType<Optional<T>> or(String word) {
+    return new ValueType<>(
+        describe + ", or " + word,
+        accepts.or(word::equals),
+        text -> text.equals(word) ? Optional.empty() : Optional.of(parse.apply(text)),
+        text -> text.equalsIgnoreCase(word) ? word : respell.apply(text));
+  }
+
   /** A text that matches a regular expression. */
   static ValueType<String> text(String form, String describe) {
     return text(form, describe, text -> text);

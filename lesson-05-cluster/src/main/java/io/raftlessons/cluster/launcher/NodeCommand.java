@@ -62,7 +62,7 @@ final class NodeCommand {
     } else {
       options.addAll(classes.jvmOptions()); // The archive fits only the program's own class path.
     }
-    options.addAll(jvmOptions(config));
+    options.addAll(jvmOptions(config, Math.max(Settings.FIRST_NODES, node)));
     if (RealHost.hasFewProcessors()) {
       // The optimizing compilers of three nodes would slow down all requests in the first minutes.
       // The JVM uses the last value of an option, so the user's options must follow this one.
@@ -74,9 +74,14 @@ final class NodeCommand {
     return command;
   }
 
-  /** Returns the options for the JVM of a node. */
+  /** Returns the options for the JVM of a node that has a machine to itself. */
   static List<String> jvmOptions(ClusterConfig config) {
-    List<String> options = new ArrayList<>(List.of("-Xmx" + config.heap()));
+    return jvmOptions(config, 1);
+  }
+
+  private static List<String> jvmOptions(ClusterConfig config, int nodes) {
+    List<String> options =
+        new ArrayList<>(HeapOptions.of(config, HeapOptions.machineMemory(), nodes));
     if (config.get(Settings.JVM_OPTIONS).stream()
         .noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
       // It suits a small heap on a machine that three nodes share. The JVM accepts one collector.
@@ -88,12 +93,16 @@ final class NodeCommand {
 
   /**
    * Returns the options for the JVM of a node that has a container to itself. The JVM chooses the
-   * garbage collector. Unless the heap is set, it is half of the container's memory. The other half
-   * is for network buffers, classes and threads.
+   * garbage collector. Unless the heap is set to a size or to {@code auto}, it is half of the
+   * container's memory. The other half is for network buffers, classes and threads.
    */
   static List<String> containerJvmOptions(ClusterConfig config) {
     List<String> options = new ArrayList<>();
-    options.add(config.isSet(Settings.HEAP) ? "-Xmx" + config.heap() : "-XX:MaxRAMPercentage=50");
+    // As a default, 'auto' would lower the limits of a large container below the data that it has.
+    options.addAll(
+        config.isSet(Settings.HEAP)
+            ? HeapOptions.of(config, HeapOptions.machineMemory(), 1)
+            : List.of("-XX:MaxRAMPercentage=50"));
     options.addAll(commonOptions(config));
     return options;
   }

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.capacity.ClusterVersion;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.partition.Partitions;
@@ -55,7 +56,7 @@ public record Node(
    *     empty, a node without data waits until it is added to a cluster
    * @param maxCalls maximum number of calls of clients in progress
    * @param attempts how the services of invocations are called
-   * @param heap the maximum heap in bytes
+   * @param memory the shares of the heap
    * @param logFiles returns the options of the log store in a directory
    * @param services the limits of registered services, which must be equal on all nodes
    */
@@ -66,10 +67,13 @@ public record Node(
       SuspensionRules.Factory suspensions,
       int maxCalls,
       AttemptOptions attempts,
-      long heap,
+      MemoryBudget memory,
       Function<String, SegmentedLogStore.Options> logFiles,
       Limits services) {
-    /** Creates settings with the default limits for registered services. */
+    /**
+     * Creates settings with a heap of this many bytes and the default limits for registered
+     * services.
+     */
     public Setup(
         Raft.Setup raft,
         Configuration first,
@@ -86,7 +90,7 @@ public record Node(
           suspensions,
           maxCalls,
           attempts,
-          heap,
+          new MemoryBudget(heap),
           logFiles,
           Limits.defaults());
     }

@@ -150,7 +150,7 @@ public final class NodeBuilder {
             machine.services()::runningBytes,
             machine.services()::endedBytes,
             division.count());
-    Capacity all = new Capacity(name, setup.heap(), state, keys);
+    Capacity all = new Capacity(name, setup.memory(), state, keys);
     machine.watch(Capacity.HEAPS, all::heapsChanged);
     machine.watch(KeyCapacity.RETENTIONS, keys::retentionsChanged);
     return all;

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import io.grpc.BindableService;
 import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.forward.SendWindows;
@@ -13,6 +14,7 @@ import io.raftlessons.cluster.partition.PartitionOptions;
 import io.raftlessons.cluster.partition.SnapshotInterval;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.services.invoker.AttemptOptions;
+import io.raftlessons.cluster.services.machine.Limits;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.StepObserver;
 import io.raftlessons.replication.SegmentedLogStore;
@@ -60,8 +62,9 @@ record NodeOptions(ClusterConfig config, long fingerprint, Optional<ClusterTls> 
         parts.suspensions(),
         config.get(Settings.MAX_REQUESTS),
         AttemptOptions.DEFAULTS.withMaxAttempts(config.get(Settings.MAX_ATTEMPTS)),
-        Runtime.getRuntime().maxMemory(),
-        SegmentedLogStore.Options::defaults);
+        MemoryBudget.OF_THIS_PROCESS,
+        SegmentedLogStore.Options::defaults,
+        Limits.defaults());
   }
 
   /**

@@ -171,6 +171,9 @@ record RaftView(
       problems.add(ReachablePorts.NO_FSYNC);
     }
     node.capacity().warning().ifPresent(problems::add);
+    if (node.machine().services().hasDeployments()) {
+      node.capacity().journalWarning().ifPresent(problems::add);
+    }
     node.capacity().keyWarning().ifPresent(problems::add);
     node.version().warning().ifPresent(problems::add);
     problems.addAll(calls().problems());

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import io.raftlessons.cluster.capacity.Capacity;
 import io.raftlessons.cluster.capacity.KeyCapacity;
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.LogParts;
 import io.raftlessons.cluster.partition.PartitionOptions;
@@ -41,7 +42,7 @@ public final class SimulatedPartitions {
   public static Capacity capacity(String node, long heap, LongSupplier stateBytes) {
     return new Capacity(
         node,
-        heap,
+        new MemoryBudget(heap),
         new Capacity.State(stateBytes, () -> 0, () -> 0, 1),
         new KeyCapacity(node, Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
   }

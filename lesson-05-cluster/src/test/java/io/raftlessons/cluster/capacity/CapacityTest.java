@@ -3,8 +3,8 @@ package io.raftlessons.cluster.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.metadata.Metadata;
-import io.raftlessons.cluster.node.SimulatedPartitions;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
 import java.time.Duration;
@@ -16,20 +16,96 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CapacityTest {
   private static final long MIB = 1 << 20;
 
+  private static final MemoryBudget AUTOMATIC = MemoryBudget.automatic(1015 * MIB);
+
+  private long data = 100 * MIB;
+  private long running;
+  private long ended;
   private final VirtualLoop loop = new VirtualLoop();
   private final Group group = new Group();
   private Collection<String> members = List.of("node-1", "node-2", "node-3");
 
-  /** A node with 100 MiB of data. */
   private Capacity node(int number, long heap) {
-    Capacity capacity = SimulatedPartitions.capacity("node-" + number, heap, () -> 100 * MIB);
+    return node(number, new MemoryBudget(heap));
+  }
+
+  private Capacity node(int number, MemoryBudget memory) {
+    String name = "node-" + number;
+    Capacity capacity =
+        new Capacity(
+            name,
+            memory,
+            new Capacity.State(() -> data + running + ended, () -> running, () -> ended, 1),
+            new KeyCapacity(name, Duration.ofDays(1), () -> 0, Long.MAX_VALUE));
     capacity.publish(group, () -> members, loop);
     loop.advance(Duration.ofSeconds(5).toNanos());
     return capacity;
+  }
+
+  /** Returns node-1 of a cluster in which the first two nodes have an automatic heap. */
+  private Capacity clusterWith(MemoryBudget third) {
+    Capacity first = node(1, AUTOMATIC);
+    node(2, AUTOMATIC);
+    node(3, third);
+    first.heapsChanged(group.value());
+    return first;
+  }
+
+  private static boolean stopsHandlers(Capacity capacity) {
+    ServiceCommand.Builder command = ServiceCommand.newBuilder();
+    capacity.describeTo(command);
+    return command.getFull();
+  }
+
+  @Test
+  void onlyDataFillsAClusterWithAutomaticHeaps() {
+    Capacity capacity = clusterWith(AUTOMATIC);
+    data = AUTOMATIC.data() - MIB;
+    running = AUTOMATIC.fullJournals();
+    assertThat(capacity.ratio()).isBetween(0.99, 0.999);
+    ended = 2 * MIB;
+    assertThat(stopsHandlers(capacity)).isFalse();
+    assertThat(capacity.journalWarning()).isEmpty();
+    data += 2 * MIB;
+    assertThat(stopsHandlers(capacity)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"247, true", "384, true", "512, true", "989, false"})
+  void journalsCountAsDataIfOneMemberRestartsWithoutRoomForThem(long heap, boolean count) {
+    clusterWith(AUTOMATIC);
+    data = 70 * MIB;
+    running = 180 * MIB;
+    assertThat(stopsHandlers(clusterWith(new MemoryBudget(heap * MIB)))).isEqualTo(count);
+  }
+
+  @Test
+  void maximumHeapOfANodeThatWentBackToVersion09IsIgnored() {
+    Capacity capacity = clusterWith(AUTOMATIC);
+    data = 70 * MIB;
+    running = 100 * MIB;
+    capacity.heapsChanged(group.value().replace("3\":" + 384 * MIB, "3\":" + 247 * MIB));
+    assertThat(heapIn(capacity)).isEqualTo(247);
+    assertThat(stopsHandlers(capacity)).isTrue();
+  }
+
+  @Test
+  void setHeapWarnsBeforeFullJournalsCanStopTheirCalls() {
+    Capacity capacity = clusterWith(new MemoryBudget(247 * MIB));
+    running = 120 * MIB;
+    data = 15 * MIB;
+    assertThat(capacity.journalWarning()).isEmpty();
+    data = 17 * MIB;
+    assertThat(capacity.journalWarning().orElseThrow()).contains("19 MiB of data", "node-3");
+    assertThat(stopsHandlers(capacity)).isFalse();
+    data = 20 * MIB;
+    assertThat(stopsHandlers(capacity)).isTrue();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
@@ -24,7 +25,7 @@ class KeyCapacityTest {
   private final Capacity capacity =
       new Capacity(
           "node-1",
-          247 * MIB,
+          new MemoryBudget(247 * MIB),
           new Capacity.State(() -> data + running + ended, () -> running, () -> ended, 3),
           keys);
 
@@ -79,7 +80,7 @@ class KeyCapacityTest {
   @ValueSource(longs = {48, 64, 100, 247, 4_096})
   void endedCallsLeaveTheWholeRoomForKeysAndCauseNoWarningWithAnyHeap(long heap) {
     Capacity.State state = new Capacity.State(() -> ended, () -> 0, () -> ended, 3);
-    Capacity sized = new Capacity("node-1", heap * MIB, state, keys);
+    Capacity sized = new Capacity("node-1", new MemoryBudget(heap * MIB), state, keys);
     sized.use(RuleLevel.V0_5);
     assertThat(sized.room().orElseThrow().getVersion06()).isFalse();
     sized.use(RuleLevel.V0_6);

@@ -42,7 +42,7 @@ class ConfigLoaderTest {
     assertThat(config.clusterName()).isEqualTo("raft-lessons");
     assertThat(config.bindAddress()).isEqualTo("127.0.0.1");
     assertThat(config.get(Settings.ELECTION_TIMEOUT)).isEqualTo(Duration.ofMillis(300));
-    assertThat(config.heap()).isEqualTo("256m");
+    assertThat(config.heap()).isEqualTo("auto");
     assertThat(config.get(Settings.LOG_FILE_SIZE)).isEqualTo(4 << 20);
   }
 

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
 
-  /** The default heap without the survivor space that the serial collector keeps empty, in MiB. */
-  private static final long DEFAULT = 247;
+  /** The base heap without the survivor space that the serial collector keeps empty, in MiB. */
+  private static final long BASE = 247;
 
   /** Returns each size up to 2 GiB, and then each whole GiB up to the largest allowed heap. */
   private static LongStream heapsFrom(long mebibytes) {
@@ -21,8 +21,30 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void sharesWithTheirReservesFitIntoTheDefaultHeapAndAllLargerOnes() {
-    for (long heap : heapsFrom(DEFAULT).toArray()) {
+  void automaticHeapHoldsTwoStatesWithFullJournalsAndAllOtherShares() {
+    for (long heap = 648 * MIB; heap <= 1024 * MIB; heap += MIB) {
+      MemoryBudget budget = MemoryBudget.automatic(heap);
+      long journals = (long) (120 * MIB * MemoryBudget.growth(budget.heapBytes() / MIB));
+      long state = budget.fullState() + journals;
+      long secondState = state + budget.data() / 10;
+      long buffers = 4 * 16 * MIB + 2L * budget.longestMessage();
+      for (int tenths = 0; tenths <= 10; tenths++) {
+        assertThat(budget.fullNode(state * tenths / 10) + secondState + buffers)
+            .as("heap of %d MiB, %d tenths of the old state", heap / MIB, tenths)
+            .isLessThanOrEqualTo(heap);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"247, 247", "400, 256", "648, 256", "989, 384", "1024, 384", "2048, 2048"})
+  void automaticHeapHasAtLeastTheLimitsOfTheBaseHeap(long heap, long nominal) {
+    assertThat(MemoryBudget.automatic(heap * MIB).heapBytes()).isEqualTo(nominal * MIB);
+  }
+
+  @Test
+  void sharesWithTheirReservesFitIntoTheBaseHeapAndAllLargerOnes() {
+    for (long heap : heapsFrom(BASE).toArray()) {
       MemoryBudget budget = new MemoryBudget(heap);
       for (int tenths = 0; tenths <= 10; tenths++) {
         assertThat(budget.fullNode(budget.budgetedState() * tenths / 10))

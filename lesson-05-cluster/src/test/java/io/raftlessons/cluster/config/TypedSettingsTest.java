@@ -40,6 +40,7 @@ class TypedSettingsTest {
       delimiter = '|',
       textBlock =
           """
+          heap | Auto | auto
           heap | 1G | 1g
           heap | 512MiB | 512m
           heap | 512 MB | 512m

@@ -119,7 +119,7 @@ public record Limits(
   }
 
   /**
-   * Returns these limits for nodes with another heap than the default one. The limits for all
+   * Returns these limits for nodes with another heap than the base heap. The limits for all
    * objects, journals and outputs grow with the heap.
    *
    * @param mebibytes the smallest heap of all nodes

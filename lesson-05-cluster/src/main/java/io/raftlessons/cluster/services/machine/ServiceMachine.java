@@ -57,7 +57,7 @@ public final class ServiceMachine {
 
   private int limitsVersion;
 
-  /** The heap for which the limits are, in MiB; 0 for the default heap. */
+  /** The heap for which the limits are, in MiB; 0 for the base heap. */
   private long heap;
 
   private Limits limits;

@@ -46,6 +46,7 @@ public final class ServiceMachines {
   private volatile List<Usage> usages = List.of();
 
   private volatile long heapBytes;
+  private volatile boolean hasDeployments;
 
   /** The number of idempotency keys after the last batch. Other threads may read it. */
   private volatile long keys;
@@ -142,7 +143,13 @@ public final class ServiceMachines {
     }
     usages = all;
     heapBytes = sum;
+    hasDeployments = !at(Place.GROUP).directory().deployments().isEmpty();
     keys = machines.stream().mapToLong(machine -> machine.keys().size()).sum();
+  }
+
+  /** Returns whether a deployment is registered. May be called on any thread. */
+  public boolean hasDeployments() {
+    return hasDeployments;
   }
 
   /** Returns the number of idempotency keys and workflows. May be called on any thread. */

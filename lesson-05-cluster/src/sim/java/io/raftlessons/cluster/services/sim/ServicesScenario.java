@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.services.sim;
 
+import io.raftlessons.cluster.config.MemoryBudget;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.node.Node;
@@ -170,7 +171,7 @@ public final class ServicesScenario implements Scenario {
                   rules,
                   Router.MAX_CALLS,
                   limits.attempts(),
-                  256L << 20,
+                  new MemoryBudget(MemoryBudget.BASE_HEAP),
                   directory -> new SegmentedLogStore.Options(directory, 1 << 18, 1 << 18, 1 << 18),
                   limits.services()),
               host,

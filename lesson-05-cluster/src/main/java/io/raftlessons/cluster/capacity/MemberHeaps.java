@@ -1,0 +1,41 @@
+package io.raftlessons.cluster.capacity;
+
+import io.raftlessons.cluster.config.MemoryBudget;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads and writes the entries of {@link Capacity#HEAPS}. A node stores its nominal heap under its
+ * name. If its JVM may grow further, it adds an entry that version 0.9 keeps but ignores.
+ */
+final class MemberHeaps {
+  private static final String MAX_SUFFIX = "/max";
+
+  private MemberHeaps() {}
+
+  static void write(Map<String, Long> entries, String node, MemoryBudget memory) {
+    entries.put(node, memory.heapBytes());
+    if (memory.maxHeapBytes() > memory.heapBytes()) {
+      entries.put(node + MAX_SUFFIX, memory.maxHeapBytes());
+    } else {
+      entries.remove(node + MAX_SUFFIX);
+    }
+  }
+
+  /** Returns the budgets of the members that have published their heaps, by name. */
+  static Map<String, MemoryBudget> read(Map<String, Long> entries, Collection<String> members) {
+    Map<String, MemoryBudget> budgets = new TreeMap<>();
+    for (String member : members) {
+      Long nominal = entries.get(member);
+      if (nominal != null) {
+        MemoryBudget automatic =
+            MemoryBudget.automatic(entries.getOrDefault(member + MAX_SUFFIX, nominal));
+        // A node that goes back to version 0.9 leaves a maximum that does not match its heap.
+        budgets.put(
+            member, automatic.heapBytes() == nominal ? automatic : new MemoryBudget(nominal));
+      }
+    }
+    return budgets;
+  }
+}
