@@ -19,7 +19,8 @@ public record SnapshotDestination(String bucket, String prefix) {
   static final ValueType<String> TYPE =
       ValueType.text(NONE + "|" + FORM.pattern(), "`s3://bucket/prefix`, or `none`");
 
-  static Optional<SnapshotDestination> parse(String text) {
+  /** Parses {@code s3://bucket/prefix}; returns empty for any other text. */
+  public static Optional<SnapshotDestination> parse(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches()
         ? Optional.of(new SnapshotDestination(form.group(1), form.group(2).replaceFirst("^/", "")))

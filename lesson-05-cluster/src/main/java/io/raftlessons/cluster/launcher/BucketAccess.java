@@ -28,6 +28,7 @@ final class BucketAccess {
       throw new CommandException(
           "this cluster stores no snapshots in S3: RAFT_WORKER__SNAPSHOTS__DESTINATION is 'none'");
     }
+    StoreSettings.applyJvmOptions(config);
     if (!config.embedsS3() || isRunning(directory)) {
       action.run();
       return;

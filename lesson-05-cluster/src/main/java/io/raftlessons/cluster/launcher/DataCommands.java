@@ -16,8 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -354,7 +352,7 @@ final class DataCommands extends BaseCommand {
               names = "--check",
               description = "Instead, test whether the S3 store can be used for snapshots.")
           boolean check) {
-    ClusterConfig config = config();
+    ClusterConfig config = StoreSettings.withThoseOfLauncher(config(), this::printProgress);
     if (check) {
       check(config);
       return;
@@ -368,17 +366,7 @@ final class DataCommands extends BaseCommand {
 
   private void list(ClusterConfig config) throws IOException {
     try (S3SnapshotStore store = S3SnapshotStore.ofLostCluster(config)) {
-      Table table = new Table("ID", "INDEX", "TERM", "BYTES", "LAST WRITE");
-      for (SnapshotMeta snapshot : store.list()) {
-        table.row(
-            snapshot.getId(),
-            Long.toString(snapshot.getIndex()),
-            Long.toString(snapshot.getTerm()),
-            Long.toString(snapshot.getSize()),
-            Instant.ofEpochMilli(snapshot.getTime()).truncatedTo(ChronoUnit.SECONDS).toString());
-      }
-      out()
-          .printf("snapshots of cluster %s in %s%n%n%s", store.owner().clusterName(), store, table);
+      out().print(SnapshotTables.ofOwner(store) + SnapshotTables.ofFormerOwners(store));
     }
   }
 

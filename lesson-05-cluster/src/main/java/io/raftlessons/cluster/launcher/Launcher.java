@@ -509,6 +509,7 @@ final class Launcher implements AutoCloseable {
         drills.requireAllowed();
         yield message(event(node(number).isolate(command.equals("isolate"))));
       }
+      case StoreSettings.REQUEST -> StoreSettings.toJson(config);
       case "drills" -> drills.state();
       case "add" -> message(addNode(number, waiting));
       case "remove" -> message(removeNode(number));

@@ -143,6 +143,11 @@ final class RecoverCommand extends BaseCommand {
       String names = String.join(", ", others.stream().map(ClusterConfig::nodeName).toList());
       out().println("  deleted: the remaining data of " + names);
     }
+    out()
+        .println("The node replaces the cluster's snapshots in S3, which may contain lost writes.");
+    out()
+        .println(
+            "To keep them, and in a drill, start it with another worker.snapshots.destination.");
     out().println("If a lost node runs again, it stops when it reaches " + name + ".");
   }
 }

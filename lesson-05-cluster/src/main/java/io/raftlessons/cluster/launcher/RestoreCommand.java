@@ -3,12 +3,17 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.backup.BackupFile;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
+import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.LocalFiles;
+import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.cluster.config.SnapshotDestination;
 import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -25,9 +30,17 @@ final class RestoreCommand extends BaseCommand {
     @Option(
         names = "--from-s3",
         description =
-            "Use the newest snapshot in S3. The new cluster then owns that destination: nodes that remain"
-                + " of the old cluster can no longer write there.")
+            "Use a snapshot in the destination, and take the destination over: nodes that remain"
+                + " of the old cluster can no longer write there. Its last snapshots are kept.")
     private boolean s3;
+
+    @Option(
+        names = "--from",
+        paramLabel = "s3://BUCKET/PREFIX",
+        description =
+            "Use a snapshot below this prefix, and change nothing there. A read-only key is enough."
+                + " Use this form for a drill.")
+    private @Nullable String source;
   }
 
   @Command(
@@ -38,19 +51,34 @@ final class RestoreCommand extends BaseCommand {
             + " backup are lost. The new cluster has new data files and ignores messages from the"
             + " old one."
       })
-  void restore(@ArgGroup(multiplicity = "1") From from) {
+  void restore(
+      @ArgGroup(multiplicity = "1") From from,
+      @Option(
+              names = "--snapshot",
+              paramLabel = "ID",
+              description =
+                  "A snapshot that 'cluster snapshots' lists. The default is the newest undamaged one.")
+          Optional<String> snapshot) {
     ClusterDirectory directory = directory();
     requireEmpty(directory);
     try {
       Path file = from.file;
-      if (from.s3 || file == null) {
-        fromS3(directory);
+      String source = from.source;
+      if (source != null) {
+        copy(directory, source, snapshot);
+      } else if (from.s3 || file == null) {
+        takeOver(directory, snapshot);
+      } else if (snapshot.isPresent()) {
+        throw new CommandException("a file contains only one snapshot: leave out --snapshot");
       } else {
         fromFile(directory, file);
       }
     } catch (IOException e) {
       throw new CommandException("nothing was restored: " + LocalFiles.reason(e), e);
     }
+    out()
+        .println(
+            "warning: the new cluster continues unfinished calls and timers at the registered addresses of the services. In a drill, start it where it cannot reach them");
   }
 
   private void fromFile(ClusterDirectory directory, Path file) throws IOException {
@@ -64,10 +92,18 @@ final class RestoreCommand extends BaseCommand {
           },
           backup.cluster().name());
     }
+    explainUploads();
   }
 
-  private void fromS3(ClusterDirectory directory) throws IOException {
-    ClusterConfig config = config();
+  private void copy(ClusterDirectory directory, String source, Optional<String> snapshot)
+      throws IOException {
+    String prefix = source.replaceFirst("/$", "");
+    if (SnapshotDestination.parse(prefix).isEmpty()) {
+      throw new CommandException("--from is '" + source + "', but it must be s3://bucket/prefix");
+    }
+    ClusterConfig config =
+        ConfigLoader.load(
+            Map.of(Settings.SNAPSHOT_DESTINATION.name(), prefix), config().environment());
     BucketAccess.during(
         config,
         directory,
@@ -75,10 +111,75 @@ final class RestoreCommand extends BaseCommand {
           try (S3SnapshotStore store = S3SnapshotStore.ofLostCluster(config)) {
             restore(
                 directory,
-                (identity, nodes) -> new Restoration(config, identity).makeNodes(nodes, store),
-                store.owner().clusterName());
+                (identity, nodes) ->
+                    new Restoration(config, identity).makeNodes(nodes, store, snapshot).getIndex(),
+                oldName(store, snapshot));
           }
         });
+    explainUploads();
+  }
+
+  private void explainUploads() {
+    out()
+        .printf(
+            "nothing was changed in S3. The new cluster cannot upload to the old one's prefix: start it with a %s of its own, or 'none'%n",
+            Settings.SNAPSHOT_DESTINATION.name());
+  }
+
+  private void takeOver(ClusterDirectory directory, Optional<String> snapshot) throws IOException {
+    ClusterConfig config = config();
+    BucketAccess.during(
+        config,
+        directory,
+        () -> {
+          try (S3SnapshotStore store = S3SnapshotStore.ofLostCluster(config)) {
+            requireWritable(store);
+            restore(
+                directory,
+                (identity, nodes) ->
+                    new Restoration(config, identity).takeOver(nodes, store, snapshot).getIndex(),
+                oldName(store, snapshot));
+            out()
+                .printf(
+                    "the new cluster has taken over %s: %s can no longer upload there%n",
+                    store, store.owner());
+          }
+          printFormerSnapshots(config);
+        });
+  }
+
+  /** Fails before the download if the takeover would fail after it. */
+  private static void requireWritable(S3SnapshotStore store) throws IOException {
+    try {
+      store.check();
+    } catch (IOException e) {
+      throw new IOException(
+          "%s. --from-s3 writes to the store; '--from %s' only reads"
+              .formatted(LocalFiles.reason(e), store),
+          e);
+    }
+  }
+
+  /** Only warns of a failure, because the restore is complete. */
+  private void printFormerSnapshots(ClusterConfig config) {
+    try (S3SnapshotStore store = S3SnapshotStore.ofLostCluster(config)) {
+      out().println(SnapshotTables.ofFormerOwners(store));
+    } catch (IOException e) {
+      printProgress(
+          "warning: cannot list the kept snapshots: "
+              + LocalFiles.reason(e)
+              + ". Try 'cluster snapshots'");
+    }
+  }
+
+  /** Returns the name of the cluster whose state is restored. */
+  private static String oldName(S3SnapshotStore store, Optional<String> snapshot)
+      throws IOException {
+    return store.ofFormerOwners().stream()
+        .filter(former -> snapshot.equals(Optional.of(former.id())))
+        .map(former -> former.owner().clusterName())
+        .findFirst()
+        .orElse(store.owner().clusterName());
   }
 
   private void restore(ClusterDirectory directory, ClusterDirectory.NodeMaker maker, String oldName)

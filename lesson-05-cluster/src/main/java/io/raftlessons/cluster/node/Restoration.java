@@ -7,9 +7,11 @@ import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.snapshots.SnapshotSource;
+import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,25 +50,36 @@ public final class Restoration {
   }
 
   /**
-   * Creates the nodes from the newest undamaged snapshot in S3. Then marks the new cluster as the
-   * owner of these snapshots.
+   * Creates the nodes from a snapshot in S3. Only reads from the store.
    *
-   * @return the index of the last log entry that the snapshot contains
-   * @throws IOException if there is no undamaged snapshot, or the restore fails
+   * @param chosen id of the snapshot; empty for the owner's newest undamaged snapshot
+   * @return the snapshot that was restored
+   * @throws IOException if there is no such undamaged snapshot, or the restore fails
    */
-  public long makeNodes(Path directory, S3SnapshotStore store) throws IOException {
-    store.check();
+  public SnapshotMeta makeNodes(Path directory, S3SnapshotStore store, Optional<String> chosen)
+      throws IOException {
+    try (SnapshotSource source =
+        chosen.isPresent() ? store.open(chosen.get()) : openNewest(store)) {
+      makeNodes(directory, source);
+      return source.meta();
+    }
+  }
+
+  /** Creates the nodes from a snapshot in S3, and makes the new cluster the store's owner. */
+  public SnapshotMeta takeOver(Path directory, S3SnapshotStore store, Optional<String> chosen)
+      throws IOException {
+    SnapshotMeta restored = makeNodes(directory, store, chosen);
+    store.claim(new SnapshotOwner(identity.name(), identity.fingerprint()), restored.getId());
+    return restored;
+  }
+
+  private static SnapshotSource openNewest(S3SnapshotStore store) throws IOException {
     for (String id : store.ids()) {
-      long index;
-      try (SnapshotSource source = store.open(id)) {
-        index = source.meta().getIndex();
-        makeNodes(directory, source);
+      try {
+        return store.open(id);
       } catch (SnapshotDamagedException | ObjectStoreException.NotFound e) {
         log.error("skipping snapshot {}: {}", id, e.getMessage());
-        continue;
       }
-      store.claim(new SnapshotOwner(identity.name(), identity.fingerprint()), id);
-      return index;
     }
     throw new IOException(
         "no usable snapshot in " + store + ": all are damaged, or there are none");

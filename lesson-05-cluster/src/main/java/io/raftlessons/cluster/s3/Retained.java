@@ -103,13 +103,16 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
 
   /**
    * Returns the next list, with a new owner that was restored from {@code last}. Later snapshots
-   * are removed, because they are not part of the new owner's history.
+   * are removed, because they are not part of the new owner's history. If {@code last} is not in
+   * this list, none of the listed snapshots is known to be part of that history.
    */
   Retained claimed(SnapshotOwner by, Entry last) {
     return new Retained(
         version + 1,
         by,
-        snapshots.stream().filter(entry -> entry.index() <= last.index()).toList());
+        snapshots.contains(last)
+            ? snapshots.subList(snapshots.indexOf(last), snapshots.size())
+            : List.of(last));
   }
 
   /** The content of the file, without its checksum. */

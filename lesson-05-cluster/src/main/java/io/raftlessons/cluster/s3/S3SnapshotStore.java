@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Retention.</b> The list keeps only the newest snapshots. The objects of another snapshot
  * are deleted if it ends before the oldest listed one. If a server is still uploading such a
  * snapshot, it would be refused anyway. The remains of failed uploads are deleted by the same rule.
+ * The {@link FormerSnapshots} are never deleted.
  *
  * <p><b>Owner.</b> The list contains the name and the fingerprint of the cluster that created it.
  * Other clusters may neither read nor write: all methods fail with a {@link
@@ -50,6 +51,10 @@ import org.slf4j.LoggerFactory;
  * Opening this store sends no request, so it works while the object store is down.
  */
 public final class S3SnapshotStore implements Archive.Destination, Closeable {
+  /** Advice for the operator of a cluster that finds another cluster's snapshots. */
+  public static final String RESTORE_ADVICE =
+      "If that cluster has lost its disks, restore it: stop the new nodes, move their data away, and run 'cluster restore --from-s3' (docs/snapshots.md). Set another destination for this cluster if you want to keep it";
+
   /** Maximum size of a snapshot: S3 accepts 5 GiB in a single upload. */
   static final long MAX_BYTES = 5L << 30;
 
@@ -65,6 +70,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   private final String prefix;
   private final RetainedObjects retained;
   private final SnapshotObjects snapshots;
+  private final FormerSnapshots former;
 
   /** Whether the store has passed the test of conditional writes, or need not pass it. */
   private boolean checked;
@@ -89,6 +95,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     this.prefix = options.prefix();
     this.retained = new RetainedObjects(objects, prefix, options.pause());
     this.snapshots = new SnapshotObjects(objects, prefix);
+    this.former = new FormerSnapshots(objects, prefix);
     this.checked = !options.conditionalWrites();
   }
 
@@ -130,6 +137,17 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   public static void test(ClusterConfig config, Consumer<String> passed) throws IOException {
     try (S3ObjectStore objects = connect(config)) {
       StoreCheck.run(objects, S3SnapshotOptions.of(config).prefix(), passed);
+    }
+  }
+
+  /** Returns the owner of the configured destination; empty if it lists no snapshot. */
+  public static Optional<SnapshotOwner> ownerOfSnapshots(ClusterConfig config) throws IOException {
+    S3SnapshotOptions options = S3SnapshotOptions.of(config);
+    try (S3ObjectStore objects = connect(config)) {
+      return new RetainedObjects(objects, options.prefix(), options.pause())
+          .read()
+          .filter(list -> !list.snapshots().isEmpty())
+          .map(Retained::owner);
     }
   }
 
@@ -195,10 +213,20 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   private Retained requireOurs(Retained current) throws IOException {
     if (!current.owner().equals(owner)) {
       throw new SnapshotRefusedException(
-          "the snapshots in %s of %s belong to %s, but this is %s: nothing is read or written there. Set another destination for this cluster"
-              .formatted(prefix, objects, current.owner(), owner));
+          "the snapshots in %s of %s belong to %s, but this is %s: nothing is read or written there. %s"
+              .formatted(prefix, objects, current.owner(), owner, advice(current)));
     }
     return current;
+  }
+
+  /** Returns what the operator can do about a destination that another cluster owns. */
+  private String advice(Retained foreign) throws IOException {
+    if (former.markers().stream().anyMatch(marker -> marker.owner().equals(owner))) {
+      return "A restore has taken the destination over, and has kept this cluster's last snapshots. Set another destination for this cluster if it is still in use";
+    }
+    return foreign.snapshots().isEmpty()
+        ? "Set another destination for this cluster"
+        : RESTORE_ADVICE;
   }
 
   /** Returns the list of retained snapshots. Takes over the destination if it has no owner yet. */
@@ -287,7 +315,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
       for (String key : keys) {
         String name = key.substring(prefix.length()).replaceFirst("/.*", "");
         if (name.startsWith(StoreCheck.NAME)
-            || (name.startsWith("lsn_") && isSurplus(name, named))) {
+            || (name.startsWith("lsn_") && isSurplus(name, named) && !former.isKept(name, keys))) {
           objects.delete(key);
         }
       }
@@ -328,6 +356,40 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     return metas;
   }
 
+  /** Returns the listed snapshots, newest first, including damaged ones. */
+  public List<StoredSnapshot> ofOwner() throws IOException {
+    return stored(read().stream().toList());
+  }
+
+  /** Returns the snapshots that takeovers have kept, those of the latest owner first. */
+  public List<StoredSnapshot> ofFormerOwners() throws IOException {
+    return stored(former.markers());
+  }
+
+  private List<StoredSnapshot> stored(List<Retained> lists) {
+    List<StoredSnapshot> stored = new ArrayList<>();
+    for (Retained list : lists) {
+      list.snapshots()
+          .forEach(entry -> stored.add(new StoredSnapshot(list.owner(), entry, prefix)));
+    }
+    return stored;
+  }
+
+  /**
+   * Reads the metadata of a snapshot.
+   *
+   * @throws SnapshotDamagedException if the metadata is missing or damaged
+   */
+  public SnapshotMeta meta(StoredSnapshot snapshot) throws IOException {
+    return snapshots.readMeta(snapshot.entry());
+  }
+
+  /** Finds a snapshot in the list, or among those of former owners. */
+  private Optional<Retained.Entry> find(Optional<Retained> current, String id) throws IOException {
+    Optional<Retained.Entry> listed = current.flatMap(list -> list.find(id));
+    return listed.isPresent() ? listed : former.find(id);
+  }
+
   /**
    * Downloads a snapshot to the local disk, verifies it, and opens it. The file has no name, so its
    * disk space is freed when the snapshot is closed or the process ends, even after a crash.
@@ -336,11 +398,19 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
    */
   public SnapshotSource open(String id) throws IOException {
     Retained.Entry entry =
-        read()
-            .flatMap(current -> current.find(id))
-            .orElseThrow(() -> new IOException("no snapshot " + id + " in " + this));
+        find(read(), id)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "no snapshot "
+                            + id
+                            + " in "
+                            + this
+                            + ": 'cluster snapshots' lists the ids"));
     SnapshotMeta meta = snapshots.readMeta(entry);
-    Path directory = Files.createTempDirectory("raft-snapshots");
+    // The JDK's default would ignore a directory that a command has taken from jvm-options.
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    Path directory = Files.createTempDirectory(temporary, "raft-snapshots");
     Disk disk = new RealDisk(directory);
     Disk.File file = disk.open(SnapshotObjects.STATE);
     try {
@@ -358,7 +428,8 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
    * Makes another cluster, which was restored from one of the snapshots, the owner of this
    * destination. Afterwards, all servers of this cluster that still run are refused. Snapshots that
    * are newer than the restored one are removed from the list, because they are not part of the new
-   * cluster's history. Does nothing if the new cluster is already the owner.
+   * cluster's history. All listed snapshots stay in the store as {@link FormerSnapshots}. Does
+   * nothing if the new cluster is already the owner.
    *
    * @param by the new cluster
    * @param restoredFrom id of the snapshot from which the new cluster was restored
@@ -375,13 +446,14 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
             return Optional.empty();
           }
           Retained.Entry last =
-              requireOurs(current)
-                  .find(restoredFrom)
+              find(Optional.of(requireOurs(current)), restoredFrom)
                   .orElseThrow(
                       () ->
                           new IOException(
                               "snapshot %s is no longer retained in %s: restore from a newer one"
                                   .formatted(restoredFrom, prefix)));
+          // The markers must exist before the new owner can delete anything.
+          former.keep(current);
           return Optional.of(current.claimed(by, last));
         });
     retained.copyToLatest();

@@ -117,12 +117,17 @@ class S3CommandsTest {
         Path unfinished = data.resolve("restore.tmp");
         try (S3SnapshotStore same = S3SnapshotStore.ofLostCluster(config)) {
           new Restoration(config, ClusterIdentity.create("raft-lessons"))
-              .makeNodes(unfinished, same);
+              .takeOver(unfinished, same, Optional.empty());
         }
         assertThat(unfinished.resolve("node-3")).exists();
         Result again = cluster.run("restore", "--from-s3");
         assertThat(again.err()).isEmpty();
-        assertThat(again.out()).contains("restored cluster raft-lessons up to index 20");
+        assertThat(again.out())
+            .contains(
+                "restored cluster raft-lessons up to index 20",
+                "former owners",
+                "3-10-5",
+                "3-20-5");
         assertThat(unfinished).doesNotExist();
         assertThat(data.resolve("node-3")).exists();
 
@@ -157,7 +162,65 @@ class S3CommandsTest {
                 .orElseThrow();
       }
       Files.delete(newest);
+      assertFails(cluster.run("restore", "--from-s3", "--snapshot=3-20-5"), "nothing was restored");
+      Files.delete(newest.resolveSibling("meta.json"));
+      assertThat(cluster.run("snapshots").out()).containsPattern("3-20-5 .* damaged");
       assertThat(cluster.run("restore", "--from-s3").out()).contains("up to index 10");
+    }
+  }
+
+  @Test
+  void drillRestoresTheChosenSnapshotAndChangesNothingInTheStore() throws Exception {
+    EmbeddedS3 store = startS3Store();
+    try (store) {
+      uploadAsProduction();
+      List<Path> before = objects();
+      cluster.environment.put("RAFT_WORKER__SNAPSHOTS__DESTINATION", "none");
+      String from = "--from=s3://raft/snapshots/";
+      assertFails(cluster.run("restore", "--from=none"), "must be s3://bucket/prefix");
+      assertFails(cluster.run("restore", from, "--snapshot=7"), "'cluster snapshots' lists");
+      assertFails(cluster.run("restore", "b.zip", "--snapshot=7"), "leave out --snapshot");
+
+      assertThat(cluster.run("restore", from, "--snapshot=3-10-5", "--node-name=node-1").out())
+          .contains("restored cluster production", "up to index 10", "unfinished calls");
+      assertThat(objects()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void commandSetsTheSystemPropertiesOfTheNodes() {
+    cluster.run("snapshots", "--jvm-options=-Xss1m -Draft.test.store=a=b");
+    assertThat(System.clearProperty("raft.test.store")).isEqualTo("a=b");
+  }
+
+  @Test
+  void commandTakesSettingsFromTheLauncherOnlyForTheSameStore() {
+    URI endpoint = URI.create("http://127.0.0.1:1");
+    useStoreAt(endpoint);
+    var launcher = StoreSettings.toJson(ConfigLoader.load(Map.of(), cluster.environment));
+    var prefix = Map.of("worker.snapshots.destination", "s3://raft/other");
+    var otherStore = Map.of("worker.snapshots.aws-endpoint-url", "http://127.0.0.1:2");
+
+    ClusterConfig same = StoreSettings.merge(ConfigLoader.load(prefix, Map.of()), launcher);
+    assertThat(same.s3Endpoint()).isEqualTo(endpoint);
+    assertThat(same.s3Keys()).contains(USER);
+    assertThat(same.snapshotDestination().orElseThrow().prefix()).isEqualTo("other");
+    assertThat(StoreSettings.merge(ConfigLoader.load(otherStore, Map.of()), launcher).s3Keys())
+        .isEmpty();
+  }
+
+  private void uploadAsProduction() throws IOException {
+    ClusterConfig config = ConfigLoader.load(Map.of(), cluster.environment);
+    try (S3SnapshotStore bucket =
+        S3SnapshotStore.of(config, new SnapshotOwner("production", 7)).orElseThrow()) {
+      upload(bucket, 10);
+      upload(bucket, 20);
+    }
+  }
+
+  private List<Path> objects() throws IOException {
+    try (var files = Files.walk(temporary.resolve("s3/objects"))) {
+      return files.sorted().toList();
     }
   }
 

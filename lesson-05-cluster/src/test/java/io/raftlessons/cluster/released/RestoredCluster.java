@@ -13,6 +13,7 @@ import io.raftlessons.cluster.s3.S3SnapshotStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** Restores the backup or the bucket of a release into an empty data directory. */
 final class RestoredCluster {
@@ -51,7 +52,7 @@ final class RestoredCluster {
     try (EmbeddedS3 store = EmbeddedS3.start(config);
         S3SnapshotStore snapshots = S3SnapshotStore.ofLostCluster(config)) {
       assertThat(store.endpoint()).isEqualTo(config.s3Endpoint());
-      restoration.makeNodes(restored, snapshots);
+      restoration.takeOver(restored, snapshots, Optional.empty());
     }
     return restored;
   }

@@ -223,9 +223,33 @@ class S3SnapshotStoreTest {
     // The history of the restored cluster continues after that snapshot.
     publish(restored, received("4-15-1", 15, content(30, 4)), content(30, 4));
     assertThat(restored.list()).extracting(SnapshotMeta::getId).containsExactly("4-15-1", "3-10-5");
-    publish(restored, meta(40), content(30, 5));
-    publish(restored, meta(50), content(30, 6));
-    assertThat(objects.all().keySet()).noneMatch(key -> key.contains("3-20-5"));
+  }
+
+  @Test
+  void lastSnapshotsOfFormerOwnersSurviveRepeatedTakeovers() throws IOException {
+    publish(store, meta(10), content(30, 1));
+    publish(store, meta(20), content(30, 2));
+    store.claim(OTHER, "3-10-5");
+    S3SnapshotStore second = store(OTHER);
+    for (int index = 30; index <= 50; index += 10) {
+      publish(second, meta(index), content(30, index));
+    }
+    SnapshotOwner last = new SnapshotOwner("third", 3);
+    second.claim(last, "3-20-5");
+    S3SnapshotStore third = store(last);
+    assertThat(third.ids()).containsExactly("3-20-5");
+    for (int index = 60; index <= 80; index += 10) {
+      publish(third, meta(index), content(30, index));
+    }
+
+    assertThat(objects.all().keySet()).noneMatch(key -> key.matches(".*3-[36]0-5.*"));
+    List<StoredSnapshot> kept = third.ofFormerOwners();
+    assertThat(kept).extracting(StoredSnapshot::index).containsExactly(50L, 40L, 20L, 10L);
+    assertThat(kept).extracting(StoredSnapshot::owner).containsExactly(OTHER, OTHER, OWNER, OWNER);
+    try (SnapshotSource oldest = third.open("3-10-5")) {
+      assertThat(oldest.stream()).hasBinaryContent(content(30, 1));
+    }
+    assertThatIOException().isThrownBy(store::list).withMessageContaining("A restore has taken");
   }
 
   /** A snapshot that is not in the list could be deleted at any moment. */

@@ -1,0 +1,51 @@
+package io.raftlessons.cluster.launcher;
+
+import io.raftlessons.cluster.s3.S3SnapshotStore;
+import io.raftlessons.cluster.s3.StoredSnapshot;
+import io.raftlessons.snapshots.SnapshotDamagedException;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/** Shows an operator the snapshots in a bucket. */
+final class SnapshotTables {
+  private SnapshotTables() {}
+
+  /** Returns the snapshots of the cluster that owns the destination. */
+  static String ofOwner(S3SnapshotStore store) throws IOException {
+    Table table = new Table("ID", "INDEX", "TERM", "BYTES", "LAST WRITE");
+    for (StoredSnapshot one : store.ofOwner()) {
+      table.row(one.id(), one.index(), one.term(), one.size(), lastWrite(store, one));
+    }
+    return "snapshots of cluster %s in %s%n%n%s"
+        .formatted(store.owner().clusterName(), store, table);
+  }
+
+  /** Returns the snapshots of former owners; an empty text if there are none. */
+  static String ofFormerOwners(S3SnapshotStore store) throws IOException {
+    Table table = new Table("ID", "INDEX", "LAST WRITE", "CLUSTER", "FINGERPRINT", "OBJECTS");
+    for (StoredSnapshot one : store.ofFormerOwners()) {
+      table.row(
+          one.id(),
+          one.index(),
+          lastWrite(store, one),
+          one.owner().clusterName(),
+          "%016x".formatted(one.owner().fingerprint()),
+          one.directory());
+    }
+    return table.isEmpty()
+        ? ""
+        : "%nsnapshots of former owners, which stay until you delete their objects%n%n%s"
+            .formatted(table);
+  }
+
+  private static String lastWrite(S3SnapshotStore store, StoredSnapshot snapshot)
+      throws IOException {
+    try {
+      long millis = store.meta(snapshot).getTime();
+      return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    } catch (SnapshotDamagedException e) {
+      return "damaged";
+    }
+  }
+}
