@@ -13,8 +13,10 @@ import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.cluster.operator.OperatorException;
+import io.raftlessons.cluster.operator.RecordCheck;
 import io.raftlessons.cluster.operator.wire.Changed;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
+import io.raftlessons.cluster.operator.wire.Member;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,8 +45,9 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>A node that finds no leader within a few seconds answers 503; the client can then try again.
  * The parameter {@code seconds} limits the time, and a change with {@code if_index} fails if the
- * configuration has another index. The answer to a change contains a {@code message} for the user,
- * and a {@code problem} if the outcome is not the one that was asked for.
+ * configuration has another index. A change that would leave no reachable quorum gets 409, unless
+ * it has the parameter {@code force}. The answer to a change contains a {@code message} for the
+ * user, and a {@code problem} if the outcome is not the one that was asked for.
  */
 public final class MemberAdmin implements AdminRoutes {
   /** Each request occupies a thread of the admin server until the leader has answered. */
@@ -156,6 +159,8 @@ public final class MemberAdmin implements AdminRoutes {
     String name = request.pathParam("name");
     Duration time = seconds(request, Comparators.max(CHANGE_LIMIT, handOverLimit));
     long index = number(request, "if_index", 0);
+    boolean force = isForced(request);
+    leader.force(force);
     switch (request.pathParam("change")) {
       case "add" -> {
         boolean voter = !request.queryParamMap().containsKey("nonvoter");
@@ -172,16 +177,16 @@ public final class MemberAdmin implements AdminRoutes {
                 name + (votes ? " is already a voter" : " is already a nonvoter"));
       }
       case "demote" -> {
-        handOverPartitions(name, index, true, leader, time);
-        Changed changed = leader.demoteVoter(name, index, time);
+        Duration left = prepareDeparture(name, index, true, force, leader, time);
+        Changed changed = leader.demoteVoter(name, index, left);
         return changed.getStanding() == Standing.NO_MEMBER
             ? problem(name + " does not belong to the cluster")
             : done(changed, name + " is now a nonvoter", name + " is already a nonvoter");
       }
       case "remove" -> {
-        handOverPartitions(name, index, false, leader, time);
+        Duration left = prepareDeparture(name, index, false, force, leader, time);
         return done(
-            leader.removeServer(name, index, time),
+            leader.removeServer(name, index, left),
             name + " is removed",
             name + " is not a member of the cluster");
       }
@@ -201,19 +206,24 @@ public final class MemberAdmin implements AdminRoutes {
   }
 
   /**
-   * Lets a node hand over its partitions while it still votes. Without its vote, the node could not
-   * store the results of its running closures, and the next leader would repeat them. Does nothing
-   * if the leader is going to refuse the change; the leader's answer then says why.
+   * Checks that the cluster can do without a node, and then lets the node hand over its partitions.
+   * Does nothing if Raft is going to refuse the change; the leader's answer then says why.
    *
    * @param ifIndex the index that the configuration must have; 0 for any
-   * @throws OperatorException if there is no leader that could make the change
+   * @return the part of the time that the checks have not used
+   * @throws OperatorException if the cluster needs the node, or has no leader
    */
-  private void handOverPartitions(
-      String name, long ifIndex, boolean isDemotion, OperatorClient client, Duration time)
+  private Duration prepareDeparture(
+      String name,
+      long ifIndex,
+      boolean isDemotion,
+      boolean force,
+      OperatorClient client,
+      Duration time)
       throws InterruptedException {
-    ClusterView view = node.cluster();
-    if (view.partitions().stream().noneMatch(one -> one.leader().equals(Optional.of(name)))) {
-      return;
+    if (node.cluster().partitions().stream()
+        .allMatch(one -> one.leader().isEmpty() && one.segments().isEmpty())) {
+      return time;
     }
     // This node's own configuration may be stale.
     var list = client.members(time);
@@ -221,22 +231,58 @@ public final class MemberAdmin implements AdminRoutes {
     boolean leavesNoVoter =
         list.getMembersList().stream()
             .noneMatch(one -> one.getVoter() && !one.getId().equals(name));
-    if (isStale || leavesNoVoter) {
-      return;
+    Optional<Member> leaving =
+        list.getMembersList().stream()
+            .filter(one -> one.getId().equals(name) && (one.getVoter() || !isDemotion))
+            .findFirst();
+    if (isStale || leavesNoVoter || leaving.isEmpty()) {
+      return time;
     }
-    for (var member : list.getMembersList()) {
-      if (member.getId().equals(name) && (member.getVoter() || !isDemotion)) {
-        try {
-          client.handOverPartitions(member.getAddress(), Comparators.min(time, handOverLimit));
-        } catch (StatusRuntimeException e) {
-          // A node that is down must be removable, too.
-          log.warn(
-              "{} has not handed over its partitions, so its running steps may be repeated: {}",
-              name,
-              e.getMessage());
-        }
+    long start = System.nanoTime();
+    if (!force) {
+      client.checkDeparture(name, isDemotion, time);
+      if (!isDemotion) {
+        new RecordCheck(cluster.fingerprint(), calls)
+            .await(name, list.getMembersList(), node.cluster().partitions(), rest(time, start));
       }
     }
+    Duration left = rest(time, start);
+    handOverPartitions(leaving.get(), client, left);
+    return left;
+  }
+
+  /** Returns the time that is left of a limit, but at least a second for the next request. */
+  private static Duration rest(Duration limit, long startNanos) {
+    return Comparators.max(Duration.ofSeconds(1), limit.minusNanos(System.nanoTime() - startNanos));
+  }
+
+  /**
+   * Lets a node hand over its partitions while it still votes. Without its vote, the node could not
+   * store the results of its running closures, and the next leader would repeat them.
+   */
+  private void handOverPartitions(Member member, OperatorClient client, Duration time) {
+    String name = member.getId();
+    if (node.cluster().partitions().stream()
+        .noneMatch(one -> one.leader().equals(Optional.of(name)))) {
+      return;
+    }
+    try {
+      client.handOverPartitions(member.getAddress(), Comparators.min(time, handOverLimit));
+    } catch (StatusRuntimeException e) {
+      // A node that is down must be removable, too.
+      log.warn(
+          "{} has not handed over its partitions, so its running steps may be repeated: {}",
+          name,
+          e.getMessage());
+    }
+  }
+
+  private static boolean isForced(Context request) {
+    String value = Objects.requireNonNullElse(request.queryParam("force"), "");
+    if (!value.matches("|true|false")) {
+      throw new HttpResponseException(400, "force must be true or false");
+    }
+    return request.queryParamMap().containsKey("force") && !value.equals("false");
   }
 
   private static ObjectNode done(Changed changed, String now, String already) {

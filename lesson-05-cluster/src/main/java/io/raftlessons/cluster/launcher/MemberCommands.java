@@ -52,16 +52,23 @@ final class MemberCommands extends BaseCommand {
             "Make the change only if the configuration still has this index. 'cluster members' shows it.")
     private Optional<Long> index = Optional.empty();
 
+    @Option(
+        names = "--force",
+        description =
+            "Make the change even if it leaves no reachable quorum, which stops the cluster.")
+    private boolean force;
+
     String name() {
       return ClusterConfig.nodeName(requireNode(node));
     }
 
-    /** Returns the path that makes a change, with its first parameter. */
+    /** Returns the path that makes a change, with its first parameters. */
     String path(String change) {
       if (index.isPresent() && index.get() < 1) {
         throw new CommandException("--if-index must be at least 1");
       }
-      return "/members/%s/%s?if_index=%d".formatted(name(), change, index.orElse(0L));
+      return "/members/%s/%s?if_index=%d".formatted(name(), change, index.orElse(0L))
+          + (force ? "&force=true" : "");
     }
   }
 

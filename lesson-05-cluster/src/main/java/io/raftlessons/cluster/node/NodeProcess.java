@@ -16,6 +16,7 @@ import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.operator.ChangeGuard;
 import io.raftlessons.cluster.page.ClusterPage;
 import io.raftlessons.cluster.page.Drills;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
@@ -244,6 +245,13 @@ final class NodeProcess implements AutoCloseable {
     network.operators.prepareSnapshots(
         started.partitions()::beforeSnapshot, started.partitions()::snapshotProgress);
     network.operators.handOverWith(started.partitions()::handOver);
+    network.operators.guardChangesWith(
+        new ChangeGuard(
+            builder.raft(),
+            host.loop("raft"),
+            config.get(Settings.ELECTION_TIMEOUT),
+            config.get(Settings.DEFAULT_REPLICATION),
+            started.partitions()::status));
     // The settings of any other store may be wrong, and the operator must learn that at once.
     if (config.embedsS3()) {
       archive.ifPresent(own -> own.yieldTo(() -> activity(started)));

@@ -71,6 +71,7 @@ public final class OperatorClient {
   private final NodeCalls calls;
   private String last;
   private int next;
+  private boolean force;
 
   /**
    * @param cluster the cluster's fingerprint
@@ -82,6 +83,11 @@ public final class OperatorClient {
     this.calls = calls;
     this.addresses = List.copyOf(addresses);
     last = addresses.get(0);
+  }
+
+  /** Sets whether the leader makes this client's changes even if they would stop the cluster. */
+  public void force(boolean isForced) {
+    force = isForced;
   }
 
   /**
@@ -151,6 +157,7 @@ public final class OperatorClient {
             .setCluster(cluster)
             .setId(id)
             .setAddress(address)
+            .setForce(force)
             .setPrevIndex(ifIndex);
     return change(
         timeout,
@@ -176,6 +183,23 @@ public final class OperatorClient {
     return change(OperatorGrpc.getRemoveServerMethod(), id, ifIndex, timeout);
   }
 
+  /**
+   * Asks the leader whether a demotion or a removal would leave a reachable quorum.
+   *
+   * @throws OperatorException if the change would leave none, or if no leader is found
+   */
+  public void checkDeparture(String id, boolean isDemotion, Duration timeout)
+      throws InterruptedException {
+    var unused =
+        change(
+            isDemotion
+                ? OperatorGrpc.getCheckDemotionMethod()
+                : OperatorGrpc.getCheckRemovalMethod(),
+            id,
+            0,
+            timeout);
+  }
+
   private Changed change(
       MethodDescriptor<ChangeServerRequest, Answer> method,
       String id,
@@ -183,7 +207,11 @@ public final class OperatorClient {
       Duration timeout)
       throws InterruptedException {
     ChangeServerRequest.Builder request =
-        ChangeServerRequest.newBuilder().setCluster(cluster).setId(id).setPrevIndex(ifIndex);
+        ChangeServerRequest.newBuilder()
+            .setCluster(cluster)
+            .setId(id)
+            .setPrevIndex(ifIndex)
+            .setForce(force);
     return change(timeout, method, left -> request.setTimeoutMillis(left).build());
   }
 
@@ -294,6 +322,9 @@ public final class OperatorClient {
       throws InterruptedException {
     long start = System.nanoTime();
     Duration search = Collections.min(List.of(timeout, LEADER_LIMIT));
+    boolean isCheck =
+        method.equals(OperatorGrpc.getCheckDemotionMethod())
+            || method.equals(OperatorGrpc.getCheckRemovalMethod());
     boolean perhapsMade = false;
     String why;
     do {
@@ -320,10 +351,14 @@ public final class OperatorClient {
         }
       } catch (StatusRuntimeException e) {
         Status.Code code = e.getStatus().getCode();
+        if (isCheck && code == Status.Code.UNIMPLEMENTED) {
+          last = asked;
+          return Answer.getDefaultInstance(); // Versions up to 0.9 check nothing.
+        }
         if (code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNIMPLEMENTED) {
           throw new OperatorException(true, asked + ": " + e.getStatus().getDescription());
         }
-        perhapsMade |= isChange && code != Status.Code.FAILED_PRECONDITION;
+        perhapsMade |= isChange && !isCheck && code != Status.Code.FAILED_PRECONDITION;
         why = asked + ": " + code + " " + e.getStatus().getDescription();
       }
       Thread.sleep(PAUSE_MILLIS);

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.cluster.operator.wire.AddServerRequest;
 import io.raftlessons.cluster.operator.wire.Answer;
+import io.raftlessons.cluster.operator.wire.AppliedLsns;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
 import io.raftlessons.cluster.operator.wire.Changed;
 import io.raftlessons.cluster.operator.wire.Failed;
@@ -24,6 +25,7 @@ import io.raftlessons.cluster.operator.wire.SnapshotPiece;
 import io.raftlessons.cluster.operator.wire.SnapshotTaken;
 import io.raftlessons.cluster.operator.wire.TransferRequest;
 import io.raftlessons.core.Role;
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.ChangeResult;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.membership.MemberStatus;
@@ -45,6 +47,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,6 +80,9 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       () -> CompletableFuture.completedFuture(null);
   private volatile LongSupplier snapshotProgress = () -> 0;
   private volatile @Nullable Raft node;
+
+  /** The check of membership changes; null until the partitions of this node have started. */
+  private volatile @Nullable ChangeGuard guard;
 
   /**
    * @param identity contains the fingerprint that requests must contain
@@ -114,6 +120,32 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
    */
   public void handOverWith(Supplier<CompletableFuture<?>> partitions) {
     handOver = partitions;
+  }
+
+  /** Starts to accept changes of the membership. Callers retry earlier requests. */
+  public void guardChangesWith(ChangeGuard newGuard) {
+    guard = newGuard;
+  }
+
+  private ChangeGuard guard() {
+    ChangeGuard present = guard;
+    if (present == null) {
+      throw new CallException(CallException.Outcome.NOT_DONE, "this node is starting");
+    }
+    return present;
+  }
+
+  @Override
+  public void applied(Question request, StreamObserver<AppliedLsns> caller) {
+    if (admit(request.getCluster(), caller) != null) {
+      AppliedLsns.Builder lsns = AppliedLsns.newBuilder();
+      ChangeGuard present = guard;
+      if (present != null) {
+        present.partitions().forEach(one -> lsns.putByPartition(one.id(), one.appliedLsn()));
+      }
+      caller.onNext(lsns.build());
+      caller.onCompleted();
+    }
   }
 
   @Override
@@ -172,15 +204,19 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
 
   @Override
   public void addVoter(AddServerRequest request, StreamObserver<Answer> caller) {
-    add(request, caller, Raft::addVoter);
+    add(request, caller, Change.AddVoter::new, Raft::addVoter);
   }
 
   @Override
   public void addNonvoter(AddServerRequest request, StreamObserver<Answer> caller) {
-    add(request, caller, Raft::addNonvoter);
+    add(request, caller, Change.AddNonvoter::new, Raft::addNonvoter);
   }
 
-  private void add(AddServerRequest request, StreamObserver<Answer> caller, Addition addition) {
+  private void add(
+      AddServerRequest request,
+      StreamObserver<Answer> caller,
+      BiFunction<String, String, Change> kind,
+      Addition addition) {
     String id = request.getId();
     answer(
         request.getCluster(),
@@ -188,9 +224,12 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
         raft -> {
           requireUsable(id, request.getAddress());
           Duration timeout = timeout(request.getTimeoutMillis());
-          return addition
-              .make(raft, id, request.getAddress(), request.getPrevIndex(), timeout)
-              .thenApply(result -> changed(id, result));
+          return make(
+              kind.apply(id, request.getAddress()),
+              request.getPrevIndex(),
+              timeout,
+              request.getForce(),
+              (index, left) -> addition.make(raft, id, request.getAddress(), index, left));
         });
   }
 
@@ -209,30 +248,69 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   }
 
   /** Demotes or removes a server. */
-  private interface Change {
+  private interface Departure {
     CompletableFuture<ChangeResult> make(Raft raft, String id, long prevIndex, Duration timeout);
   }
 
   @Override
   public void demoteVoter(ChangeServerRequest request, StreamObserver<Answer> caller) {
-    change(request, caller, Raft::demoteVoter);
+    depart(request, caller, new Change.DemoteVoter(request.getId()), Raft::demoteVoter);
   }
 
   @Override
   public void removeServer(ChangeServerRequest request, StreamObserver<Answer> caller) {
-    change(request, caller, Raft::removeServer);
+    depart(request, caller, new Change.RemoveServer(request.getId()), Raft::removeServer);
   }
 
-  private void change(ChangeServerRequest request, StreamObserver<Answer> caller, Change change) {
-    String id = request.getId();
+  private void depart(
+      ChangeServerRequest request,
+      StreamObserver<Answer> caller,
+      Change change,
+      Departure departure) {
     Duration timeout = timeout(request.getTimeoutMillis());
     answer(
         request.getCluster(),
         caller,
         raft ->
-            change
-                .make(raft, id, request.getPrevIndex(), timeout)
-                .thenApply(result -> changed(id, result)));
+            make(
+                change,
+                request.getPrevIndex(),
+                timeout,
+                request.getForce(),
+                (index, left) -> departure.make(raft, change.id(), index, left)));
+  }
+
+  private CompletableFuture<Answer> make(
+      Change change,
+      long prevIndex,
+      Duration timeout,
+      boolean force,
+      ChangeGuard.Submission submission) {
+    return (force
+            ? submission.submit(prevIndex, timeout)
+            : guard().make(change, prevIndex, timeout, submission))
+        .thenApply(result -> changed(change.id(), result));
+  }
+
+  @Override
+  public void checkDemotion(ChangeServerRequest request, StreamObserver<Answer> caller) {
+    check(request, caller, new Change.DemoteVoter(request.getId()));
+  }
+
+  @Override
+  public void checkRemoval(ChangeServerRequest request, StreamObserver<Answer> caller) {
+    check(request, caller, new Change.RemoveServer(request.getId()));
+  }
+
+  private void check(ChangeServerRequest request, StreamObserver<Answer> caller, Change change) {
+    Duration timeout = timeout(request.getTimeoutMillis());
+    answer(
+        request.getCluster(),
+        caller,
+        raft ->
+            guard()
+                .check(change, request.getPrevIndex(), timeout)
+                .thenApply(index -> Answer.getDefaultInstance()));
   }
 
   /** Returns a duration of at least 1 ms, because 0 would mean to wait forever. */

@@ -243,6 +243,7 @@ class MemberAdminTest {
   @Test
   void wrongParametersAreErrorsOfTheClient() throws Exception {
     assertThat(status("/members/node-2/remove?seconds=soon")).isEqualTo(400);
+    assertThat(status("/members/node-2/remove?force=no")).isEqualTo(400);
     assertThat(status("/members/node-2/promote")).isEqualTo(400);
   }
 }

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -263,6 +264,19 @@ class ChangeCommandsTest {
     assertThat(cluster.handovers).hasValue(1);
     // The limit is 17 s with an election timeout of 1 s, and the request has used a part of it.
     assertThat(cluster.handoverSeconds).isGreaterThan(12);
+  }
+
+  @Test
+  void removalThatWouldStopTheClusterHasNoEffectUnlessItIsForced() {
+    cluster.letNode4Lead("node-1", "node-4");
+    cluster.removalCheck = Optional.of(failed("node-1 does not answer").build());
+    cluster.thenSays(changed(12, true, Standing.NO_MEMBER));
+    assertFails(commands.run("remove", "4"), "node-1 does not answer");
+    assertThat(cluster.handovers).hasValue(0);
+    assertThat(cluster.launched).isEmpty();
+
+    assertDone(commands.run("remove", "4", "--force"), "node-4 is removed");
+    assertThat(((ChangeServerRequest) cluster.asked.get(0)).getForce()).isTrue();
   }
 
   @Test

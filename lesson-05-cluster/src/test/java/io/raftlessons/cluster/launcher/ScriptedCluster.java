@@ -68,6 +68,9 @@ final class ScriptedCluster implements AutoCloseable {
 
   volatile Answer members = NOBODY_LEADS;
 
+  /** The answer to the check of a removal; empty for a leader of version 0.9, which has none. */
+  volatile Optional<Answer> removalCheck = Optional.empty();
+
   /** The admin port of node 4, if it is not that of node 5. */
   volatile OptionalInt adminOfNode4 = OptionalInt.empty();
 
@@ -197,6 +200,12 @@ final class ScriptedCluster implements AutoCloseable {
     @Override
     public void removeServer(ChangeServerRequest request, StreamObserver<Answer> caller) {
       change(request, caller);
+    }
+
+    @Override
+    public void checkRemoval(ChangeServerRequest request, StreamObserver<Answer> caller) {
+      removalCheck.ifPresentOrElse(
+          verdict -> answer(caller, verdict), () -> super.checkRemoval(request, caller));
     }
 
     private void change(Message request, StreamObserver<Answer> caller) {

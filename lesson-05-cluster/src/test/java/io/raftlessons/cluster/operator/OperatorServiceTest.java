@@ -31,6 +31,7 @@ import io.raftlessons.snapshots.InmemSnapshotStore;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotConfig;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +79,8 @@ class OperatorServiceTest {
             new InmemSnapshotStore(() -> 1, 2),
             host);
     service.serve(node, Optional.empty());
+    service.guardChangesWith(
+        new ChangeGuard(node, host.raft(), Duration.ofMillis(300), 1, List::of));
     host.advance(1_000);
     host.settle();
   }

@@ -1,0 +1,312 @@
+package io.raftlessons.cluster.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.StreamObserver;
+import io.raftlessons.cluster.operator.wire.AddServerRequest;
+import io.raftlessons.cluster.operator.wire.Answer;
+import io.raftlessons.cluster.operator.wire.AppliedLsns;
+import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
+import io.raftlessons.cluster.operator.wire.Identity;
+import io.raftlessons.cluster.operator.wire.Member;
+import io.raftlessons.cluster.partition.PartitionStatus;
+import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
+import io.raftlessons.core.ManualHost;
+import io.raftlessons.core.RaftConfig;
+import io.raftlessons.core.Role;
+import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.MembershipNode;
+import io.raftlessons.replication.InmemLogStore;
+import io.raftlessons.replication.keyvalue.KeyValueMachine;
+import io.raftlessons.runtime.InmemStableStore;
+import io.raftlessons.snapshots.InmemSnapshotStore;
+import io.raftlessons.snapshots.Raft;
+import io.raftlessons.snapshots.SnapshotConfig;
+import io.raftlessons.wire.Configuration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends changes to node-1, which leads a Raft group in simulated time. */
+class ChangeGuardTest {
+  private static final long TIMEOUT_MILLIS = 5_000;
+
+  private final OperatorService service = new OperatorService(Identity.getDefaultInstance());
+  private final Map<String, ManualHost> hosts = new TreeMap<>();
+  private final List<Raft> servers = new ArrayList<>();
+  private final Set<String> dead = new TreeSet<>();
+  private final Set<String> hangingDisks = new TreeSet<>();
+  private List<PartitionStatus> partitions = List.of();
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void healthyVoterCannotLeaveRightAfterAnotherHasDied(int leaving) throws IOException {
+    start(3, 1);
+    dead.add("node-3");
+    assertRefused(remove(leaving), "a majority is 2", "node-3 does not answer", "--force");
+    assertRefused(demote(leaving), "node-3 does not answer");
+    assertMade(remove(3));
+  }
+
+  @Test
+  void newLeaderDoesNotCountAVoterThatItHasNeverHeard() throws IOException {
+    dead.add("node-3");
+    start(3, 1);
+    assertRefused(remove(2), "node-3 does not answer");
+  }
+
+  @Test
+  void forcedChangeIsLoggedAlthoughItLeavesNoMajority() throws IOException {
+    start(3, 1);
+    dead.add("node-3");
+    Reply reply = new Reply();
+    service.removeServer(departure(2).setForce(true).build(), reply);
+    assertThat(await(reply).getFailed().getPerhapsMade()).isTrue();
+    assertThat(servers.get(0).getConfiguration().latest().getServersCount()).isEqualTo(2);
+  }
+
+  @Test
+  void changeWaitsForAVoterWithASlowDisk() throws IOException {
+    start(3, 1);
+    hangingDisks.add("node-3");
+    Reply reply = remove(2);
+    run(1_000);
+    assertThat(servers.get(0).getConfiguration().latest().getServersCount()).isEqualTo(3);
+    hangingDisks.clear();
+    assertMade(reply);
+  }
+
+  @Test
+  void secondOfTwoConcurrentRemovalsIsCheckedAgainstTheResultOfTheFirst() throws IOException {
+    start(4, 1);
+    dead.add("node-4");
+    Reply first = remove(2);
+    Reply second = remove(3);
+    assertMade(first);
+    assertRefused(second, "node-4 does not answer");
+  }
+
+  @Test
+  void concurrentRemovalsThatLeaveAMajorityAreBothMade() throws IOException {
+    start(4, 1);
+    List.of(remove(2), remove(3)).forEach(this::assertMade);
+  }
+
+  @Test
+  void nonvoterThatHasJustDiedGetsNoVoteThatTheMajorityWouldNeed() throws IOException {
+    start(2, 1);
+    assertMade(demote(2));
+    run(200);
+    dead.add("node-2");
+    assertRefused(add(2, "node-2:1"), "node-2 does not answer");
+    dead.clear();
+    assertMade(add(2, "node-2:1"));
+  }
+
+  @Test
+  void voterThatTheMajorityNeedsKeepsItsAddress() throws IOException {
+    start(3, 1);
+    dead.add("node-3");
+    assertRefused(add(2, "typo:1"), "if the new address is wrong", "node-3 does not answer");
+    assertMade(add(3, "elsewhere:1"));
+  }
+
+  @Test
+  void onlyADeadVoterCanLeaveIfRecordsNeedAllVoters() throws IOException {
+    start(3, 3);
+    assertRefused(demote(3), "default-replication is 3", "add another node");
+    dead.add("node-3");
+    assertMade(remove(3));
+  }
+
+  @Test
+  void removalWaitsUntilTheOtherNodesCanSealTheLastSegment() throws IOException {
+    start(3, 1);
+    partitions = partitionOn("node-1", "node-2", "node-3");
+    assertMade(remove(3));
+    assertRefused(remove(2), "partition 0 needs 2 of its replicas");
+    Reply reply = remove(2);
+    run(100);
+    partitions = partitionOn("node-1", "node-2");
+    assertMade(reply);
+  }
+
+  @Test
+  void removalIsRefusedUntilAnotherNodeHasAppliedTheOlderRecords() throws InterruptedException {
+    assertThatThrownBy(() -> checkRecordsWith(8))
+        .hasMessageContaining("no other node has all records of the partitions [0]");
+    checkRecordsWith(9);
+  }
+
+  private static void checkRecordsWith(long lsnOfNode2) throws InterruptedException {
+    NodeCalls calls =
+        new NodeCalls(Optional.empty()) {
+          @Override
+          @SuppressWarnings("unchecked")
+          public <Q extends Message, A extends Message> Iterator<A> call(
+              String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+            long lsn = address.equals("two") ? lsnOfNode2 : 9;
+            return (Iterator<A>)
+                List.of(AppliedLsns.newBuilder().putByPartition(0, lsn).build()).iterator();
+          }
+        };
+    List<Member> members =
+        List.of(
+            Member.newBuilder().setId("node-1").setAddress("one").build(),
+            Member.newBuilder().setId("node-2").setAddress("two").build());
+    new RecordCheck(0, calls)
+        .await("node-1", members, partitionOn("node-1", "node-2"), Duration.ZERO);
+  }
+
+  /** Returns a partition whose last segment begins at LSN 10. */
+  private static List<PartitionStatus> partitionOn(String... nodes) {
+    var segment = new SegmentStatus("s", 1, 10, nodes[0], List.of(nodes), Optional.empty());
+    return List.of(
+        new PartitionStatus(
+            0,
+            PartitionStatus.Mode.LEADER,
+            "",
+            Optional.empty(),
+            1,
+            0,
+            0,
+            0,
+            Optional.empty(),
+            0,
+            List.of(segment),
+            0,
+            0,
+            0));
+  }
+
+  private void start(int voters, int minCopies) throws IOException {
+    Configuration.Builder members = Configuration.newBuilder();
+    for (int number = 1; number <= voters; number++) {
+      members.addServers(Configurations.voter("node-" + number, "node-" + number + ":1"));
+      hosts.put("node-" + number, new ManualHost(new Random(number)));
+    }
+    for (var host : hosts.entrySet()) {
+      var stable = new InmemStableStore();
+      var log = new InmemLogStore();
+      MembershipNode.bootstrapCluster(stable, log, members.build());
+      var setup =
+          Raft.Setup.reference(RaftConfig.defaults(host.getKey()), SnapshotConfig.defaults());
+      servers.add(
+          Raft.create(
+              setup,
+              new KeyValueMachine(),
+              log,
+              stable,
+              new InmemSnapshotStore(() -> 1, 2),
+              host.getValue()));
+    }
+    Raft leader = servers.get(0);
+    runUntil(() -> leader.state() == Role.LEADER);
+    run(100);
+    service.serve(leader, Optional.empty());
+    service.guardChangesWith(
+        new ChangeGuard(
+            leader,
+            hosts.get("node-1").raft(),
+            Duration.ofMillis(300),
+            minCopies,
+            () -> partitions));
+  }
+
+  private void run(int millis) {
+    for (int passed = 0; passed < millis; passed += 5) {
+      hosts.forEach(
+          (name, host) -> {
+            host.advance(5);
+            if (!hangingDisks.contains(name)) {
+              host.settle();
+            }
+            for (var message : List.copyOf(host.sent)) {
+              boolean isRival = message.hasPreVote() && !name.equals("node-1");
+              if (!isRival && !dead.contains(name) && !dead.contains(message.getTo())) {
+                hosts.get(message.getTo()).deliver(message);
+              }
+            }
+            host.sent.clear();
+          });
+    }
+  }
+
+  private void runUntil(BooleanSupplier isDone) {
+    while (!isDone.getAsBoolean()) {
+      run(5);
+    }
+  }
+
+  private static ChangeServerRequest.Builder departure(int node) {
+    return ChangeServerRequest.newBuilder().setId("node-" + node).setTimeoutMillis(TIMEOUT_MILLIS);
+  }
+
+  private Reply remove(int node) {
+    Reply reply = new Reply();
+    service.removeServer(departure(node).build(), reply);
+    return reply;
+  }
+
+  private Reply demote(int node) {
+    Reply reply = new Reply();
+    service.demoteVoter(departure(node).build(), reply);
+    return reply;
+  }
+
+  private Reply add(int node, String address) {
+    Reply reply = new Reply();
+    var request = AddServerRequest.newBuilder().setId("node-" + node).setAddress(address);
+    service.addVoter(request.setTimeoutMillis(TIMEOUT_MILLIS).build(), reply);
+    return reply;
+  }
+
+  private Answer await(Reply reply) {
+    runUntil(reply::isDone);
+    return reply.join();
+  }
+
+  private void assertMade(Reply reply) {
+    Answer answer = await(reply);
+    assertThat(answer.getChanged().getLogged()).as("a change in %s", answer).isTrue();
+  }
+
+  private void assertRefused(Reply reply, String... reasons) {
+    assertThat(await(reply).getFailed().getWhy()).as("the leader's refusal").contains(reasons);
+    var write = servers.get(0).barrier();
+    runUntil(write::isDone);
+    assertThat(write).as("a write after the refusal").isCompleted();
+  }
+
+  private static final class Reply extends CompletableFuture<Answer>
+      implements StreamObserver<Answer> {
+    @Override
+    public void onNext(Answer answer) {
+      complete(answer);
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      completeExceptionally(error);
+    }
+
+    @Override
+    public void onCompleted() {}
+  }
+}
