@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what the leader of a partition says about the room, on a node with the default heap. */
+/** Tests what the leader of a partition says about the room, on a node with the base heap. */
 class KeyCapacityTest {
   private static final long MIB = 1 << 20;
 
