@@ -14,7 +14,6 @@ import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.cluster.state.ClusterMachine.Content;
 import io.raftlessons.core.FailStopLoop;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
@@ -51,8 +50,14 @@ public final class Partitions implements Partition.Siblings {
   /** The time between two publications while nothing happens. */
   private static final long IDLE_NANOS = 1_000_000_000;
 
-  /** How long records stay at least after a snapshot was sent, in election timeouts. */
+  /** How long records stay for a node that has stopped asking for them, in election timeouts. */
   private static final int MIN_RETENTION = 33;
+
+  /**
+   * The bytes with which a retained record counts besides its content. The value exceeds the
+   * headers on disk, so that it also limits the heap for the index of tiny records.
+   */
+  private static final long RECORD_OVERHEAD = 512;
 
   /** How long a partition's leader may take to answer before a snapshot, in election timeouts. */
   private static final int SETTLE_LIMIT = 17;
@@ -79,9 +84,6 @@ public final class Partitions implements Partition.Siblings {
    * They count like applied records, because a restart would need the download again.
    */
   private final AtomicLong skippedBytes = new AtomicLong();
-
-  /** The number of the snapshot up to which the logs were trimmed; for the loop {@code log}. */
-  private long trimmed;
 
   /** The timer of the next publication; for the loop {@code log}. */
   private EventLoop.Timer publication = () -> {};
@@ -129,6 +131,8 @@ public final class Partitions implements Partition.Siblings {
         new CatchUp(
             host.loop("log"), others, this::snapshotFromLeader, this::lacksRecords, this::restore);
     retention = new RecordRetention(timeLimitNanos(MIN_RETENTION));
+    EventLoop logLoop = host.loop("log");
+    logs.observePeers((node, message) -> retention.heard(logLoop.now(), node, message));
     apply = new FailStopLoop(host.loop("apply"), failed);
     SendWindows windows = new SendWindows(options.windows());
     AppendQueue.Memory queues =
@@ -410,14 +414,12 @@ public final class Partitions implements Partition.Siblings {
   }
 
   private void trim() {
-    boolean keeps =
-        retention.keeps(
-            host.loop("log").now(), snapshots.isBeingRead(), deliveredBytes(), snapshotBytes());
-    Written needed = snapshots.neededFrom();
-    if (!keeps && needed.number() != trimmed) {
-      trimmed = needed.number();
-      logs.trim(needed.lsns());
-    }
+    retention.onTime(host.loop("log").now(), snapshots.isBeingRead());
+    long records = partitions.stream().mapToLong(Partition::next).sum();
+    long bytes = deliveredBytes() + RECORD_OVERHEAD * records;
+    retention
+        .nextTrim(snapshots.neededFrom(), bytes, snapshotBytes())
+        .ifPresent(snapshot -> logs.trim(snapshot.lsns()));
   }
 
   private void publishAfter(long nanos) {

@@ -1,52 +1,135 @@
 package io.raftlessons.cluster.partition;
 
+import io.raftlessons.replication.keyvalue.KeyValuePartitions.Written;
+import io.raftlessons.wire.SegmentMessage;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * Decides whether a node keeps records that it could delete, because it sends a snapshot. The
- * receiver needs the records after that snapshot, and would otherwise need another snapshot.
+ * Decides how long a node keeps records that its snapshots cover, because other nodes are catching
+ * up. A node that loses its next records must start over with a snapshot.
  *
- * <p>The node keeps them during the transfer, and for as long again afterwards. It gives up when
- * the new records are larger than a snapshot, because another snapshot is then the cheaper way.
+ * <p>Records stay while this node sends a snapshot, and for as long again afterwards. They also
+ * stay while another node fetches them, or answers that it lacks older records, as it does during a
+ * restore. The logs grow by at most 1 GiB for this purpose, or by the size of a snapshot if that is
+ * more. The loop {@code log} owns this object.
  */
 final class RecordRetention {
-  /** The size of the new records that is allowed however small the snapshot is. */
-  static final long MIN_BYTES = 8 << 20;
+  /** The limit while the newest snapshot is smaller than this number of bytes. */
+  static final long MIN_BYTES = 1 << 30;
+
+  /** Limits the memory for postponed trims. A further trim is merged into the last one. */
+  private static final int MAX_POSTPONED = 1024;
+
+  private static final Logger log = LoggerFactory.getLogger(RecordRetention.class);
+
+  private record Reader(String node, int partition) {}
+
+  /** The first LSN that a reader needs, or 0 if unknown, and the time of its last message. */
+  private record Need(long lsn, long heardAt) {}
+
+  /** A trim up to a snapshot, and the size of all records when the trim became possible. */
+  private record Trim(Written snapshot, long recordBytes) {}
 
   private final long minNanos;
-  private boolean isKeeping;
+  private final Map<Reader, Need> needs = new LinkedHashMap<>();
 
-  /** When the first of the recent transfers began. Valid while {@link #isKeeping} is true. */
+  /** The trims that wait for other nodes, oldest first. */
+  private final ArrayDeque<Trim> postponed = new ArrayDeque<>();
+
+  /** The number of the last snapshot that was added to {@link #postponed}; 0 if there is none. */
+  private long offered;
+
+  private boolean hasSentRecently;
+
+  /** When the first of the recent transfers began. Valid while {@link #hasSentRecently} is true. */
   private long begunAt;
 
-  /** When a transfer was last seen. Valid while {@link #isKeeping} is true. */
+  /** When a transfer was last seen. Valid while {@link #hasSentRecently} is true. */
   private long sendingAt;
 
-  /** The size of all records at {@link #begunAt}, in bytes. */
-  private long bytesBefore;
+  /** Whether the last trim deleted needed records. Only the first such trim in a row is logged. */
+  private boolean isAtLimit;
 
   /**
-   * @param minNanos the shortest time for which the records are kept after a transfer
+   * @param minNanos how long records stay after a reader's last message, and at least after a
+   *     transfer
    */
   RecordRetention(long minNanos) {
     this.minNanos = minNanos;
   }
 
+  /** Notes which records another node needs according to its message. */
+  void heard(long now, String node, SegmentMessage message) {
+    Reader reader = new Reader(node, message.getPartition());
+    Need before = needs.get(reader);
+    if (message.hasReadRecords()) {
+      needs.put(reader, new Need(message.getReadRecords().getFirst(), now));
+    } else if (message.getStored().getLacksOlderRecords()) {
+      needs.put(reader, new Need(before == null ? 0 : before.lsn(), now));
+    } else if (before != null && message.getStored().getTail() > before.lsn()) {
+      needs.remove(reader);
+    }
+  }
+
   /**
-   * Returns whether no records may be deleted now. Must be called at regular intervals.
+   * Notes the time, and whether this node sends a snapshot. Must be called at regular intervals.
+   */
+  void onTime(long now, boolean isSending) {
+    if (isSending) {
+      begunAt = hasSentRecently ? begunAt : now;
+      sendingAt = now;
+      hasSentRecently = true;
+    }
+    hasSentRecently &= now - sendingAt <= Math.max(minNanos, sendingAt - begunAt);
+    needs.values().removeIf(need -> now - need.heardAt() > minNanos);
+  }
+
+  /**
+   * Returns the snapshot up to which the caller must trim the logs; empty if no trim is due.
    *
+   * @param covered the snapshot up to which this node itself needs no records
    * @param recordBytes the size of all records that this node has received since its start
    */
-  boolean keeps(long now, boolean isSending, long recordBytes, long snapshotBytes) {
-    if (isSending) {
-      sendingAt = now;
-      if (!isKeeping) {
-        isKeeping = true;
-        begunAt = now;
-        bytesBefore = recordBytes;
+  Optional<Written> nextTrim(Written covered, long recordBytes, long snapshotBytes) {
+    if (covered.number() != offered) {
+      offered = covered.number();
+      long bytes =
+          postponed.size() < MAX_POSTPONED ? recordBytes : postponed.removeLast().recordBytes();
+      postponed.add(new Trim(covered, bytes));
+    }
+    long limit = Math.max(MIN_BYTES, snapshotBytes);
+    Optional<Written> due = Optional.empty();
+    while (!postponed.isEmpty()) {
+      Trim first = postponed.element();
+      Optional<String> node = nodeThatNeeds(first.snapshot());
+      if (node.isPresent() && recordBytes - first.recordBytes() <= limit) {
+        break;
+      }
+      if (node.isPresent() && !isAtLimit) {
+        log.warn(
+            "{} is behind by more than the {} MiB of records that this node keeps for others, and"
+                + " may need a new snapshot. Write less, or speed up its link or its disk",
+            node.get(),
+            limit >> 20);
+      }
+      isAtLimit = node.isPresent();
+      due = Optional.of(postponed.remove().snapshot());
+    }
+    return due;
+  }
+
+  /** Names a node that may need records which a snapshot covers; empty if there is none. */
+  private Optional<String> nodeThatNeeds(Written snapshot) {
+    for (Map.Entry<Reader, Need> need : needs.entrySet()) {
+      if (need.getValue().lsn() < snapshot.lsns()[need.getKey().partition()]) {
+        return Optional.of(need.getKey().node());
       }
     }
-    isKeeping &=
-        now - sendingAt <= Math.max(minNanos, sendingAt - begunAt)
-            && recordBytes - bytesBefore <= Math.max(MIN_BYTES, snapshotBytes);
-    return isKeeping;
+    return hasSentRecently ? Optional.of("the receiver of a snapshot") : Optional.empty();
   }
 }

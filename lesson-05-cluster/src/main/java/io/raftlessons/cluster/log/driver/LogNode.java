@@ -32,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -89,6 +90,7 @@ public final class LogNode {
   private final SyncWatch watch;
   private final RunningClock clock = new RunningClock();
   private final PeerContacts peers = new PeerContacts();
+  private volatile BiConsumer<String, SegmentMessage> peerObserver = (node, message) -> {};
 
   /** The reporters of the partitions, in the same order as {@link #partitions}. */
   private final List<CopyReporter> reporters = new ArrayList<>();
@@ -243,6 +245,11 @@ public final class LogNode {
     loop.execute(() -> deliver(envelope));
   }
 
+  /** Sets the function that sees each message of another node, on the loop {@code log}. */
+  public void observePeers(BiConsumer<String, SegmentMessage> observer) {
+    peerObserver = observer;
+  }
+
   private void deliver(Envelope envelope) {
     SegmentMessage message = envelope.getSegmentMessage();
     String from = envelope.getFrom();
@@ -252,6 +259,9 @@ public final class LogNode {
       return;
     }
     peers.heard(from);
+    if (!from.equals(identity.node())) {
+      peerObserver.accept(from, message);
+    }
     if (message.hasStored()) {
       peers.measured(from, loop.now() - message.getStored().getSentAt());
     }
