@@ -47,7 +47,7 @@ public abstract class AbstractReplication implements Replication {
       LongSupplier clock) {
     this.log = log;
     this.electorate = electorate;
-    this.clock = new LogClock(log, electorate, clock);
+    this.clock = new LogClock(config, log, electorate, clock);
     admission = new Admission(bounds, log, gate, this.clock);
     machine = new ApplyDispatcher(log, admission, bounds.maxApplyBytes());
     followers = new Followers(config, bounds, log, electorate, this.clock, this::commitIndex);
@@ -293,6 +293,11 @@ public abstract class AbstractReplication implements Replication {
   @Override
   public void compact(Step step, long index) {
     machine.compact(step, index);
+  }
+
+  @Override
+  public long compactedIndex() {
+    return log.boundary();
   }
 
   @Override

@@ -200,8 +200,9 @@ public abstract class AbstractReplicationNode {
 
   /**
    * Returns about the time that the leader writes into a new entry. A minority of wrong clocks
-   * cannot falsify it. Empty until this server has learned it from a leader or, as the leader, from
-   * its followers.
+   * cannot move it ahead. A slow clock can make it start behind, but only if too few servers with
+   * right clocks answer the first leader within ten election timeouts. Empty until this server has
+   * learned it from a leader or, as the leader, from its followers.
    */
   public Optional<Instant> logTime() {
     return timeOf(replica.published.logTimeAhead());

@@ -1,26 +1,33 @@
 package io.raftlessons.replication;
 
 import io.raftlessons.core.Electorate;
+import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Step;
 import io.raftlessons.wire.Entry;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Log time, by which sessions and idempotency keys expire. Leaders write it into their entries, and
  * it never goes back.
  *
  * <p>A wall clock may be wrong by years, and it may jump. So a leader compares its clock with those
- * of its followers. It uses the latest time that the clocks of a quorum have reached, which a
- * minority of wrong clocks cannot falsify. If the clocks of a quorum jump, log time follows slowly.
- * While it is behind them, it runs an eighth faster than the monotonic clock. While it is ahead of
- * them, it runs at half speed.
+ * of its followers. It uses the latest time that the clocks of a quorum have reached. A minority of
+ * wrong clocks cannot move that time ahead, nor hold it back if a quorum of right clocks answers.
+ * If the clocks of a quorum jump, log time follows slowly. While it is behind them, it runs an
+ * eighth faster than the monotonic clock. While it is ahead of them, it runs at half speed.
  *
  * <p>Every message of a leader contains its log time, and the next leader continues from there.
  * After a restart of all servers, no server knows log time. Then the leader sets it once to the
  * time on which the clocks of a quorum agree. This can be a large jump, because the group may have
  * been stopped for a month. The leader takes no commands until a quorum has answered.
+ *
+ * <p>If the first clocks disagree, the leader cannot tell which are right, and waits for further
+ * voters. After {@link #TIMEOUTS_TO_AGREE} election timeouts it starts from the earlier time,
+ * because a quorum must be enough to take commands. A new group corrects this guess in one jump
+ * until its first command. A later jump would end sessions early.
  *
  * <p>This class also tracks quorum time: the time on the clocks of a quorum, with all their jumps.
  * Timers need quorum time, because log time takes days to make up for a night's suspend.
@@ -39,6 +46,10 @@ final class LogClock {
   /** How many milliseconds a follower's clock may seem behind because its answer was slow. */
   private static final long SLOW_ANSWER = 2_000;
 
+  /** How many election timeouts a leader waits for further voters if the first clocks disagree. */
+  private static final int TIMEOUTS_TO_AGREE = 10;
+
+  private final RaftConfig config;
   private final RaftLog log;
   private final Electorate electorate;
   private final LongSupplier wallClock;
@@ -86,7 +97,14 @@ final class LogClock {
   /** Whether the last entry that this leader has appended is a part of a restore (lesson 4). */
   private boolean lastIsPart;
 
-  LogClock(RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
+  /** When this leader stops waiting for further clocks, in nanoseconds of the raft loop's clock. */
+  private long waitsUntil;
+
+  /** Whether this server has guessed the log time of a new group, and no command has used it. */
+  private boolean isUnusedGuess;
+
+  LogClock(RaftConfig config, RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
+    this.config = config;
     this.log = log;
     this.electorate = electorate;
     wallClock = wallClockMillis;
@@ -97,6 +115,7 @@ final class LogClock {
   void newTerm(Step step) {
     wallClocks.clear();
     lastIsPart = false;
+    waitsUntil = step.now() + TIMEOUTS_TO_AGREE * config.electionTimeoutNanos();
     if (wallClock instanceof SharedWallClock) {
       long own = wallClock.getAsLong() - step.now() / 1_000_000;
       electorate.members().forEach(member -> wallClocks.put(member, own));
@@ -147,6 +166,7 @@ final class LogClock {
   void heard(Step step, long logTime, long lag) {
     leaderKnows = logTime > 0;
     if (leaderKnows) {
+      isUnusedGuess = false;
       quorumAhead = OptionalLong.of(logTime + lag - step.now() / 1_000_000);
       set(step, logTime);
       target = ahead.orElseThrow();
@@ -175,7 +195,7 @@ final class LogClock {
   void answered(Step step, String follower, long clock) {
     long ahead = (clock > 0 ? clock : wallClock.getAsLong()) - step.now() / 1_000_000;
     Long previous = wallClocks.put(follower, ahead);
-    if (!known) {
+    if (!known || (isUnusedGuess && isDecided(step))) {
       adoptQuorumClock(step);
     } else if (previous == null) {
       renewTarget(step);
@@ -187,6 +207,10 @@ final class LogClock {
   private void renewTarget(Step step) {
     OptionalLong clock = quorumClock(step);
     target = clock.isPresent() ? clock.getAsLong() - step.now() / 1_000_000 : ahead.orElseThrow();
+    if (clock.isPresent() && !isDecided(step)) {
+      // The earlier clock may be the wrong one, so it must not slow log time down.
+      target = Math.max(target, Math.min(ahead.orElseThrow(), notPassed()));
+    }
     renewQuorumTime(step);
   }
 
@@ -201,13 +225,7 @@ final class LogClock {
     }
     long now = step.now() / 1_000_000;
     long earliest = reached.getAsLong() - now;
-    long notPassed =
-        wallClocks.values().stream()
-            .filter(
-                limit ->
-                    electorate.isQuorum(id -> wallClocks.getOrDefault(id, Long.MAX_VALUE) <= limit))
-            .min(Long::compare)
-            .orElseThrow();
+    long notPassed = notPassed();
     long own = wallClock.getAsLong() - now;
     long latest = own - notPassed <= SLOW_ANSWER ? Math.max(own, notPassed) : notPassed;
     quorumAhead = OptionalLong.of(Math.max(earliest, Math.min(quorumAhead.orElseThrow(), latest)));
@@ -222,10 +240,44 @@ final class LogClock {
 
   private void adoptQuorumClock(Step step) {
     OptionalLong clock = quorumClock(step);
-    if (clock.isPresent()) {
-      set(step, Math.max(clock.getAsLong(), log.lastTime()));
-      renewTarget(step);
+    boolean isGuess = !isDecided(step);
+    if (clock.isEmpty() || (isGuess && step.now() < waitsUntil)) {
+      return;
     }
+    if (isGuess) {
+      LoggerFactory.getLogger(LogClock.class)
+          .warn(
+              "the wall clocks of {} differ by at least {} ms, and no other voter answers. Log time"
+                  + " starts from the earlier time, which may be wrong. Correct the clocks",
+              wallClocks.keySet(),
+              notPassed() + step.now() / 1_000_000 - clock.getAsLong());
+    }
+    isUnusedGuess = isGuess && log.lastTime() == 0;
+    set(step, Math.max(clock.getAsLong(), Math.max(log.lastTime(), read(step))));
+    renewTarget(step);
+  }
+
+  /** Returns whether no further answer can move {@link #quorumClock} by more than a slow answer. */
+  private boolean isDecided(Step step) {
+    OptionalLong clock = quorumClock(step);
+    return clock.isPresent()
+        && (notPassed() + step.now() / 1_000_000 - clock.getAsLong() <= SLOW_ANSWER
+            || electorate.members().stream()
+                .filter(electorate::votes)
+                .allMatch(wallClocks::containsKey));
+  }
+
+  /**
+   * Returns the lowest value in {@link #wallClocks} that the clocks of a quorum have not passed. A
+   * quorum must have answered.
+   */
+  private long notPassed() {
+    return wallClocks.values().stream()
+        .filter(
+            limit ->
+                electorate.isQuorum(id -> wallClocks.getOrDefault(id, Long.MAX_VALUE) <= limit))
+        .min(Long::compare)
+        .orElseThrow();
   }
 
   /**
@@ -275,7 +327,9 @@ final class LogClock {
     if (isFurtherPart) {
       return log.lastTime();
     }
-    boolean believesItself = !known && type == Entry.Type.COMMAND;
-    return Math.max(log.lastTime(), believesItself ? wallClock.getAsLong() : read(step));
+    isUnusedGuess &= type != Entry.Type.COMMAND && type != Entry.Type.RESTORE;
+    boolean cannotWait = !known && type == Entry.Type.COMMAND;
+    return Math.max(
+        log.lastTime(), cannotWait ? quorumClock(step).orElse(wallClock.getAsLong()) : read(step));
   }
 }

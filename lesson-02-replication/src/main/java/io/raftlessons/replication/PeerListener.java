@@ -9,4 +9,11 @@ public interface PeerListener {
    * sends it only heartbeats until {@link Replication#snapshotEnded}.
    */
   default void fellBehind(Step step, String peer) {}
+
+  /**
+   * Called when the leader has deleted entries that a responding follower still needs.
+   *
+   * @param why the cause and the remedy, in sentences for an operator
+   */
+  default void retentionExceeded(Step step, String peer, String why) {}
 }

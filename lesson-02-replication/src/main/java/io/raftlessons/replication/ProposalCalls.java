@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  * for its entry. When the entry is in the log, its caller waits until it is applied. Used on the
  * raft loop; futures complete on the callbacks executor.
  *
- * <p>Every call waits while the leader does not know log time, which takes one round trip. Log time
- * never goes back, so an entry must not get its time from one clock.
+ * <p>Every call waits while the leader does not know log time, which takes one round trip if the
+ * clocks agree. Log time never goes back, so an entry must not get its time from one clock.
  */
 final class ProposalCalls {
   private static final int MAX_WAITING = 20_000;

@@ -16,6 +16,9 @@ import java.util.function.Consumer;
  * The boundary and all entries before it are committed, so they are the same on all servers.
  */
 public final class RaftLog implements LogView {
+  /** The most bytes that the default log store adds to a write, for its header and its padding. */
+  public static final int WRITE_OVERHEAD_BYTES = BatchCodec.HEADER_BYTES + BatchCodec.ALIGNMENT;
+
   private final LogTerms terms = new LogTerms();
   private final LogSizes sizes = new LogSizes();
   private final RecentEntries recent;
@@ -235,7 +238,8 @@ public final class RaftLog implements LogView {
 
   /**
    * Returns the serialized size of the entries after {@code after} up to and including {@code
-   * last}. The result may be wrong by about 1 MiB.
+   * last}, plus the overhead of the writes that this object has issued. The result may be wrong by
+   * about 1 MiB.
    */
   public long bytesBetween(long after, long last) {
     return sizes.between(after, last);
@@ -309,6 +313,8 @@ public final class RaftLog implements LogView {
     long from = unwrittenFrom;
     unwrittenFrom = Long.MAX_VALUE;
     List<Entry> entries = from > lastIndex ? List.of() : slice(from, lastIndex, Long.MAX_VALUE);
+    // A tiny command that is written alone is smaller than the header of its write.
+    sizes.append(lastIndex, WRITE_OVERHEAD_BYTES);
     return Optional.of(new LogWrite.WriteLog(nextSequence++, from, entries));
   }
 

@@ -48,6 +48,13 @@ public interface Replication extends Part {
   void compact(Step step, long index);
 
   /**
+   * Returns the index of the last entry that was deleted from the start of the log; 0 if unknown.
+   */
+  default long compactedIndex() {
+    return 0;
+  }
+
+  /**
    * Stops handing entries to the state machine until {@link #restored} is called, because a
    * snapshot is about to replace the machine's state. The snapshot's last index is above {@link
    * #commitIndex}.

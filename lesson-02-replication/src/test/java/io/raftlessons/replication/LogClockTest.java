@@ -170,6 +170,7 @@ class LogClockTest {
       assertThat(f.log.get(2).getTime()).isEqualTo(START);
       assertThat(f.replication.quorumTimeAhead()).isEmpty();
       clockOf(f, "s2", START + SECOND);
+      clockOf(f, "s3", START + SECOND);
       assertThat(timeAfter(f, 0)).isEqualTo(START + SECOND);
     }
   }
@@ -194,6 +195,8 @@ class LogClockTest {
     f.lead();
     clockOf(f, "s2", 1);
     clockOf(f, "s3", START + TWO_YEARS);
+    clockOf(f, "s4", START);
+    clockOf(f, "s5", START);
     assertThat(timeAfter(f, 0))
         .as("only two clocks are ahead, which is no quorum")
         .isEqualTo(START);
@@ -269,6 +272,66 @@ class LogClockTest {
   }
 
   @Test
+  void leaderWaitsForTheThirdClockIfTheFirstTwoDisagree() {
+    for (long error : List.of(HOUR, -HOUR)) {
+      for (int wrong = 1; wrong <= 3; wrong++) {
+        for (ReplicationFixture f : List.of(group(3).start(), restarted(3, START - MONTH))) {
+          f.clockMillis = START + (wrong == 1 ? error : 0);
+          f.lead();
+          clockOf(f, "s2", START + (wrong == 2 ? error : 0));
+          assertThat(f.replication.logTimeAhead().isPresent()).isEqualTo(wrong == 3);
+          clockOf(f, "s3", START + (wrong == 3 ? error : 0));
+          assertThat(timeAfter(f, 0)).isEqualTo(START);
+        }
+      }
+    }
+  }
+
+  /** Returns the leader of a new group that has waited in vain for s3. The clock of s2 is wrong. */
+  private static ReplicationFixture withoutThirdClock(long error) {
+    ReplicationFixture f = group(3).start();
+    f.clockMillis = START - 3 * SECOND;
+    f.lead();
+    f.pass(3 * SECOND);
+    clockOf(f, "s2", START + error);
+    assertThat(f.replication.logTimeAhead()).isPresent();
+    return f;
+  }
+
+  @Test
+  void fastClockDoesNotSetLogTimeIfTheThirdServerIsAbsent() {
+    assertThat(timeAfter(withoutThirdClock(HOUR), 0)).isEqualTo(START);
+  }
+
+  @Test
+  void lateThirdClockCorrectsLogTimeBeforeTheFirstCommand() {
+    ReplicationFixture f = withoutThirdClock(-HOUR);
+    clockOf(f, "s3", START);
+    assertThat(timeAfter(f, 0)).isEqualTo(START);
+  }
+
+  /** A jump would end the session that the first command may have opened. */
+  @Test
+  void lateThirdClockMovesOnlyQuorumTimeAfterTheFirstCommand() {
+    ReplicationFixture f = withoutThirdClock(-HOUR);
+    long first = timeAfter(f, 0);
+    clockOf(f, "s3", START);
+    assertThat(timeAfter(f, 0)).isEqualTo(first);
+    assertThat(lag(f)).isEqualTo(HOUR);
+  }
+
+  @Test
+  void slowClockDoesNotSlowLogTimeDownWhileTheThirdServerIsAbsent() {
+    ReplicationFixture f = restarted(3, START);
+    f.clockMillis = START;
+    f.lead();
+    clockOf(f, "s2", START);
+    clockOf(f, "s2", START - MONTH);
+    f.pass(HOUR);
+    assertThat(timeAfter(f, 0)).isEqualTo(START + HOUR);
+  }
+
+  @Test
   void newGroupTakesCommandsAtOnce() {
     ReplicationFixture f = group(3).start();
     f.clockMillis = START;
@@ -304,6 +367,7 @@ class LogClockTest {
       ReplicationFixture f = restarted(3, START);
       f.clockMillis = START;
       f.lead();
+      clockOf(f, "s2", START);
       clockOf(f, "s2", START + jump);
       assertThat(lag(f)).isZero();
     }

@@ -10,6 +10,7 @@ import io.raftlessons.membership.MembershipEffect.Reached;
 import io.raftlessons.membership.MembershipEffect.Reason;
 import io.raftlessons.membership.MembershipEffect.TransferDone;
 import io.raftlessons.membership.MembershipEffect.TransferFailed;
+import io.raftlessons.replication.PeerListener;
 import io.raftlessons.replication.RaftLog;
 import io.raftlessons.replication.Replication;
 import io.raftlessons.wire.Configuration;
@@ -35,7 +36,7 @@ import java.util.Set;
  * configuration may be changed, whether a new server has caught up, and whether the target of a
  * leadership transfer has the whole log.
  */
-public abstract class AbstractMembership implements Membership {
+public abstract class AbstractMembership implements Membership, PeerListener {
   protected final RaftConfig config;
   protected final RaftLog log;
   protected final ConfigurationHistory history;
@@ -395,6 +396,11 @@ public abstract class AbstractMembership implements Membership {
   private void memberOfOtherGroup(Step step, String member) {
     refusals.ofAnotherGroup(step, member);
     changes.ofAnotherGroup(step, member);
+  }
+
+  @Override
+  public void retentionExceeded(Step step, String peer, String why) {
+    changes.retentionExceeded(peer, why);
   }
 
   /** Returns whether a member has sent a message from the disk with its votes. */

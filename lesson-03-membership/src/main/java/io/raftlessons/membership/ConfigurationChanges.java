@@ -46,6 +46,9 @@ final class ConfigurationChanges {
   private final Map<String, Staging> staged = new TreeMap<>();
   private @Nullable InLog inLog;
 
+  /** Why nonvoters have lost the log that they need, by id. A cause outlasts a failed request. */
+  private final Map<String, String> lagCauses = new TreeMap<>();
+
   ConfigurationChanges(
       RaftLog log,
       ConfigurationHistory history,
@@ -74,6 +77,7 @@ final class ConfigurationChanges {
 
   /** Makes all changes that are possible now. Called at the end of each step of a leader. */
   void goOn(Step step) {
+    lagCauses.keySet().removeIf(id -> !history.members().contains(id) || history.votes(id));
     for (Staging server : List.copyOf(staged.values())) {
       if (server.reached() == Reached.NONVOTER) {
         catchUp(step, server);
@@ -202,6 +206,11 @@ final class ConfigurationChanges {
     }
   }
 
+  /** Notes why a server cannot catch up. Its addition continues, because the load may drop. */
+  void retentionExceeded(String id, String why) {
+    lagCauses.put(id, why);
+  }
+
   /** Fails the addition of a server that cannot join, because it belongs to another group. */
   void ofAnotherGroup(Step step, String id) {
     Staging server = staged.get(id);
@@ -304,6 +313,7 @@ final class ConfigurationChanges {
     inLog = null;
     waiting.forEach(request -> fail(step, request, Reason.LEADERSHIP_LOST, why));
     waiting.clear();
+    lagCauses.clear();
   }
 
   private static void fail(Step step, Request request, Reason reason, String why) {
@@ -318,9 +328,11 @@ final class ConfigurationChanges {
 
   private void fail(Step step, Staging server, Reason reason, String why) {
     staged.remove(server.id());
+    String cause = lagCauses.get(server.id());
+    String message = cause == null ? why : why + ": " + cause;
     step.emit(
         new ChangeFailed(
-            server.requestId(), reason, why, server.reached(), server.index(), step.leader()));
+            server.requestId(), reason, message, server.reached(), server.index(), step.leader()));
   }
 
   void describe(StringBuilder text) {

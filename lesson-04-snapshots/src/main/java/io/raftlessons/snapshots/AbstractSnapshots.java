@@ -69,7 +69,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
     this.electorate = electorate;
     this.replication = replication;
     this.membership = membership;
-    retention = new LogRetention(config, replication);
+    retention = new LogRetention(config, bounds, replication);
   }
 
   /**
@@ -201,8 +201,8 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
   }
 
   /**
-   * Returns the index behind which the followers that were sent a snapshot need the log. Without
-   * these entries they would need the next snapshot as soon as they have this one.
+   * Returns the index behind which the followers that are catching up need the log. Without these
+   * entries they would need one snapshot after another.
    *
    * @param newest the newest snapshot of this server
    */
@@ -261,6 +261,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
       onInstallSnapshot(step, next.getFrom(), next.getInstallSnapshot());
     }
     outgoing.removeIf(peer -> !needsSnapshot(peer));
+    if (latest != null) {
+      retention.reportLosses(step, latest);
+    }
     if (step.now() >= mayLoadAt) {
       outgoing.forEach((peer, sending) -> loadIfDue(step, peer, sending));
     }

@@ -1,5 +1,6 @@
 package io.raftlessons.snapshots;
 
+import io.raftlessons.replication.RaftLog;
 import io.raftlessons.wire.Entry;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,6 +38,7 @@ final class LogReach {
       }
       sum += entry.getSerializedSize();
     }
+    sum += RaftLog.WRITE_OVERHEAD_BYTES;
   }
 
   void truncated(long from) {

@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.raftlessons.core.CoreFixture;
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Rule;
+import io.raftlessons.membership.Change;
+import io.raftlessons.membership.MembershipEffect.ChangeFailed;
 import io.raftlessons.replication.Proposal;
 import io.raftlessons.snapshots.SnapshotEffect.LoadChunk;
 import io.raftlessons.wire.Entry;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class SlowFollowerTest {
   private static final long PATIENCE = CoreFixture.T;
 
-  private final SnapshotsFixture f = start(1, 1, 1).leadWithSnapshot();
+  private SnapshotsFixture f = start(1, 1, 1).leadWithSnapshot();
   private final SnapshotMeta meta = f.snapshots.latest().orElseThrow();
 
   private void write(ByteString command) {
@@ -29,6 +31,13 @@ class SlowFollowerTest {
                 .isInstanceOf(Proposal.Accepted.class));
     f.replicate("s3");
     f.step(s -> f.replication.applied(s, f.log.lastIndex()));
+  }
+
+  private void writeMebibytes(int count) {
+    ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+    for (int i = 0; i < count; i++) {
+      write(large);
+    }
   }
 
   private void write() {
@@ -150,19 +159,63 @@ class SlowFollowerTest {
   @Bugs("S10-bound")
   @Test
   void logThatOutgrowsTheSnapshotDoesNotWaitForIt() {
-    ByteString large = ByteString.copyFrom(new byte[1 << 20]);
-    for (int i = 0; i < 7; i++) {
-      write(large);
-    }
+    writeMebibytes(1020);
     hearFollower();
     f.take();
     assertThat(f.log.boundary()).isEqualTo(meta.getIndex());
-    for (int i = 0; i < 7; i++) {
-      write(large);
-    }
+    writeMebibytes(14);
     hearFollower();
     f.take();
     assertThat(f.log.boundary()).isGreaterThan(meta.getIndex() + 5);
+  }
+
+  @Test
+  void failureOfAddVoterNamesTheLimitOfTheLog() {
+    f.step(s -> f.membership.change(s, 1, new Change.AddVoter("s4", "s4"), 0, f.now + PATIENCE));
+    write();
+    f.take();
+    f.replies("s2", meta, meta.getSize(), true);
+    f.replicate("s2");
+    f.take();
+    assertThat(f.snapshots.sending()).containsKey("s4");
+    writeMebibytes(1030);
+    f.take();
+    assertThat(f.pass(PATIENCE).of(ChangeFailed.class))
+        .singleElement()
+        .satisfies(failed -> assertThat(failed.why()).contains("s4 cannot catch up", "1024 MiB"));
+  }
+
+  @Test
+  void logStaysForAFollowerThatPausesInTheMiddleOfItsSnapshot() {
+    f.replies("s2", meta, 3, false);
+    f.loaded();
+    f.pass(29 * PATIENCE);
+    write();
+    f.take();
+    assertThat(f.log.boundary()).isEqualTo(meta.getIndex());
+  }
+
+  @Test
+  void logStaysByDefaultForAFollowerThatCatchesUpWithoutASnapshot() {
+    f = start(SnapshotConfig.defaults(), 1);
+    f.lead();
+    long match = f.log.lastIndex();
+    f.replicate("s2");
+    writeMebibytes(100);
+    f.take();
+    assertThat(f.log.boundary()).isEqualTo(match);
+    f.pass(30 * PATIENCE);
+    write();
+    f.take();
+    assertThat(f.log.boundary()).isEqualTo(f.log.lastIndex());
+  }
+
+  @Test
+  void sizeOfTheLogIncludesTheHeadersOfTinyWrites() {
+    for (int i = 0; i < 3_000; i++) {
+      write();
+    }
+    assertThat(f.log.bytesBetween(0, f.log.lastIndex())).isGreaterThan(3_000 * 48);
   }
 
   /**

@@ -69,6 +69,7 @@ final class SnapshotsFixture {
   final RaftLog log;
   final ConfigurationHistory history;
   final Replication replication;
+  final Membership membership;
   final Snapshots snapshots;
   final ArrayDeque<LogWrite.WriteLog> unsynced = new ArrayDeque<>();
   long now = 10_000 * MS;
@@ -120,7 +121,7 @@ final class SnapshotsFixture {
     replication =
         ReplicationParts.REPLICATION.create(
             config, ReplicationConfig.defaults(), log, history, transfer, () -> 1_000);
-    Membership membership =
+    membership =
         MembershipParts.MEMBERSHIP.create(
             config, hardState, log, history, transfer, election, replication);
     snapshots = FACTORY.create(config, bounds, Optional.empty(), history, replication, membership);
