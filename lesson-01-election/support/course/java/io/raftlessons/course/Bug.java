@@ -66,6 +66,23 @@ public record Bug(
     return id.equals(name) || also.contains(name);
   }
 
+  /** Returns this bug with the source file and the edits of another bug, and with these tests. */
+  Bug withEditsOf(Bug other, List<String> tests) {
+    return new Bug(
+        bugFile,
+        id,
+        title,
+        rule,
+        shippedIn,
+        related,
+        other.file,
+        other.edits,
+        tests,
+        also,
+        budget,
+        text);
+  }
+
   /** Returns this bug with new code in place of old code, wherever its edits quote the old code. */
   Bug reworded(String oldCode, String newCode) {
     List<Edit> current = new ArrayList<>();

@@ -36,7 +36,7 @@ public record Lesson(Path directory) {
           "support/course/test/java",
           "tools/src/test/java");
 
-  private static final String BUGS = "src/test/bugs";
+  static final String BUGS = "src/test/bugs";
   private static final Pattern NUMBERED = Pattern.compile("lesson-0([1-9])-.*");
 
   /** Returns the lessons of the repository that contains the working directory, in their order. */
@@ -99,28 +99,11 @@ public record Lesson(Path directory) {
    */
   public List<Bug> bugs() throws IOException {
     List<Bug> bugs = new ArrayList<>(publicBugs());
-    for (Bug own : read(directory.resolve(BUGS).resolve("private"))) {
-      bugs.add(inCurrentWords(own));
+    List<Bug> own = read(directory.resolve(BUGS).resolve("private"));
+    if (!own.isEmpty()) {
+      own.stream().map(new ReleasedBugs(this)::update).forEach(bugs::add);
     }
     return bugs;
-  }
-
-  /**
-   * Updates a bug that quotes the code of an earlier release. The file {@code reworded.txt} beside
-   * the bugs has a line {@code OLD => NEW} for each quoted piece of code that has changed.
-   */
-  private Bug inCurrentWords(Bug bug) throws IOException {
-    Path changes = directory.resolve(BUGS).resolve("reworded.txt");
-    Bug current = bug;
-    if (Files.exists(changes)) {
-      for (String line : TextFile.readLines(changes)) {
-        String[] code = line.split(" => ", 2);
-        if (code.length == 2) {
-          current = current.reworded(code[0], code[1]);
-        }
-      }
-    }
-    return current;
   }
 
   private static List<Bug> read(Path directory) throws IOException {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Bug.Edit;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +58,23 @@ class BugFileTest {
     Files.writeString(bugs.resolve("reworded.txt"), "# A comment\n\none line => new line\n");
     Bug bug = Lesson.in(directory).get(0).bugs().get(0);
     assertThat(bug.mutate("if (a) { b(); }new line")).isEqualTo("not new line");
+  }
+
+  @Test
+  void copyOfAReleasedBugGetsItsCurrentEditsAndKeepsItsOwnIdAndTests() throws IOException {
+    Path bugs = directory.resolve("lesson-01/src/test/bugs");
+    Files.createDirectories(bugs.resolve("private"));
+    try (var zip =
+        FileSystems.newFileSystem(bugs.resolve("released.zip"), Map.of("create", true))) {
+      Files.writeString(zip.getPath("X01.bug"), COMPLETE);
+    }
+    Files.writeString(bugs.resolve("X01.bug"), COMPLETE.replace("one line", "new line"));
+    Files.writeString(
+        bugs.resolve("private/X02.bug"), COMPLETE.replace("X01", "X02").replace("#one", "#own"));
+    Bug copy = Lesson.in(directory).get(0).bugs().get(1);
+    assertThat(copy.mutate("if (a) { b(); }new line")).isEqualTo("another");
+    assertThat(copy.id()).isEqualTo("X02");
+    assertThat(copy.expect()).contains("core.StepTest#own");
   }
 
   @Test
