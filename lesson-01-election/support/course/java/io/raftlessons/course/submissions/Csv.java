@@ -5,15 +5,32 @@ import io.raftlessons.course.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Reads and writes CSV tables in the format of spreadsheets, Moodle and Canvas. */
 final class Csv {
   private static final String SEPARATORS = ",;\t|";
+
+  /** The forms in which the names of columns are compared, from the strictest to the loosest. */
+  private static final List<UnaryOperator<String>> SPELLINGS =
+      List.of(Csv::trim, name -> trim(name).toLowerCase(Locale.ROOT), Csv::key);
+
+  /** A line below the header. The line may have fewer cells than the header. */
+  record Row(List<String> header, List<String> cells) {
+    /** Returns the text in a column, if any. Of columns with equal names, the last text counts. */
+    Optional<String> cell(String column) {
+      return positions(header, column).stream()
+          .filter(position -> position < cells.size())
+          .map(position -> trim(cells.get(position)))
+          .filter(text -> !text.isEmpty())
+          .reduce((earlier, later) -> later);
+    }
+  }
 
   private Csv() {}
 
@@ -34,25 +51,25 @@ final class Csv {
   }
 
   /**
-   * Reads a table, and returns the cells of each row by the {@link #key} of their column. The
-   * header is the first line that has a required column, with whichever separator. Lines above the
-   * header, such as a title or Excel's {@code sep=;}, are ignored.
+   * Reads a table, and returns its rows. The header is the first line that has a required column,
+   * with whichever separator. Lines above the header, such as a title or Excel's {@code sep=;}, are
+   * ignored.
    *
    * @throws UsageException if no line has the column, or if a quote is never closed
    */
-  static List<Map<String, String>> read(Path file, String column) throws IOException {
+  static List<Row> read(Path file, String column) throws IOException {
     String text = TextFile.readString(file);
     for (char separator : SEPARATORS.toCharArray()) {
       Table table = parse(text, separator);
       for (int i = 0; i < table.lines().size(); i++) {
-        List<String> header = table.lines().get(i).stream().map(Csv::key).toList();
-        if (header.contains(key(column))) {
+        List<String> header = table.lines().get(i);
+        if (!positions(header, column).isEmpty()) {
           if (table.openQuote() > 0) {
             throw new UsageException(
                 "%s, line %d: a quote is never closed. Close it, or remove it"
                     .formatted(file, table.openQuote()));
           }
-          return table.lines().stream().skip(i + 1L).map(line -> row(header, line)).toList();
+          return table.lines().stream().skip(i + 1L).map(line -> new Row(header, line)).toList();
         }
       }
     }
@@ -62,20 +79,29 @@ final class Csv {
   }
 
   /** Returns the name of a column in lower case, with only its letters and digits. */
-  static String key(String column) {
+  private static String key(String column) {
     return column.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]", "");
   }
 
-  private static Map<String, String> row(List<String> header, List<String> line) {
-    Map<String, String> row = new LinkedHashMap<>();
-    for (int i = 0; i < Math.min(header.size(), line.size()); i++) {
-      // Unlike strip(), this pattern also removes the no-break spaces of text from a web page.
-      String cell = line.get(i).replaceAll("(?U)^\\s+|\\s+$", "");
-      if (!cell.isEmpty()) {
-        row.put(header.get(i), cell);
+  /** Returns the columns that match a name best, so that "ID #" never hides "ID". */
+  private static List<Integer> positions(List<String> header, String column) {
+    for (UnaryOperator<String> spelling : SPELLINGS) {
+      String wanted = spelling.apply(column);
+      List<Integer> matches =
+          IntStream.range(0, header.size())
+              .filter(i -> spelling.apply(header.get(i)).equals(wanted))
+              .boxed()
+              .toList();
+      if (!matches.isEmpty()) {
+        return matches;
       }
     }
-    return row;
+    return List.of();
+  }
+
+  /** Strips white space, including the no-break spaces of text from a web page. */
+  private static String trim(String cell) {
+    return cell.replaceAll("(?U)^\\s+|\\s+$", "");
   }
 
   /**

@@ -47,23 +47,22 @@ public final class Roster {
    */
   public static Roster read(Path file) throws IOException {
     Roster roster = new Roster(Optional.of(file));
-    for (Map<String, String> row : Csv.read(file, SUBMISSION)) {
+    for (Csv.Row row : Csv.read(file, SUBMISSION)) {
       roster
           .students
-          .computeIfAbsent(composed(row.getOrDefault(SUBMISSION, "")), any -> new LinkedHashSet<>())
+          .computeIfAbsent(composed(row.cell(SUBMISSION).orElse("")), any -> new LinkedHashSet<>())
           .add(student(row));
     }
     return roster;
   }
 
   /** Returns the cells of a row by the names that Moodle and Canvas have for their columns. */
-  private static Map<String, String> student(Map<String, String> row) {
+  private static Map<String, String> student(Csv.Row row) {
     Map<String, String> student = new TreeMap<>();
     for (String column : GradeImports.columns()) {
-      Optional.ofNullable(row.get(Csv.key(column))).ifPresent(cell -> student.put(column, cell));
+      row.cell(column).ifPresent(cell -> student.put(column, cell));
       for (String synonym : SYNONYMS.getOrDefault(column, List.of())) {
-        Optional.ofNullable(row.get(Csv.key(synonym)))
-            .ifPresent(cell -> student.putIfAbsent(column, cell));
+        row.cell(synonym).ifPresent(cell -> student.putIfAbsent(column, cell));
       }
     }
     return student;

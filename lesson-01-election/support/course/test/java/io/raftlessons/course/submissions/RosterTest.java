@@ -31,6 +31,10 @@ class RosterTest {
   @ValueSource(
       strings = {
         "submission,Email\nteam,jane@example.org",
+        "submission,Submission #,Email address\nteam,2,jane@example.org",
+        "Submission #,Submission,Submission?,Email\n2,team,yes,jane@example.org",
+        "submission,Submission,Email,Email?\nteam,late,jane@example.org,yes",
+        "submission,ID,ID #,Email\nteam,,7,jane@example.org",
         "SUBMISSION, E-Mail Address \nteam, jane@example.org\u00A0\n",
         "submission,Email address,Email\nteam,jane@example.org,other@example.org\n",
         "submission,Email address\rteam,jane@example.org\r",
