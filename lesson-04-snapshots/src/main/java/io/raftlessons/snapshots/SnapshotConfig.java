@@ -10,7 +10,7 @@ import java.util.Set;
  * When snapshots are taken, and how fast they are sent.
  *
  * <p>The {@link #defaults} adapt to the sizes of log and state, as {@link Adaptive} describes. A
- * value that you set is obeyed exactly. To set one value and let the others adapt, use {@link
+ * value that you set here is obeyed exactly. To set one value and let the others adapt, use {@link
  * #withThreshold}, {@link #withInterval} or {@link #withTrailing}.
  *
  * @param threshold how many entries must have been applied since the last snapshot before the next
@@ -23,7 +23,8 @@ import java.util.Set;
  * @param maxChunkBytes how many bytes of a snapshot one message contains, at least 1
  * @param maxBytesPerSecond how many bytes of snapshots a leader sends in a second, to all followers
  *     together, at least 1
- * @param adaptive the settings from which the server deviates when entries or state are large
+ * @param adaptive the settings from which the server deviates when entries or state are large. Null
+ *     means none, because a JSON library passes null for a field that a file lacks
  */
 public record SnapshotConfig(
     long threshold,
@@ -76,7 +77,7 @@ public record SnapshotConfig(
     require(
         maxBytesPerSecond >= 1,
         "maxBytesPerSecond is " + maxBytesPerSecond + ", and must be at least 1");
-    adaptive = Collections.unmodifiableSet(copyOf(adaptive));
+    adaptive = Collections.unmodifiableSet(copyOf(adaptive == null ? Set.of() : adaptive));
   }
 
   /** Creates settings of which none adapts. */

@@ -19,11 +19,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.jar.JarFile;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.AttributeInfo;
+import javassist.bytecode.MethodInfo;
+import javassist.bytecode.MethodParametersAttribute;
 
 /**
  * The public classes of a release, and their comparison with the compiled classes by <a
@@ -121,6 +124,12 @@ final class ReleasedApi {
           && cases(type.getNewClass().get()) > cases(type.getOldClass().get())) {
         problems.add(name + " CASE_ADDED");
       }
+      if (type.getOldClass().isPresent() && type.getNewClass().isPresent()) {
+        List<String> components = components(type.getOldClass().get());
+        if (!components.isEmpty() && !components.equals(components(type.getNewClass().get()))) {
+          problems.add(name + " COMPONENTS_CHANGED from " + components);
+        }
+      }
     }
     return problems;
   }
@@ -131,6 +140,30 @@ final class ReleasedApi {
         .map(change -> name + " " + change.getType())
         .filter(problem -> !problem.matches(NEW_FIELD))
         .forEach(problems::add);
+  }
+
+  /**
+   * Returns the names of a record's components in their order, on which record patterns and JSON
+   * libraries rely. Returns an empty list for other classes.
+   */
+  private static List<String> components(CtClass type) {
+    AttributeInfo record = type.getClassFile2().getAttribute("Record");
+    int count = record == null ? 0 : ByteBuffer.wrap(record.get()).getShort();
+    if (count == 0) {
+      return List.of();
+    }
+    // Javassist does not preserve the names in that attribute. The canonical constructor has them.
+    for (MethodInfo method : type.getClassFile2().getMethods()) {
+      if (method.isConstructor()
+          && method.getAttribute(MethodParametersAttribute.tag)
+              instanceof MethodParametersAttribute names
+          && names.size() == count) {
+        return IntStream.range(0, count)
+            .mapToObj(i -> method.getConstPool().getUtf8Info(names.name(i)))
+            .toList();
+      }
+    }
+    throw new IllegalStateException(type.getName() + " has no canonical constructor");
   }
 
   /** Returns whether a constant has another value, such as the number of a message's field. */

@@ -16,6 +16,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code docs/contributing.md} says how to add a release.
  */
 class ReleasedApiTest {
+  /** Versions 0.8 and 0.9 have released different components, and a record cannot have both. */
+  private static final String SNAPSHOT_CONFIG =
+      "snapshots.SnapshotConfig COMPONENTS_CHANGED from"
+          + " [threshold, interval, trailing, maxChunkBytes, maxBytesPerSecond]";
+
   private final ReleasedApi api = new ReleasedApi("0.4.0");
 
   @ParameterizedTest
@@ -23,10 +28,12 @@ class ReleasedApiTest {
   void programsWrittenForAReleaseStillWork(String version) throws Exception {
     ReleasedApi release = new ReleasedApi(version);
     assertThat(release.problems(release.names()))
+        .filteredOn(problem -> !problem.equals(SNAPSHOT_CONFIG))
         .as(
             """
             Programs that were written against version %s no longer work. Keep the old \
-            signature beside the new one, and give a new method of an interface a default body.""",
+            signature beside the new one, add no component to a record, \
+            and give a new method of an interface a default body.""",
             version)
         .isEmpty();
   }
@@ -76,6 +83,11 @@ class ReleasedApiTest {
     CtClass entry = api.released("wire.EntryOrBuilder");
     entry.removeMethod(entry.getDeclaredMethod("getIndex"));
     assertThat(api.problems(List.of("wire.EntryOrBuilder"))).isEmpty();
+  }
+
+  @Test
+  void newRecordComponentIsReported() throws Exception {
+    assertThat(api.problems(List.of("snapshots.SnapshotConfig"))).containsExactly(SNAPSHOT_CONFIG);
   }
 
   @Test
