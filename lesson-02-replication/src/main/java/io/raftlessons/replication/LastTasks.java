@@ -31,6 +31,9 @@ final class LastTasks {
   private final Queue<MachineLoop> machineLoops = new ArrayDeque<>();
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
+  /** Completes when the server has stopped and its last write of the log has ended. */
+  final CompletableFuture<@Nullable Void> lastWrite = new CompletableFuture<>();
+
   /** The loop whose last task has not ended; null while the server waits for none of them. */
   private volatile @Nullable MachineLoop busy;
 
@@ -53,10 +56,20 @@ final class LastTasks {
     return raft.inLoop() || io.inLoop() || machineLoops.stream().anyMatch(l -> l.loop().inLoop());
   }
 
+  /** Returns whether the caller runs on a loop of the machine that the last write does not need. */
+  boolean inMachine() {
+    return !raft.inLoop() && !io.inLoop() && inLoop();
+  }
+
   /** Begins to wait. Call this method once, when the raft loop passes on no more work. */
   void begin() {
     Queue<MachineLoop> left = new ArrayDeque<>(machineLoops);
-    afterLastTask(io, () -> awaitNext(left));
+    afterLastTask(
+        io,
+        () -> {
+          lastWrite.complete(null);
+          awaitNext(left);
+        });
   }
 
   private void awaitNext(Queue<MachineLoop> left) {

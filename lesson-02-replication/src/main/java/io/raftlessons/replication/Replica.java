@@ -387,7 +387,18 @@ public final class Replica extends AbstractReplicationNode {
     raft.execute(this::stop);
     ServerFuture<@Nullable Void> stopped = new ServerFuture<>(host.callbacks(), lastTasks::inLoop);
     lastTasks.await(stopped);
-    return stopped;
+    return joinableByMachine(stopped);
+  }
+
+  /**
+   * Returns a future that completes with a shutdown. If the caller is the state machine, the
+   * machine may wait for that future, and then waits only for the last write of the log.
+   */
+  public CompletableFuture<@Nullable Void> joinableByMachine(
+      CompletableFuture<@Nullable Void> shutdown) {
+    return lastTasks.inMachine()
+        ? new MachineShutdown(shutdown, lastTasks, host.callbacks())
+        : shutdown;
   }
 
   /** Returns whether the server was shut down or its host was closed. */

@@ -317,7 +317,8 @@ public abstract class AbstractMembershipNode extends AbstractReplicationNode {
    * the group can continue at once. If the transfer fails, the server stops anyway.
    */
   public CompletableFuture<@Nullable Void> shutdownGracefully() {
-    return leadershipTransfer().handle((done, failed) -> null).thenCompose(next -> shutdown());
+    return replica.joinableByMachine(
+        leadershipTransfer().handle((done, failed) -> null).thenCompose(next -> shutdown()));
   }
 
   /**

@@ -476,12 +476,15 @@ public final class Raft extends AbstractMembershipNode implements Closeable {
       return super.shutdown();
     }
     server.afterShutdown(own::closeSoon); // also if the future below fails first
-    return super.shutdown().thenCompose(stopped -> own.closeSoon());
+    return server.joinableByMachine(super.shutdown().thenCompose(stopped -> own.closeSoon()));
   }
 
   /**
    * Calls {@link #shutdown} and waits for its end. A callback should call {@link #shutdown}
    * instead, because the end of a server waits for its callbacks.
+   *
+   * <p>In a call of the state machine, this method waits only for the last write of the log. The
+   * rest of the shutdown follows when that call returns.
    *
    * @throws IOException if a store that this server owns could not be closed, or if a call of the
    *     state machine is still running. In the second case, the machine is still in use

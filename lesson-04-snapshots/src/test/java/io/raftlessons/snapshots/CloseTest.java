@@ -1,6 +1,7 @@
 package io.raftlessons.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,9 @@ class CloseTest {
 
   /** The name of the call that waits for {@link #mayReturn}; "" for none. */
   private volatile String held = "";
+
+  /** The action with which the held call begins. */
+  private volatile Runnable inHeldCall = () -> {};
 
   /** Whether the machine has read a snapshot to its end, as far as it can tell. */
   private final AtomicBoolean restored = new AtomicBoolean();
@@ -82,6 +87,7 @@ class CloseTest {
 
   private boolean enter(String call) {
     if (call.equals(held)) {
+      inHeldCall.run();
       begun.complete(null);
       mayReturn.join();
     }
@@ -141,6 +147,27 @@ class CloseTest {
       assertThat(endedEarly).isFalse();
       assertThat(shutdown).succeedsWithin(Duration.ofSeconds(20));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"apply", "query", "snapshot", "writeTo", "release", "restore"})
+  void machineMayCloseItsServerAndTheShutdownEndsAfterItsCall(String call) throws IOException {
+    Raft raft = open(new Machine());
+    AtomicReference<CompletableFuture<Void>> shutdown = new AtomicReference<>();
+    inHeldCall =
+        () -> {
+          assertThatCode(raft::close).doesNotThrowAnyException();
+          raft.shutdownGracefully().join();
+          shutdown.set(raft.shutdown());
+          assertThat(shutdown.get()).succeedsWithin(Duration.ofSeconds(20));
+        };
+    hold(raft, call);
+    assertThat(shutdown.get()).isNotDone();
+    held = "";
+    mayReturn.complete(null);
+    assertThat(shutdown.get()).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(raft.failure()).isEmpty();
+    open(new Machine()).close();
   }
 
   @Test
