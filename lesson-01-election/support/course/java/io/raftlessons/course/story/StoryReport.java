@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /** Searches for a story about the student's servers, saves its script and describes it. */
 public final class StoryReport {
-  /** The report if the search has run out of time, which proves no endless loop. */
+  /** The text for a search that has timed out. The cause may be a slow machine or a loop. */
   public static final String ENDLESS = "The search for a story was stopped at its time limit.";
 
   /** The start of the report if the search threw an exception. */

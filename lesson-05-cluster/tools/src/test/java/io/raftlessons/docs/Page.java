@@ -95,20 +95,6 @@ record Page(Path path, List<String> lines) {
     return "";
   }
 
-  /** Returns the lines in code blocks and comments. */
-  List<Line> fenced() {
-    List<Line> prose = prose();
-    List<Line> others = new ArrayList<>();
-    for (int i = 0, next = 0; i < lines.size(); i++) {
-      if (next < prose.size() && prose.get(next).number() == i + 1) {
-        next++;
-      } else {
-        others.add(new Line(i + 1, lines.get(i)));
-      }
-    }
-    return others;
-  }
-
   String at(Line line) {
     return path.toString().replace('\\', '/') + ":" + line.number();
   }

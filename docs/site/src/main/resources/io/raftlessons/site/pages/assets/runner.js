@@ -2,7 +2,7 @@
 'use strict';
 
 class Runner {
-  /** The time limit for a run without progress. It proves no endless loop: the programs count steps for that. */
+  /** The time limit for a run without progress. A slow machine can reach it too, so endless loops are detected by counting steps. */
   static PATIENCE_SECONDS = 30;
 
   /** The time limit of the search behind "So what?". The button promises 10 s, which include compiling and building the story. */
