@@ -44,4 +44,9 @@ const signup = restate.workflow({
   options: suspends,
 });
 
-restate.serve({ services: [tally, echo, signup], port: Number(process.argv[2]) });
+const vault = restate.service({
+  name: "Vault",
+  handlers: { open: restate.handlers.handler({ ingressPrivate: true, idempotencyRetention: { days: 3 } }, hang) },
+});
+
+restate.serve({ services: [tally, echo, signup, vault], port: Number(process.argv[2]) });

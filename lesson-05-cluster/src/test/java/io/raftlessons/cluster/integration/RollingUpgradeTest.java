@@ -8,6 +8,7 @@ import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.integration.StandaloneNodes.Program;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.log.RuleLevel;
+import io.raftlessons.cluster.released.UpgradeOrigins;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,28 +30,38 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces the program of a running cluster under load, one node at a time: a released program by
  * this one.
  *
- * <p>The resources {@code released/program-VERSION.jar.gz} contain the classes of the releases.
- * They run with the libraries of this program.
+ * <p>The resources {@code released/program-VERSION.jar} contain the classes of the releases, up to
+ * version 0.8 with gzip. They run with the libraries of this program.
  */
 @Tag("slow")
 class RollingUpgradeTest {
   @TempDir Path temporary;
 
+  static List<Arguments> releases() {
+    return UpgradeOrigins.select(
+        List.of(
+            Arguments.of("program-0.6.0.jar.gz", RuleLevel.V0_6),
+            Arguments.of("program-0.7.0.jar.gz", RuleLevel.V0_7),
+            Arguments.of("program-0.8.0.jar.gz", RuleLevel.V0_8),
+            Arguments.of("program-0.9.0.jar", RuleLevel.V0_9)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"0.5.0, V0_5", "0.6.0, V0_6", "0.7.0, V0_7", "0.8.0, V0_8"})
+  @MethodSource("releases")
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete(
-      String version, RuleLevel level) throws Exception {
-    // Each restart takes seconds, so only the previous level returns in the middle of the upgrade.
-    boolean goesBack = level.ordinal() == RuleLevel.LATEST.ordinal() - 1;
+      String file, RuleLevel level) throws Exception {
+    // Each restart takes seconds, so only the last two levels return in the middle of the upgrade.
+    boolean goesBack = level.ordinal() >= RuleLevel.LATEST.ordinal() - 1;
     boolean rulesChange = level != RuleLevel.LATEST;
-    Program released = released(version);
+    Program released = released(file);
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
         StandaloneNodes nodes = new StandaloneNodes(temporary)) {
       for (int node = 1; node <= 3; node++) {
@@ -164,11 +175,10 @@ class RollingUpgradeTest {
     awaitReady(nodes, node);
   }
 
-  private Program released(String version) throws Exception {
+  private Program released(String file) throws Exception {
     Path program = temporary.resolve("program.jar");
-    try (InputStream packed =
-        getClass().getResourceAsStream("/released/program-" + version + ".jar.gz")) {
-      Files.copy(new GZIPInputStream(requireNonNull(packed)), program);
+    try (InputStream stored = requireNonNull(getClass().getResourceAsStream("/released/" + file))) {
+      Files.copy(file.endsWith(".gz") ? new GZIPInputStream(stored) : stored, program);
     }
     String libraries =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))

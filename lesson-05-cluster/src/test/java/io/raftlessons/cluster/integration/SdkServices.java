@@ -46,21 +46,27 @@ public final class SdkServices implements AutoCloseable {
   private static final String BUILD_LOG = "build.log";
   private static final String FAST_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
-  private final Path project;
-  private final Process build;
+  /** A run of Maven, and the file with its output. */
+  private record Build(Process maven, Path log) {}
+
+  /** The build that all instances in this JVM share; null until the first instance is created. */
+  private static @Nullable Build sharedBuild;
+
+  private final Path log;
+  private final Build build;
   private final int port;
   private final HttpServer results;
   private final BlockingQueue<HttpExchange> asked = new LinkedBlockingQueue<>();
   private @Nullable Process process;
 
   /**
-   * Begins to build the services. {@link #start} waits for the end of the build.
+   * Begins to build the services, once in each JVM. {@link #start} waits for the end of the build.
    *
-   * @param project the directory of the build, which must not exist
+   * @param directory the directory for the output of the services
    */
-  public SdkServices(Path project) throws IOException {
-    this.project = project;
-    build = build();
+  public SdkServices(Path directory) throws IOException {
+    log = Files.createDirectories(directory).resolve("log");
+    build = buildOnce();
     port = FreePorts.next();
     results = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     results.createContext("/", asked::add);
@@ -68,7 +74,17 @@ public final class SdkServices implements AutoCloseable {
     results.start();
   }
 
-  private Process build() throws IOException {
+  private static synchronized Build buildOnce() throws IOException {
+    if (sharedBuild == null) {
+      // The build outlasts the temporary directory of a test.
+      sharedBuild =
+          build(Files.createTempDirectory(Path.of("target").toAbsolutePath(), "sdk-services"));
+      Runtime.getRuntime().addShutdownHook(new Thread(sharedBuild.maven()::destroy));
+    }
+    return sharedBuild;
+  }
+
+  private static Build build(Path project) throws IOException {
     Path sources = Files.createDirectories(project.resolve("src/main/java"));
     Path example = Path.of("..", "docs", "services");
     Files.copy(example.resolve("src/main/java/Visits.java"), sources.resolve("Visits.java"));
@@ -85,13 +101,13 @@ public final class SdkServices implements AutoCloseable {
     // The build takes only seconds. Without the second JIT compiler it needs half the processor
     // time.
     maven.environment().merge("MAVEN_OPTS", FAST_START, (given, fast) -> given + " " + fast);
-    return maven.start();
+    return new Build(maven.start(), project.resolve(BUILD_LOG));
   }
 
   /** Waits for the build, and returns the class path that it has printed. */
   private String classPath() throws IOException, InterruptedException {
-    Path output = project.resolve(BUILD_LOG);
-    assertThat(build.waitFor()).as(() -> read(output)).isZero();
+    Path output = build.log();
+    assertThat(build.maven().waitFor()).as(() -> read(output)).isZero();
     List<String> lines = Files.readAllLines(output);
     return lines.get(lines.size() - 1);
   }
@@ -128,7 +144,7 @@ public final class SdkServices implements AutoCloseable {
     process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(project.resolve("log").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
   }
 
@@ -142,7 +158,7 @@ public final class SdkServices implements AutoCloseable {
   /** Waits until a closure runs, and returns its name. */
   Closure running() throws InterruptedException {
     HttpExchange exchange = asked.poll(2, TimeUnit.MINUTES);
-    assertThat(exchange).as("no closure runs: %s", read(project.resolve("log"))).isNotNull();
+    assertThat(exchange).as("no closure runs: %s", read(log)).isNotNull();
     return new Closure(exchange);
   }
 
@@ -167,7 +183,6 @@ public final class SdkServices implements AutoCloseable {
 
   @Override
   public void close() {
-    build.destroy();
     kill();
     results.stop(0);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.released.ReleasedData.Exchange;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -12,8 +13,11 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,8 +28,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedClusterTest {
   @TempDir Path temporary;
 
+  static List<ReleasedData> releases() throws IOException {
+    Map<Instant, ReleasedData> byTime = new TreeMap<>();
+    for (ReleasedData data : ReleasedData.builtIn()) {
+      byTime.put(data.written(), data);
+    }
+    return UpgradeOrigins.select(List.copyOf(byTime.values()));
+  }
+
   @ParameterizedTest
-  @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
+  @MethodSource("releases")
   void releasedDataIsUpgradedWhenTheClusterStarts(ReleasedData released) throws Exception {
     Path data = Files.createDirectory(temporary.resolve("raft-data"));
     released.copyDirectory(data);

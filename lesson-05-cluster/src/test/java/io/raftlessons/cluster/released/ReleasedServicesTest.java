@@ -93,6 +93,9 @@ class ReleasedServicesTest {
       // The nodes answer with status 503 until they have a leader.
       List<Exchange> ended = expected(data, "snapshot").subList(0, 1);
       await().untilAsserted(() -> assertThat(cluster.repeat(ended)).isEqualTo(ended));
+      List<Exchange> refused =
+          data.answersOfServices().stream().filter(sent -> sent.answer().startsWith("4")).toList();
+      assertThat(cluster.repeat(refused)).isEqualTo(refused);
       for (String name : series) {
         List<Exchange> expected = expected(data, name);
         assertThat(cluster.repeat(expected)).containsExactlyElementsOf(expected);

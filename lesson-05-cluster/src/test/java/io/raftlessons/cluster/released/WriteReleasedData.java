@@ -93,6 +93,9 @@ final class WriteReleasedData {
     call(1, "/Echo/failingEcho/send", "backing-off-" + name, "3");
     // The cluster stores this input in two parts. It is too long for the file of answers.
     send(port(2), "POST", "/Echo/slowLength/send", "long-" + name, "\"" + "x".repeat(MIB) + "\"");
+    // The handler is private by its own option, which a change of its service must keep.
+    send(adminPort(), "PATCH", "/services/Vault", "", "{\"public\":true}");
+    call(1, "/Vault/open/send", "", "0");
     awaitCalls("suspended", 3 * series);
     awaitCalls("backing-off", series);
     call(1, "/Tally/gate-" + name + "/awakeable", "", "0");
