@@ -421,6 +421,14 @@ public final class Settings {
           "Whether to refuse a store that ignores `If-None-Match`. With `false`, a node of the old "
               + "cluster that is still running can take the snapshots back from a restored cluster.");
 
+  public static final Setting<Boolean> REQUIRE_UNUSED_DESTINATION =
+      add(
+          "worker.snapshots.require-unused-destination",
+          "false",
+          SWITCH,
+          "Whether to refuse to create an empty cluster if the destination contains snapshots or cannot"
+              + " be read. With `false`, nodes that have all lost their disks warn, and start without data.");
+
   public static final Setting<String> S3_ENDPOINT_URL =
       add(
           "worker.snapshots.aws-endpoint-url",

@@ -77,14 +77,20 @@ public final class AdminHttp {
     token = config.get(Settings.ADMIN_TOKEN);
     Optional<SSLContext> tls =
         config.authorities().map(file -> ClusterTls.httpClient(config.clusterName(), file));
-    client = new AnyAddressClient(() -> builder(connectLimit, tls), InetAddress::getAllByName);
+    client =
+        new AnyAddressClient(() -> builder(config, connectLimit, tls), InetAddress::getAllByName);
     nodePorts = NodePorts.of(config);
   }
 
-  private static HttpClient.Builder builder(Duration connectLimit, Optional<SSLContext> tls) {
+  private static HttpClient.Builder builder(
+      ClusterConfig config, Duration connectLimit, Optional<SSLContext> tls) {
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(connectLimit);
     tls.ifPresent(builder::sslContext);
+    if (config.adminUrls().isEmpty()) {
+      // A proxy for the S3 store must not come between a launcher and its own nodes.
+      builder.proxy(HttpClient.Builder.NO_PROXY);
+    }
     return builder;
   }
 

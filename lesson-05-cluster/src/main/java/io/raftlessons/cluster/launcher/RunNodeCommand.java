@@ -98,6 +98,10 @@ final class RunNodeCommand extends BaseCommand {
     if (!directory.hasCluster()) {
       progress.begin("looking for its cluster at " + String.join(", ", config.metadataAddresses()));
       ClusterIdentity found = new ClusterSearch(config, calls, claim).findOrCreate();
+      if (!found.bootstrapped()) {
+        progress.begin("looking for snapshots in its destination");
+        new UnusedDestinationCheck(config, log()::warn).run(directory);
+      }
       log().info("{} cluster {}", found.bootstrapped() ? "joining" : "creating", found.name());
       directory.adopt(found);
     }

@@ -68,8 +68,13 @@ final class UpCommand extends BaseCommand {
     }
     ClusterConfig config = config();
     if (!background) {
+      StoreSettings.applyJvmOptions(config);
       ReachablePorts.warning(config).ifPresent(text -> out().println("warning: " + text));
       warnOfSettings();
+      if (!directory().hasCluster()) {
+        new UnusedDestinationCheck(config, text -> out().println("warning: " + text))
+            .run(directory());
+      }
     }
     if (detach) {
       startDetached(config, NodeCommand.launcher(config, nodes, mine, chaos));

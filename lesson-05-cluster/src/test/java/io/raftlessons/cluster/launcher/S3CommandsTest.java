@@ -25,12 +25,14 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
@@ -184,6 +186,32 @@ class S3CommandsTest {
       assertThat(cluster.run("restore", from, "--snapshot=3-10-5", "--node-name=node-1").out())
           .contains("restored cluster production", "up to index 10", "unfinished calls");
       assertThat(objects()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void newClusterBesideSnapshotsNamesTheRestore() throws Exception {
+    EmbeddedS3 store = startS3Store();
+    try (store) {
+      List<String> warnings = new ArrayList<>();
+      UnusedDestinationCheck check =
+          new UnusedDestinationCheck(
+              ConfigLoader.load(Map.of(), cluster.environment), warnings::add);
+      uploadAsProduction();
+      check.run(new ClusterDirectory(data));
+      String restore = "'cluster restore --from-s3'";
+      assertThat(warnings)
+          .singleElement()
+          .asString()
+          .containsSubsequence("cluster production", restore, "another destination");
+
+      cluster.environment.put("RAFT_WORKER__SNAPSHOTS__REQUIRE_UNUSED_DESTINATION", "true");
+      assertFails(cluster.run("up"), restore);
+      assertFails(cluster.run("node", "--node-name=node-1", "--auto-provision"), restore);
+      assertFails(
+          cluster.run("up", "--worker.snapshots.destination=s3://nowhere"), "cannot find out");
+      assertThat(data.resolve(ClusterIdentity.FILE)).doesNotExist();
     }
   }
 
