@@ -507,7 +507,7 @@ final class Launcher implements AutoCloseable {
       case "kill" -> message(end(node(number), true));
       case "isolate", "heal" -> {
         drills.requireAllowed();
-        yield message(event(node(number).isolate(command.equals("isolate"))));
+        yield message(event(node(number).isolate(command.equals("isolate")) + quorumWarning()));
       }
       case StoreSettings.REQUEST -> StoreSettings.toJson(config);
       case "drills" -> drills.state();
@@ -613,7 +613,19 @@ final class Launcher implements AutoCloseable {
     } else {
       how = node.stop(NodeMain.STOP, config.get(Settings.STOP_TIMEOUT));
     }
-    return event("%s (pid %d) %s".formatted(node.name(), node.pid(), how));
+    return event("%s (pid %d) %s".formatted(node.name(), node.pid(), how) + quorumWarning());
+  }
+
+  private String quorumWarning() {
+    Map<String, ClusterView> views = views();
+    Set<String> voters = ClusterViews.voters(views.values());
+    Set<String> unreachable =
+        nodes.values().stream()
+            .filter(
+                node -> !views.containsKey(node.name()) || (node.isolated() && voters.size() > 1))
+            .map(LocalNode::name)
+            .collect(Collectors.toSet());
+    return QuorumWarning.of(voters, unreachable, config.get(Settings.DEFAULT_REPLICATION));
   }
 
   private String startNode(LocalNode node, Consumer<String> waiting) {
