@@ -5,7 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.raftlessons.membership.Change;
 import io.raftlessons.membership.Configurations;
+import io.raftlessons.membership.MembershipEffect.Reached;
+import io.raftlessons.membership.MembershipEffect.Reason;
+import io.raftlessons.membership.MembershipException;
 import io.raftlessons.membership.ReadLevel;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.runtime.Address;
@@ -31,6 +35,9 @@ final class HttpApi implements HttpHandler {
 
   /** The timeout of a snapshot or a membership change, which both may copy the whole state. */
   private static final Duration CHANGE_TIMEOUT = Duration.ofHours(1);
+
+  /** The query that skips the {@link MajorityCheck}. */
+  private static final String FORCE = "force=true";
 
   private static final String USAGE =
       """
@@ -67,6 +74,7 @@ final class HttpApi implements HttpHandler {
 
   private Answer answer(HttpExchange http) throws IOException {
     String path = http.getRequestURI().getRawPath();
+    boolean force = FORCE.equals(http.getRequestURI().getRawQuery());
     byte[] body = http.getRequestBody().readNBytes(Request.MAX_BYTES + 1);
     if (body.length > Request.MAX_BYTES) {
       // Unread bytes would reset the connection before the client has read the answer.
@@ -74,7 +82,7 @@ final class HttpApi implements HttpHandler {
       return TOO_LARGE;
     }
     try {
-      return route(http.getRequestMethod(), path, decode(body)).join();
+      return route(http.getRequestMethod(), path, decode(body), force).join();
     } catch (IllegalArgumentException e) {
       return new Answer(400, String.valueOf(e.getMessage()));
     } catch (CompletionException e) {
@@ -82,7 +90,7 @@ final class HttpApi implements HttpHandler {
       if (e.getCause() instanceof RaftException.NotLeader && leader != null) {
         Address address = Address.parse(leader.getAddress());
         String origin = "http://" + address.host() + ":" + (address.port() + PORT_OFFSET);
-        http.getResponseHeaders().set("Location", origin + path);
+        http.getResponseHeaders().set("Location", origin + path + (force ? "?" + FORCE : ""));
         return new Answer(307, "The leader is " + leader.getId() + ".");
       }
       boolean isWrite = http.getRequestMethod().equals("PUT") && !path.startsWith("/members/");
@@ -112,7 +120,7 @@ final class HttpApi implements HttpHandler {
     return text.replaceFirst("\\r?\\n\\z", "");
   }
 
-  private CompletableFuture<Answer> route(String method, String path, String body) {
+  private CompletableFuture<Answer> route(String method, String path, String body, boolean force) {
     int slash = path.lastIndexOf('/') + 1;
     String name = path.substring(slash);
     return switch (method + " " + path.substring(0, slash)) {
@@ -120,11 +128,9 @@ final class HttpApi implements HttpHandler {
       case "PUT /transfers/" -> write("transfer " + name + " " + body);
       case "GET /accounts/" -> read(() -> ledger.balance(name));
       case "GET /transfers/" -> read(() -> ledger.receipt(name).map(HttpApi::describe));
-      case "PUT /members/" -> {
-        Join.run(raft, name, Address.parse(body).toString(), CHANGE_TIMEOUT);
-        yield completedFuture(new Answer(200, Outcome.DONE));
-      }
-      case "DELETE /members/" -> done(raft.removeServer(name, 0, CHANGE_TIMEOUT));
+      case "PUT /members/" ->
+          change(new Change.AddVoter(name, Address.parse(body).toString()), force);
+      case "DELETE /members/" -> change(new Change.RemoveServer(name), force);
       case "POST /snapshots/" ->
           done(raft.snapshot()).orTimeout(CHANGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       case "GET /stats/" ->
@@ -132,6 +138,30 @@ final class HttpApi implements HttpHandler {
               found(Optional.ofNullable(name.isEmpty() ? raft.stats() : raft.stats().get(name))));
       default -> completedFuture(new Answer(404, USAGE));
     };
+  }
+
+  private CompletableFuture<Answer> change(Change change, boolean force) {
+    // With this index, the change fails if another change outdates the check.
+    long checked = raft.getConfiguration().latestIndex();
+    Optional<String> problem = force ? Optional.empty() : MajorityCheck.problem(raft, change);
+    if (problem.isPresent()) {
+      return completedFuture(new Answer(409, problem.get()));
+    }
+    try {
+      if (change instanceof Change.AddVoter add) {
+        Join.run(raft, add.id(), add.address(), checked, CHANGE_TIMEOUT);
+      } else {
+        raft.removeServer(change.id(), checked, CHANGE_TIMEOUT).join();
+      }
+      return completedFuture(new Answer(200, Outcome.DONE));
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof MembershipException failure
+          && failure.reason() == Reason.CONFLICT
+          && failure.reached() == Reached.NOTHING) {
+        return change(change, force);
+      }
+      throw e;
+    }
   }
 
   private CompletableFuture<Answer> write(String text) {

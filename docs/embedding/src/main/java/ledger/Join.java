@@ -26,15 +26,16 @@ final class Join {
   /**
    * Waits until the server is a voter.
    *
+   * @param prevIndex the index that the configuration must have at the first call
    * @throws CompletionException with the cause, as {@code join()} of a future does
    */
-  static void run(Raft raft, String id, String address, Duration timeout) {
+  static void run(Raft raft, String id, String address, long prevIndex, Duration timeout) {
     boolean isNew = Configurations.find(raft.getConfiguration().latest(), id) == null;
     boolean answered = false;
     long start = System.nanoTime();
     while (true) {
       try {
-        raft.addVoter(id, address, 0, ATTEMPT).join();
+        raft.addVoter(id, address, answered ? 0 : prevIndex, ATTEMPT).join();
         return;
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof MembershipException failure)

@@ -75,6 +75,19 @@ class HttpApiTest {
     assertThat(put("/members/s2", address(2))).isEqualTo("200 DONE\n");
   }
 
+  @Test
+  @Tag("slow")
+  void healthyServerIsRemovedBesideADeadOneOnlyByForce() throws Exception {
+    for (int number = 2; number <= 3; number++) {
+      start(number, false);
+      assertThat(put("/members/s" + number, address(number))).isEqualTo("200 DONE\n");
+    }
+    resources.pop().close(); // the Raft server s3
+    assertThat(send("DELETE", "/members/s2", new byte[0])).startsWith("409").contains("from s3");
+    assertThat(put("/accounts/b", "1")).isEqualTo("200 DONE\n");
+    assertThat(send("DELETE", "/members/s2?force=true", new byte[0])).contains("LOGGED");
+  }
+
   private HttpApi start(int number, boolean bootstrap) throws IOException {
     String id = "s" + number;
     RaftBuilder builder = Raft.builder(RaftConfig.defaults(id)).listen(address(number));
