@@ -144,6 +144,22 @@ groups:
           summary: "{{ $labels.node_name }} cannot upload snapshots to the S3 store."
           action: "GET /health on the admin port of this node shows the reason as archive.problem. Until this is solved, a lost cluster can only be restored to the newest snapshot in the store."
 
+      - alert: RaftBackupBehind
+        expr: raft_snapshot_archive_lag_seconds > raft_snapshot_archive_lag_limit_seconds
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node_name }} reports that the oldest write which the S3 store lacks is {{ $value | humanizeDuration }} old."
+          action: "'cluster doctor' shows the reason. If all disks fail, that write and all later ones are lost."
+
+      - alert: RaftSnapshotsNotPruned
+        expr: raft_snapshot_archive_pruned == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node_name }} cannot delete old snapshots, so the bucket keeps growing."
+          action: "Allow the key to delete objects below the prefix. GET /health on this node shows the reason as archive.prune_problem."
+
   - name: raft-resources
     rules:
       - alert: RaftDiskHangs

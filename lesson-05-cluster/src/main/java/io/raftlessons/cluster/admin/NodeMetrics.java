@@ -120,6 +120,21 @@ public final class NodeMetrics implements AutoCloseable {
       // Existing dashboards may read these two counters under their older names, as gauges.
       archive("copies", "snapshots that this node has uploaded", node, ArchiveStatus::uploads);
       archive("failures", "failed attempts of this node", node, ArchiveStatus::failures);
+      archive(
+          "lag.seconds",
+          "age of the oldest write that it lacks; 0 if it lacks none",
+          node,
+          s -> s.lagSeconds().orElse(0L));
+      archive(
+          "lag.limit.seconds",
+          "the upload interval plus the time that an upload may take",
+          node,
+          s -> s.lagLimitSeconds().orElse(0L));
+      archive(
+          "pruned",
+          "0 if this leader cannot delete old snapshots",
+          node,
+          s -> s.pruneProblem().isPresent() ? 0 : 1);
       archive("up", "1 if the last attempt succeeded", node, s -> s.problem().isPresent() ? 0 : 1);
     }
     for (int partition = 0; partition < now.partitions().size(); partition++) {

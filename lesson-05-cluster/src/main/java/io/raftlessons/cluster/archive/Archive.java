@@ -2,6 +2,7 @@ package io.raftlessons.cluster.archive;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftlessons.cluster.state.WriteListener;
 import io.raftlessons.core.Role;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.snapshots.Raft;
@@ -11,10 +12,13 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,11 +36,15 @@ import org.slf4j.LoggerFactory;
  * nodes keep more of their logs, up to a limit (see {@link #mayCutTo}), and the leader uploads
  * again later.
  *
+ * <p>An upload is due if the archive lacks a write and its newest snapshot is one interval old. So
+ * no write waits longer than the interval, and an idle cluster uploads nothing.
+ *
  * <p>Every node reads the archive, because every node truncates its own log. When the leader
  * changes, two nodes may upload at the same time. The {@link Destination} must accept simultaneous
  * uploads.
  *
- * <p>All state belongs to the event loop, which blocks while a snapshot is uploaded.
+ * <p>The state belongs to the event loop, which blocks while a snapshot is uploaded. {@link
+ * #status} does not need that loop, so the lag keeps growing while the destination hangs.
  */
 public final class Archive {
   private static final Logger log = LoggerFactory.getLogger(Archive.class);
@@ -62,17 +70,26 @@ public final class Archive {
   /** A snapshot of twice this size waits twice as long. */
   private static final long BYTES_PER_INTERVAL = 16 << 20;
 
-  /** How long the newest snapshots may be missing in the archive before this node reports it. */
-  private static final Duration LATE = Duration.ofMinutes(10);
+  /** The time that an upload may take before it counts as late, plus a second for each MiB. */
+  private static final Duration UPLOAD_TIME = Duration.ofSeconds(30);
+
+  /** Number of checks between two reads of a follower that expects an upload. */
+  private static final int LOOKS_WHILE_DUE = 2;
+
+  /** How many of this node's snapshots keep their coverage. Only the newest one is uploaded. */
+  private static final int MAX_COVERAGES = 4;
 
   /** How long the Raft server may take to list or open its snapshots. */
   private static final long ANSWER_SECONDS = 60;
+
+  /** An intact snapshot in the destination. */
+  public record Stored(SnapshotMeta meta, Coverage coverage) {}
 
   /** The store that receives the snapshots. Its methods block. Logs show its {@code toString}. */
   public interface Destination {
     /**
      * Verifies that the destination can store snapshots. The archive calls this method until it
-     * succeeds once, before it calls any other method.
+     * succeeds once, before it uploads a snapshot.
      *
      * @throws IOException if the destination cannot be reached or cannot store snapshots
      */
@@ -82,10 +99,17 @@ public final class Archive {
      * Stores a snapshot. Returns when the snapshot is durable and was verified by reading it back.
      * Uploading the same snapshot again is not an error.
      */
-    void upload(SnapshotSource source) throws IOException;
+    void upload(SnapshotSource source, Coverage coverage) throws IOException;
 
-    /** Returns the stored snapshots, newest first. */
-    List<SnapshotMeta> list() throws IOException;
+    /**
+     * Returns the snapshots that a restore could use, newest first.
+     *
+     * @throws SnapshotsLostException if the destination is gone or belongs to another cluster
+     */
+    List<Stored> inspect() throws IOException;
+
+    /** Deletes old snapshots unless that is already done. Returns the reason if it fails. */
+    Optional<String> prune() throws IOException;
   }
 
   /**
@@ -95,6 +119,7 @@ public final class Archive {
    */
   record Node(
       BooleanSupplier isLeader,
+      LongSupplier logTimeMillis,
       Supplier<CompletableFuture<List<SnapshotMeta>>> snapshots,
       Function<String, CompletableFuture<SnapshotSource>> openSnapshot) {}
 
@@ -120,22 +145,58 @@ public final class Archive {
     }
   }
 
+  private static final Stored NOTHING =
+      new Stored(SnapshotMeta.getDefaultInstance(), Coverage.NONE);
+
   private final EventLoop loop;
   private final Destination destination;
-  private @Nullable Node node;
+  private volatile @Nullable Node node;
   private final Options options;
   private final Path logDirectory;
   private final long maxLogBytes;
+  private final Backlog backlog = new Backlog();
+  private final BacklogFile backlogFile;
+
+  /** The coverage of this node's latest snapshots, by their index. */
+  private final ConcurrentSkipListMap<Long, Coverage> coverages = new ConcurrentSkipListMap<>();
+
+  /** The result of the last attempt, without the lag. */
   private volatile ArchiveStatus status;
-  private long newestIndex;
+
+  /** The archive's newest intact snapshot; {@link #NOTHING} if none is known. */
+  private volatile Stored archived = NOTHING;
+
+  /** The log time at which this archive began, in milliseconds. */
+  private volatile long begunMillis;
+
+  /** Whether this node has begun to use the destination. Until then, it reports no late upload. */
+  private volatile boolean isInUse;
+
   private long oldestIndex;
+
+  /** The highest index that the archive ever had. A damaged snapshot needs a newer successor. */
+  private long highestIndex;
 
   /** When the archive last got a new snapshot, by the loop's clock; null if it never did. */
   private @Nullable Long lastArrival;
 
-  /** When the archive fell behind this node's second newest snapshot; null if it is not behind. */
-  private @Nullable Long lateSince;
+  /** Since when this follower has expected an upload, by the loop's clock; null if it does not. */
+  private @Nullable Long dueSince;
 
+  /** When the last {@link #refresh} was requested, by the loop's clock. */
+  private long lastRefresh;
+
+  /** Whether the last upload of this node has failed. */
+  private boolean isRetry;
+
+  /** See {@link #askLeaderWith}. */
+  private volatile Supplier<CompletableFuture<?>> leaderUpload =
+      () -> CompletableFuture.completedFuture(null);
+
+  /** The last upload for which this follower has asked the leader. */
+  private CompletableFuture<?> reminder = CompletableFuture.completedFuture(null);
+
+  private Optional<String> pruneProblem = Optional.empty();
   private long uploads;
   private long failures;
   private Optional<String> problem = Optional.empty();
@@ -166,7 +227,8 @@ public final class Archive {
   /**
    * @param loop an event loop for this archive alone, because its tasks block
    * @param destination receives the snapshots; used only on that loop
-   * @param logDirectory the directory with the files of the Raft log
+   * @param logDirectory the directory with the files of the Raft log. The archive keeps its file
+   *     {@code backlog.json} beside that directory
    * @param maxLogBytes size of these files above which the log is truncated even if the archive
    *     needs it
    */
@@ -182,10 +244,40 @@ public final class Archive {
     this.logDirectory = logDirectory;
     this.maxLogBytes = maxLogBytes;
     status = new ArchiveStatus(destination.toString(), 0, 0, 0, 0, Optional.empty());
+    backlogFile =
+        new BacklogFile(
+            logDirectory.resolveSibling("backlog.json"), backlog, destination.toString());
+    backlogFile.load();
   }
 
+  /** Returns the state with the present lag. May be called by any thread. */
   public ArchiveStatus status() {
-    return status;
+    Node server = node;
+    OptionalLong oldest = backlog.oldestMissing(begunMillis);
+    long lag = 0;
+    if (server != null && oldest.isPresent()) {
+      lag = Math.max(1, (server.logTimeMillis().getAsLong() - oldest.getAsLong()) / 1_000);
+    }
+    long limit = interval().plus(uploadTime()).toSeconds();
+    return status.withLag(lag, limit, isInUse && lag > limit);
+  }
+
+  /** Returns the listener that must observe the node's state machine from its start. */
+  public WriteListener writes() {
+    return backlog;
+  }
+
+  /**
+   * Notes a snapshot that this node has taken. May be called by any thread.
+   *
+   * @param lsns for each partition the first LSN that is not in the snapshot
+   */
+  public void snapshotTaken(SnapshotMeta meta, long[] lsns) {
+    coverages.put(meta.getIndex(), backlog.coverage(meta.getIndex(), lsns, meta.getTime()));
+    if (coverages.size() > MAX_COVERAGES) {
+      coverages.pollFirstEntry();
+    }
+    backlogFile.save();
   }
 
   /**
@@ -214,12 +306,18 @@ public final class Archive {
 
   /** Starts to check the node regularly. May be called once, by any thread. */
   public void begin(Raft raft) {
-    begin(new Node(() -> raft.state() == Role.LEADER, raft::snapshots, raft::openSnapshot));
+    begin(
+        new Node(
+            () -> raft.state() == Role.LEADER,
+            () -> raft.logTime().orElseGet(Instant::now).toEpochMilli(),
+            raft::snapshots,
+            raft::openSnapshot));
   }
 
   void begin(Node server) {
     loop.execute(
         () -> {
+          begunMillis = server.logTimeMillis().getAsLong();
           node = server;
           looksToWait = LOOKS_BEFORE_START;
           loop.schedule(options.pause().toNanos(), this::checkProgress);
@@ -247,6 +345,51 @@ public final class Archive {
     loop.execute(() -> refresher = newRefresher);
   }
 
+  /**
+   * Sets how this node asks the leader for an upload. May be called by any thread.
+   *
+   * @param request returns a future that completes when the archive has all confirmed writes
+   */
+  public void askLeaderWith(Supplier<CompletableFuture<?>> request) {
+    leaderUpload = request;
+  }
+
+  /**
+   * Has the leader upload a snapshot if the archive lacks a write that this node has applied. May
+   * be called by any thread.
+   *
+   * @return a future that completes when the archive has these writes, or fails with the reason
+   */
+  public CompletableFuture<?> flush() {
+    if (!backlog.hasWrites()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // A failed request does not matter if another stopping node has caused the upload.
+    return ifWritesAreMissing(
+        () ->
+            leaderUpload
+                .get()
+                .thenRun(() -> {})
+                .exceptionallyCompose(
+                    failure -> ifWritesAreMissing(() -> CompletableFuture.failedFuture(failure))));
+  }
+
+  /** Reads the archive, and then runs an action unless the archive has all writes. */
+  private CompletableFuture<Void> ifWritesAreMissing(Supplier<CompletableFuture<Void>> action) {
+    CompletableFuture<Boolean> isComplete = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          try {
+            read();
+            isComplete.complete(isComplete());
+          } catch (IOException | RuntimeException e) {
+            isComplete.completeExceptionally(e);
+          }
+        });
+    return isComplete.thenCompose(
+        complete -> complete ? CompletableFuture.completedFuture(null) : action.get());
+  }
+
   /** Stops further checks and uploads. May be called by any thread. */
   public void close() {
     closed = true;
@@ -263,7 +406,6 @@ public final class Archive {
     CompletableFuture<ArchiveStatus> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          lastArrival = null; // An upload that an operator asks for does not wait for the interval.
           attempt(true);
           status
               .problem()
@@ -292,122 +434,178 @@ public final class Archive {
   }
 
   /**
-   * Returns whether this node leads and has a recent snapshot. Requests one if an upload is due.
-   */
-  private boolean isReadyToUpload() throws IOException {
-    Node from = requireNonNull(node);
-    boolean leads = from.isLeader().getAsBoolean();
-    // While the destination fails, new snapshots would be written for nothing.
-    if (!leads || problem.isPresent()) {
-      refresh = null;
-      return leads;
-    }
-    if (refresh == null) {
-      List<SnapshotMeta> kept = await(from.snapshots().get());
-      if (kept.isEmpty() || tooEarly(kept.get(0))) {
-        return false;
-      }
-      refresh = refresher.get();
-    }
-    if (!refresh.isDone()) {
-      return false;
-    }
-    refresh = null;
-    return true;
-  }
-
-  /**
-   * @param isOrdered whether an operator has asked for the upload
+   * @param isOrdered whether an operator or another node has asked for the upload
    */
   private void attempt(boolean isOrdered) {
     looksToYield = 0;
+    isInUse = true;
     try {
+      boolean leads = server().isLeader().getAsBoolean();
+      // The read comes first, so that no snapshot is taken for a destination that is down.
+      boolean reads = looksToRead-- <= 0;
+      if (reads) {
+        read();
+      }
       if (!checked) {
         destination.check();
         checked = true;
       }
-      if (isOrdered || isReadyToUpload()) {
+      if (isOrdered) {
+        uploadNewest();
+      } else if (!leads) {
+        watchLeader();
+      } else if (isReadyToUpload()) {
         uploadNewest();
       }
-      if (looksToRead-- <= 0) {
-        read();
-        requireRecent();
+      if (reads) {
+        pruneProblem = leads ? destination.prune() : Optional.empty();
       }
-      succeeded();
+      if (refresh == null) {
+        succeeded();
+      }
     } catch (Throwable e) { // Catch errors too, or the next check would not be scheduled.
       failed(e);
     }
     publish();
   }
 
+  private Node server() {
+    return requireNonNull(node, "the archive has not begun");
+  }
+
+  /** Returns whether the archive certainly has all writes that this node knows. */
+  private boolean isComplete() {
+    return archived.coverage().hasPositions() && backlog.isCoveredBy(archived.coverage());
+  }
+
+  /** Returns whether the archive's newest snapshot is one interval old. */
+  private boolean hasIntervalPassed() {
+    // Log time survives restarts and changes of the leader, but may run slower than the clock.
+    long age = server().logTimeMillis().getAsLong() - archived.meta().getTime();
+    return age >= interval().toMillis()
+        || (lastArrival != null && loop.now() - lastArrival >= interval().toNanos());
+  }
+
+  private Duration interval() {
+    return options.interval().multipliedBy(1 + archived.meta().getSize() / BYTES_PER_INTERVAL);
+  }
+
+  private Duration uploadTime() {
+    return UPLOAD_TIME.plusSeconds(archived.meta().getSize() >> 20);
+  }
+
+  /** Returns whether an upload is due and has its snapshot. Requests the snapshot if necessary. */
+  private boolean isReadyToUpload() throws IOException {
+    if (isComplete() || (archived.coverage().hasPositions() && !hasIntervalPassed())) {
+      refresh = null;
+      return false;
+    }
+    if (refresh == null && needsSnapshot()) {
+      lastRefresh = loop.now();
+      refresh = refresher.get();
+    }
+    if (refresh != null && !refresh.isDone()) {
+      return false;
+    }
+    refresh = null;
+    return true;
+  }
+
+  private boolean needsSnapshot() throws IOException {
+    List<SnapshotMeta> kept = await(server().snapshots().get());
+    if (kept.isEmpty()) {
+      return backlog.hasWrites(); // A new node takes its first snapshot by itself.
+    }
+    Coverage coverage = coverages.get(kept.get(0).getIndex());
+    if (coverage == null || kept.get(0).getIndex() <= highestIndex) {
+      return true;
+    }
+    // While uploads fail, a snapshot for each attempt would be written for nothing.
+    return isRetry
+        ? loop.now() - lastRefresh >= interval().toNanos()
+        : !backlog.isCoveredBy(coverage);
+  }
+
+  /**
+   * Asks the leader for an upload that is due and does not arrive. The leader may have version 0.9,
+   * or may know that the records which this follower has skipped are no writes.
+   */
+  private void watchLeader() {
+    refresh = null;
+    if (backlog.isCoveredBy(archived.coverage()) || !hasIntervalPassed()) {
+      dueSince = null;
+      return;
+    }
+    looksToRead = Math.min(looksToRead, LOOKS_WHILE_DUE);
+    if (dueSince == null) {
+      dueSince = loop.now();
+    } else if (loop.now() - dueSince >= uploadTime().toNanos() / 2 && reminder.isDone()) {
+      dueSince = loop.now() + interval().toNanos();
+      reminder =
+          leaderUpload
+              .get()
+              .whenComplete(
+                  (done, failure) -> log.debug("asked the leader for an upload", failure));
+    }
+  }
+
   private void uploadNewest() throws IOException {
-    Node from = requireNonNull(node, "the archive has not begun");
-    List<SnapshotMeta> kept = await(from.snapshots().get());
-    if (kept.isEmpty() || kept.get(0).getIndex() <= newestIndex || tooEarly(kept.get(0))) {
+    refresh = null;
+    List<SnapshotMeta> kept = await(server().snapshots().get());
+    if (kept.isEmpty() || hasArrived(kept.get(0))) {
       return;
     }
     SnapshotMeta newest = kept.get(0);
-    try {
-      upload(from, newest);
+    Coverage coverage = coverages.getOrDefault(newest.getIndex(), Coverage.estimate(newest));
+    try (SnapshotSource source = await(server().openSnapshot().apply(newest.getId()))) {
+      destination.upload(source, coverage);
     } catch (IOException e) {
+      isRetry = true;
       read();
-      if (newestIndex < newest.getIndex()) {
+      if (!hasArrived(newest)) {
         throw e;
       }
       return; // The archive has a newer snapshot: another leader has uploaded it.
     }
     read();
-    if (problem.isPresent()) {
-      // The snapshot may be as old as the problem, so the next one must not wait.
-      lastArrival = null;
+    if (!hasArrived(newest)) {
+      isRetry = true;
+      throw new IOException(
+          "snapshot " + newest.getId() + " is missing or damaged after its upload");
     }
     uploads++;
     log.info("snapshot {} was uploaded to {}", newest.getId(), destination);
+    pruneProblem = destination.prune();
   }
 
-  private boolean tooEarly(SnapshotMeta newest) {
-    return lastArrival != null && loop.now() - lastArrival < intervalNanos(newest);
-  }
-
-  private long intervalNanos(SnapshotMeta next) {
-    return options.interval().toNanos() * (1 + next.getSize() / BYTES_PER_INTERVAL);
-  }
-
-  private void upload(Node from, SnapshotMeta newest) throws IOException {
-    try (SnapshotSource source = await(from.openSnapshot().apply(newest.getId()))) {
-      destination.upload(source);
-    }
+  private boolean hasArrived(SnapshotMeta snapshot) {
+    return snapshot.getIndex() <= archived.meta().getIndex();
   }
 
   private void read() throws IOException {
-    List<SnapshotMeta> there = destination.list();
-    looksToRead = options.looksPerRead();
-    long newest = there.isEmpty() ? 0 : there.get(0).getIndex();
-    if (newest > newestIndex) {
-      lastArrival = loop.now();
-      lateSince = null;
+    try {
+      found(destination.inspect());
+    } catch (SnapshotsLostException e) {
+      found(List.of());
+      throw e;
     }
-    newestIndex = newest;
-    oldestIndex = there.isEmpty() ? 0 : there.get(there.size() - 1).getIndex();
+    looksToRead = options.looksPerRead();
   }
 
-  /**
-   * Fails if the leader has not uploaded a snapshot for a long time. A follower that can read the
-   * archive has no other way to notice that the leader uploads nothing. The leader takes its
-   * snapshots at other indexes than this node, so the archive may be behind this node's newest
-   * snapshot. But the archive should not stay behind the second newest one.
-   */
-  private void requireRecent() throws IOException {
-    List<SnapshotMeta> kept =
-        await(requireNonNull(node, "the archive has not begun").snapshots().get());
-    if (kept.size() < 2 || kept.get(1).getIndex() <= newestIndex) {
-      lateSince = null;
-    } else if (lateSince == null) {
-      lateSince = loop.now();
-    } else if (loop.now() - lateSince > LATE.toNanos() + intervalNanos(kept.get(0))) {
-      throw new IOException(
-          "no new snapshot has arrived there for more than 10 minutes. Either the leader's upload is"
-              + " slow, or the leader's /health says why it fails");
+  private void found(List<Stored> intact) {
+    Stored newest = intact.isEmpty() ? NOTHING : intact.get(0);
+    if (!hasArrived(newest.meta())) {
+      lastArrival = loop.now();
+      dueSince = null;
+      isRetry = false;
+    } else if (newest.meta().getIndex() < archived.meta().getIndex()) {
+      log.warn("snapshot {} in {} is lost or damaged", archived.meta().getId(), destination);
+    }
+    archived = newest;
+    highestIndex = Math.max(highestIndex, newest.meta().getIndex());
+    oldestIndex = intact.isEmpty() ? 0 : intact.get(intact.size() - 1).meta().getIndex();
+    if (backlog.archived(newest.coverage(), newest.meta().getTime())) {
+      backlogFile.save();
     }
   }
 
@@ -450,6 +648,14 @@ public final class Archive {
   private void publish() {
     status =
         new ArchiveStatus(
-            destination.toString(), newestIndex, oldestIndex, uploads, failures, problem);
+            destination.toString(),
+            archived.meta().getIndex(),
+            oldestIndex,
+            uploads,
+            failures,
+            problem,
+            Optional.empty(),
+            Optional.empty(),
+            pruneProblem);
   }
 }

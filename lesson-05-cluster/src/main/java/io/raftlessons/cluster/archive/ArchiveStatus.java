@@ -13,7 +13,11 @@ import java.util.Optional;
  *     Nodes keep all log entries after that index
  * @param uploads number of snapshots that this node has uploaded since it started
  * @param failures number of failed uploads and failed reads of the archive since this node started
- * @param problem the reason why the last attempt failed; empty if it succeeded
+ * @param problem the reason why the last attempt failed, or that an upload is late; empty otherwise
+ * @param lagSeconds age of the oldest write that the archive lacks; 0 only if it lacks none. Empty
+ *     if the node has an older version
+ * @param lagLimitSeconds the upload interval plus the time that an upload may take
+ * @param pruneProblem the reason why this leader cannot delete old snapshots; empty if it can
  */
 public record ArchiveStatus(
     @JsonProperty("place") String destination,
@@ -21,7 +25,68 @@ public record ArchiveStatus(
     long oldestIndex,
     @JsonIgnore long uploads,
     @JsonIgnore long failures,
-    Optional<String> problem) {
+    Optional<String> problem,
+    Optional<Long> lagSeconds,
+    Optional<Long> lagLimitSeconds,
+    Optional<String> pruneProblem) {
+  /** Creates a status without a lag. */
+  public ArchiveStatus(
+      String destination,
+      long newestIndex,
+      long oldestIndex,
+      long uploads,
+      long failures,
+      Optional<String> problem) {
+    this(
+        destination,
+        newestIndex,
+        oldestIndex,
+        uploads,
+        failures,
+        problem,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  ArchiveStatus withLag(long lag, long limit, boolean isLate) {
+    Optional<String> reason = problem;
+    if (isLate && problem.isEmpty()) {
+      // The sentence names the limit, so that all nodes report the same one.
+      reason =
+          Optional.of(
+              "the bucket lacks writes that are older than %d s. Either the upload is slow, or the leader's /health says why it fails"
+                  .formatted(limit));
+    }
+    return new ArchiveStatus(
+        destination,
+        newestIndex,
+        oldestIndex,
+        uploads,
+        failures,
+        reason,
+        Optional.of(lag),
+        Optional.of(limit),
+        pruneProblem);
+  }
+
+  /** Returns the lag as a sentence for operators; empty if it is unknown. */
+  public Optional<String> describeLag() {
+    return lagSeconds.map(
+        lag ->
+            lag == 0
+                ? destination + " lacks no write"
+                : "the oldest write that %s lacks is %d s old".formatted(destination, lag));
+  }
+
+  /** Returns a sentence for operators if old snapshots cannot be deleted. */
+  public Optional<String> pruneWarning() {
+    return pruneProblem.map(
+        reason ->
+            "cannot delete old snapshots in %s, so the bucket keeps growing: %s. Allow the key to delete objects below this prefix"
+                .formatted(destination, reason));
+  }
+
   /** Returns the problem as a sentence for operators; empty if there is none. */
   public Optional<String> warning() {
     return problem.map(

@@ -394,8 +394,8 @@ public final class Settings {
           "worker.snapshots.snapshot-interval",
           "1m",
           ValueType.time("0m", "1440m"),
-          "The minimum time between two uploads to the destination, for each 16 MiB of the snapshot,"
-              + " because stores bill requests and traffic. `cluster snapshot` does not wait for it.");
+          "How long a write may wait for its upload to the destination, for each 16 MiB of the snapshot."
+              + " Uploads are this far apart, because stores bill requests and traffic. `cluster snapshot` does not wait for it.");
 
   public static final Setting<Integer> SNAPSHOTS_RETAINED =
       add(

@@ -99,6 +99,9 @@ final class Launcher implements AutoCloseable {
   /** Time after {@code stop-timeout} in which a killed node can be reported as killed. */
   private static final long GRACE_MILLIS = 50;
 
+  /** Time after which the user learns that the stop waits for an upload. */
+  private static final long QUICK_UPLOAD_SECONDS = 3;
+
   /** Time between two questions to starting nodes. */
   private static final long POLL_MILLIS = 50;
 
@@ -129,6 +132,13 @@ final class Launcher implements AutoCloseable {
   private volatile boolean ready;
   private volatile boolean closing;
 
+  /** Tells the caller of {@code cluster down} why the stop waits. */
+  private volatile Consumer<String> stopProgress = reason -> {};
+
+  /** The warning that S3 may lack the last writes; "" if there is none. */
+  private volatile String uploadWarning = "";
+
+  private final RunOnce upload = new RunOnce(this::uploadLastWrites);
   private final RunOnce drain = new RunOnce(this::drainAll);
   private final RunOnce shutDown = new RunOnce(this::shutDown);
 
@@ -498,9 +508,10 @@ final class Launcher implements AutoCloseable {
     return switch (command) {
       case "status" -> status().toJson();
       case "down" -> {
+        stopProgress = waiting;
         stopAll(config.get(Settings.STOP_TIMEOUT));
         finished.countDown();
-        yield message("all nodes are stopped");
+        yield message(("all nodes are stopped\n" + uploadWarning).strip());
       }
       case "start" -> message(startNode(node(number), waiting));
       case "stop" -> message(end(node(number), false));
@@ -656,6 +667,7 @@ final class Launcher implements AutoCloseable {
     drills.close();
     statusChanged.release();
     drain.run();
+    upload.run();
     CompletableFuture<?>[] stopping =
         nodes.values().stream()
             .filter(LocalNode::running)
@@ -684,6 +696,38 @@ final class Launcher implements AutoCloseable {
         .join();
   }
 
+  /** Lets one node bring the last writes to S3, while the others still form a quorum. */
+  private void uploadLastWrites() {
+    List<LocalNode> alive = nodes.values().stream().filter(LocalNode::hasConfirmedDrain).toList();
+    if (alive.isEmpty() || config.snapshotDestination().isEmpty()) {
+      return;
+    }
+    // A node that is cut off does not know the last writes, so the leader is the best choice.
+    List<ClusterView> views = alive.stream().flatMap(node -> ask(node).join().stream()).toList();
+    String leader = ClusterViews.leader(views).orElse("");
+    CompletableFuture<String> warning =
+        alive.stream()
+            .filter(node -> node.name().equals(leader))
+            .findFirst()
+            .orElse(alive.get(0))
+            .upload();
+    if (!warning
+        .thenApply(any -> true)
+        .completeOnTimeout(false, QUICK_UPLOAD_SECONDS, TimeUnit.SECONDS)
+        .join()) {
+      stopProgress
+          .andThen(console::waiting)
+          .accept(
+              "the upload of the last writes to %s gets up to %d s"
+                  .formatted(
+                      config.snapshotDestination().orElseThrow(),
+                      config.get(Settings.STOP_TIMEOUT).toSeconds()));
+    }
+    if (!warning.join().isEmpty()) {
+      uploadWarning = event("warning: " + warning.join());
+    }
+  }
+
   private CompletableFuture<?> stop(LocalNode node, Duration timeout) {
     return CompletableFuture.supplyAsync(
             () -> node.stop(NodeMain.STOP_WITH_ALL, timeout),
@@ -693,8 +737,8 @@ final class Launcher implements AutoCloseable {
   }
 
   /**
-   * Lets running handlers finish their steps, stops all nodes within a further second, and unlocks
-   * the data directory. Idempotent.
+   * Lets running handlers finish their steps, uploads the last writes, stops all nodes within a
+   * further second, and unlocks the data directory. Idempotent.
    */
   @Override
   public void close() {

@@ -56,6 +56,9 @@ final class LocalNode {
   /** Completes when the node has finished the last {@link #drain}, or has ended. */
   private volatile CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
+  /** Completes with the node's answer to {@link #upload}. */
+  private volatile CompletableFuture<String> uploaded = new CompletableFuture<>();
+
   /** Completes with the node's answer to {@link #explainStart}. */
   private volatile CompletableFuture<String> step = new CompletableFuture<>();
 
@@ -183,6 +186,8 @@ final class LocalNode {
           default -> {
             if (line.startsWith(NodeMain.STEP)) {
               step.complete(line.substring(NodeMain.STEP.length()));
+            } else if (line.startsWith(NodeMain.UPLOAD_ENDED)) {
+              uploaded.complete(line.substring(NodeMain.UPLOAD_ENDED.length()));
             } else if (line.startsWith(NodeMain.STOP_STEP)) {
               stopStep = line.substring(NodeMain.STOP_STEP.length());
             } else {
@@ -195,6 +200,7 @@ final class LocalNode {
       LOG.debug("output of process {} ended", from.pid(), e);
     }
     drained.complete(false);
+    uploaded.complete(unconfirmedUpload());
   }
 
   private void write(String line) {
@@ -258,6 +264,31 @@ final class LocalNode {
     return confirmed
         .completeOnTimeout(false, answerLimit().toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(answers -> answers ? done : confirmed);
+  }
+
+  /** Returns whether the node runs and has answered the last {@link #drain}. */
+  boolean hasConfirmedDrain() {
+    return running() && draining.getNow(false);
+  }
+
+  /**
+   * Brings the last writes of the cluster to the archive, within {@code stop-timeout}.
+   *
+   * @return a future with a warning for the user; with "" if the archive has all writes
+   */
+  CompletableFuture<String> upload() {
+    CompletableFuture<String> done = new CompletableFuture<>();
+    uploaded = done;
+    Process current = process;
+    if (current != null) {
+      writeTo(current, NodeMain.UPLOAD);
+    }
+    Duration limit = config.get(Settings.STOP_TIMEOUT).plus(answerLimit());
+    return done.completeOnTimeout(unconfirmedUpload(), limit.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private String unconfirmedUpload() {
+    return name() + " has not confirmed the last upload. 'cluster snapshots' shows what S3 has";
   }
 
   /**

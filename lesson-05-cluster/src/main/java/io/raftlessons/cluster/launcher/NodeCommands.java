@@ -98,11 +98,17 @@ final class NodeCommands extends BaseCommand {
     }
   }
 
-  @Command(description = "Stops all nodes and the launcher, and waits until they have ended.")
+  @Command(
+      description = {
+        "Stops all nodes and the launcher, and waits until they have ended.",
+        "First uploads the writes that S3 lacks, and warns if that fails."
+      })
   void down() throws InterruptedException {
     ControlClient control = cluster().requireLauncher("down");
     long launcher = StatusReport.read(control.call("status", 0)).launcherPid();
-    JsonNode answer = afterHandlers(() -> control.call("down", 0));
+    JsonNode answer =
+        afterHandlers(
+            () -> control.call("down", 0, reason -> out().printf("waiting: %s%n", reason).flush()));
     Optional<ProcessHandle> process = ProcessHandle.of(launcher);
     if (process.isPresent()) {
       try {

@@ -42,10 +42,10 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class RunningCluster {
   /**
-   * Maximum time until the launcher answers. 'down' takes longest: it waits for the handlers, and
-   * then for the nodes.
+   * Maximum time until the launcher answers. 'down' takes longest: it waits for the handlers, for
+   * the upload, and then for the nodes.
    */
-  private static final Duration LAUNCHER_LIMIT = StopLimits.LONGEST.multipliedBy(2).plusMinutes(1);
+  private static final Duration LAUNCHER_LIMIT = StopLimits.LONGEST.multipliedBy(3).plusMinutes(1);
 
   /** Maximum time until a node answers. */
   private static final Duration LIMIT = Duration.ofSeconds(25);

@@ -2,18 +2,23 @@ package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.admin.Health;
+import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.launcher.PatientClient.Reply;
 import io.raftlessons.cluster.text.TerminalText;
 import java.net.URI;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands that ask all nodes how they are. Both wait for slow nodes. */
 final class StatusCommands extends BaseCommand {
@@ -43,12 +48,43 @@ final class StatusCommands extends BaseCommand {
 
   @Command(description = "Shows which nodes are running, and which one is the leader.")
   void status(@Option(names = "--json", description = PRINT_JSON) boolean json) {
-    StatusReport report = cluster().survey(client()).status();
+    RunningCluster cluster = cluster();
+    PatientClient client = client();
+    StatusReport report = cluster.survey(client).status();
+    Map<String, URI> admins = cluster.admins(report);
+    var replies =
+        report.nodes().stream()
+            .filter(node -> node.role().isPresent())
+            .flatMap(node -> Stream.ofNullable(admins.get(node.node())))
+            .map(admin -> client.get(admin, "/health", Health.class))
+            .toList();
+    Optional<ArchiveStatus> archive =
+        archive(report, replies.stream().flatMap(reply -> reply.join().value().stream()));
     if (json) {
-      out().println(report.toJson().toPrettyString());
+      ObjectNode all = report.toJson();
+      archive.ifPresent(found -> all.set("archive", AdminJson.MAPPER.valueToTree(found)));
+      out().println(all.toPrettyString());
     } else {
       out().print(report.table());
+      archive
+          .flatMap(ArchiveStatus::describeLag)
+          .ifPresent(lag -> out().printf("%n%s%n", TerminalText.line(lag)));
     }
+  }
+
+  /** Returns the leader's view of the archive, which is the latest; else the largest lag. */
+  private static Optional<ArchiveStatus> archive(StatusReport report, Stream<Health> nodes) {
+    return nodes
+        .filter(node -> lag(node) >= 0)
+        .max(
+            Comparator.comparing((Health node) -> report.leader().equals(Optional.of(node.node())))
+                .thenComparingLong(StatusCommands::lag))
+        .flatMap(Health::archive);
+  }
+
+  /** Returns the lag of the archive in seconds; -1 if the node reports none. */
+  private static long lag(Health node) {
+    return node.archive().flatMap(ArchiveStatus::lagSeconds).orElse(-1L);
   }
 
   @Command(
@@ -78,13 +114,22 @@ final class StatusCommands extends BaseCommand {
                     failure -> failures.put(name, failure),
                     () -> answers.put(name, node.answer())));
     var problems = Diagnosis.of(survey.status(), answers, failures);
+    Optional<String> lag =
+        archive(survey.status(), answers.values().stream().map(Diagnosis.Answer::health))
+            .flatMap(ArchiveStatus::describeLag)
+            .map(TerminalText::line);
     if (problems.isEmpty()) {
       out()
           .printf(
-              "all is well: %d nodes answer, %s leads%n",
-              answers.size(), survey.status().leader().orElse("-"));
+              "all is well: %d nodes answer, %s leads%s%n",
+              answers.size(),
+              survey.status().leader().orElse("-"),
+              lag.map(text -> "; " + text).orElse(""));
     }
     problems.forEach(problem -> out().println("* " + TerminalText.line(problem) + "."));
+    if (!problems.isEmpty()) {
+      lag.ifPresent(text -> out().println("note: " + text + "."));
+    }
     answers.values().stream()
         .flatMap(answer -> answer.health().notes().stream())
         .distinct()

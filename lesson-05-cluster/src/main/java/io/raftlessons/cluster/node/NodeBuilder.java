@@ -126,6 +126,7 @@ public final class NodeBuilder {
     requireRoom(capacity, files);
     attemptQueue = new AttemptQueue(host.loop("services"), setup.attempts().memoryBytes());
 
+    archive.map(Archive::writes).ifPresent(machine::reportWritesTo);
     snapshots = new NodeSnapshots(files, machine.keys()::lastWritten, archive);
     raft = Raft.create(setup.raft(), machine, log, stable, snapshots, transport.on(host));
     open.add("Raft", () -> raft.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));

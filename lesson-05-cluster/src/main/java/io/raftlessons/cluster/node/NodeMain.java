@@ -46,6 +46,14 @@ public final class NodeMain implements Callable<Integer> {
   public static final String DRAINING = "draining";
   public static final String DRAINED = "drained";
 
+  /**
+   * The line on standard input that brings the last writes to the archive. The node then prints
+   * {@link #UPLOAD_ENDED}, followed by a warning if the upload has failed.
+   */
+  public static final String UPLOAD = "upload";
+
+  public static final String UPLOAD_ENDED = "end of the upload:";
+
   /** The line on standard input that cuts the node off from the others, for drills. */
   public static final String ISOLATE = "isolate";
 
@@ -175,6 +183,8 @@ public final class NodeMain implements Callable<Integer> {
           Daemons.start(this::explain, "explain");
         } else if (line.equals(DRAIN)) {
           Daemons.start(this::drain, "drain");
+        } else if (line.equals(UPLOAD)) {
+          Daemons.start(this::upload, "last-upload");
         }
       }
     } catch (IOException e) {
@@ -194,6 +204,12 @@ public final class NodeMain implements Callable<Integer> {
       node.drain();
     }
     System.out.println(DRAINED);
+  }
+
+  private void upload() {
+    NodeProcess node = running;
+    String warning = node == null ? "" : node.upload().orElse("");
+    System.out.println(UPLOAD_ENDED + warning.replace('\n', ' '));
   }
 
   /** Answers {@link #EXPLAIN} without the logger, as {@link #drain} does. */

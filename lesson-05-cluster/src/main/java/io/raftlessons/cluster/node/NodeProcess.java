@@ -252,6 +252,8 @@ final class NodeProcess implements AutoCloseable {
             config.get(Settings.ELECTION_TIMEOUT),
             config.get(Settings.DEFAULT_REPLICATION),
             started.partitions()::status));
+    LeaderUploads uploads = new LeaderUploads(cluster.fingerprint(), started, network);
+    archive.ifPresent(own -> own.askLeaderWith(uploads::request));
     // The settings of any other store may be wrong, and the operator must learn that at once.
     if (config.embedsS3()) {
       archive.ifPresent(own -> own.yieldTo(() -> activity(started)));
@@ -396,14 +398,17 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private NodeShutdown stopper() {
-    return new NodeShutdown(node, StopLimits.of(config));
+    return new NodeShutdown(node, StopLimits.of(config), config.get(Settings.STOP_TIMEOUT));
   }
 
   private void shutDown(Consumer<String> steps) {
     StopWatchdog watchdog =
         new StopWatchdog(
             StopLimits.giveUpAfter(config), steps, () -> Runtime.getRuntime().halt(FAULT));
-    watchdog.watch(() -> stopper().run(handsOver, failure().isEmpty(), open, watchdog::begin));
+    // A launcher knows when the whole cluster stops, and asks for the last upload itself.
+    Optional<Archive> toFlush = together ? Optional.empty() : archive;
+    watchdog.watch(
+        () -> stopper().run(handsOver, failure().isEmpty(), toFlush, open, watchdog::begin));
     log.info("stopped");
     OutputQueue.drainStandardStreams();
   }
@@ -426,6 +431,11 @@ final class NodeProcess implements AutoCloseable {
   /** See {@link NodeShutdown#drain}. */
   void drain() {
     stopper().drain();
+  }
+
+  /** See {@link NodeShutdown#upload}. */
+  Optional<String> upload() {
+    return archive.flatMap(own -> stopper().upload(own, config.get(Settings.STOP_TIMEOUT)));
   }
 
   /** Drops all messages between this node and the others, or ends that. */

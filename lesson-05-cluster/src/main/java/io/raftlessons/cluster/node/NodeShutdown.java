@@ -1,8 +1,15 @@
 package io.raftlessons.cluster.node;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.collect.Comparators;
+import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.config.StopLimits;
+import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.core.Role;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,14 +27,21 @@ final class NodeShutdown {
   /** How long the clients of this node may wait for the next leaders to answer their calls. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
+  /** The time for the last upload if the handover has left none. */
+  private static final Duration MIN_UPLOAD_LIMIT = Duration.ofSeconds(2);
+
   private static final Logger log = LoggerFactory.getLogger(NodeShutdown.class);
 
   private final Node node;
   private final StopLimits limits;
 
-  NodeShutdown(Node node, StopLimits limits) {
+  /** The part of {@code stop-timeout} that no phase needs. The last upload may use it. */
+  private final Duration spare;
+
+  NodeShutdown(Node node, StopLimits limits, Duration stopTimeout) {
     this.node = node;
     this.limits = limits;
+    spare = Comparators.max(Duration.ZERO, stopTimeout.minus(limits.total()));
   }
 
   /** Begins no more attempts, and waits until the running ones have ended or had their time. */
@@ -40,13 +54,17 @@ final class NodeShutdown {
    * then does not have to wait for an election timeout.
    */
   void handOver() {
-    handOver(limits.handOver(), step -> {});
+    handOverPartitions(limits.handOver(), step -> {});
+    transferLeadership(step -> {});
   }
 
-  private void handOver(Duration limit, Consumer<String> steps) {
+  private void handOverPartitions(Duration limit, Consumer<String> steps) {
     // The partitions come first, because their new leaders need the leader of the Raft group.
     steps.accept("waiting for its handlers and handing over its partitions");
     await(node.partitions().handOver(), limit, "handing over the partitions");
+  }
+
+  private void transferLeadership(Consumer<String> steps) {
     if (node.raft().state() == Role.LEADER) {
       steps.accept("transferring the leadership of the Raft group");
       await(node.raft().leadershipTransfer(), limits.transfer(), "leadership transfer");
@@ -54,17 +72,61 @@ final class NodeShutdown {
   }
 
   /**
+   * Waits until the archive has all confirmed writes.
+   *
+   * @return a warning for the operator; empty if the archive has the writes
+   */
+  Optional<String> upload(Archive archive, Duration limit) {
+    String reason;
+    try {
+      // Without a quorum, only the writes that this node has applied count.
+      node.partitions()
+          .whenUpToDate()
+          .orTimeout(limits.transfer().toMillis(), TimeUnit.MILLISECONDS)
+          .handle((done, failure) -> archive)
+          .thenCompose(Archive::flush)
+          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return Optional.empty();
+    } catch (ExecutionException e) {
+      reason = "failed: " + CallException.causeOf(requireNonNullElse(e.getCause(), e)).getMessage();
+    } catch (TimeoutException e) {
+      reason = "did not end within %d s, which stop-timeout extends".formatted(limit.toSeconds());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reason = "was interrupted";
+    }
+    ArchiveStatus status = archive.status();
+    return Optional.of(
+        "the last upload %s. As far as is known, %s. The nodes keep all writes on their disks, and upload them when they run"
+            .formatted(reason, status.describeLag().orElseThrow()));
+  }
+
+  /**
    * Stops the node.
    *
    * @param handsOver whether other nodes remain that can take over
    * @param isHealthy whether the node can still store the results of closures
+   * @param archive the archive that must receive the last writes; empty if the stop uploads nothing
    * @param open the ports and files, which close after the requests in progress are answered
    * @param steps receives each step before it begins
    */
-  void run(boolean handsOver, boolean isHealthy, Resources open, Consumer<String> steps) {
+  void run(
+      boolean handsOver,
+      boolean isHealthy,
+      Optional<Archive> archive,
+      Resources open,
+      Consumer<String> steps) {
     if (handsOver) {
       node.partitions().stopAttempts();
-      handOver(isHealthy ? limits.handOver() : limits.electionTimeout(), steps);
+      long begin = System.nanoTime();
+      handOverPartitions(isHealthy ? limits.handOver() : limits.electionTimeout(), steps);
+      if (isHealthy && archive.isPresent()) {
+        // Followers wait too: if all nodes stop at once, the leader needs them for its snapshot.
+        steps.accept("waiting for the upload of the last writes");
+        Duration left = limits.handOver().plus(spare).minusNanos(System.nanoTime() - begin);
+        upload(archive.get(), Comparators.max(left, MIN_UPLOAD_LIMIT)).ifPresent(log::warn);
+      }
+      transferLeadership(steps);
     }
     Duration answers = handsOver && isHealthy ? ANSWER_LIMIT : Duration.ZERO;
     // A handler may run for hours. Its callers get an error that says how to attach later.

@@ -178,6 +178,7 @@ record RaftView(
     node.version().warning().ifPresent(problems::add);
     problems.addAll(calls().problems());
     archive.map(Archive::status).flatMap(ArchiveStatus::warning).ifPresent(problems::add);
+    archive.map(Archive::status).flatMap(ArchiveStatus::pruneWarning).ifPresent(problems::add);
     tls.flatMap(own -> own.problem(Instant.now())).ifPresent(problems::add);
     return problems;
   }

@@ -243,6 +243,7 @@ public final class NodeSnapshots implements SnapshotStore {
       isPublished = true;
       if (!isReceived) {
         published(meta.getIndex(), last);
+        archive.ifPresent(present -> present.snapshotTaken(meta, last.lsns()));
       }
       return meta;
     }

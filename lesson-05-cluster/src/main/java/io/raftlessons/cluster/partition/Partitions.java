@@ -152,7 +152,9 @@ public final class Partitions implements Partition.Siblings {
     SnapshotSchedule schedule =
         new SnapshotSchedule(
             host.loop("log"), raft, new ScheduledLogs(), options.snapshotInterval());
-    snapshots.refreshWith(schedule::refresh);
+    // A recovery takes its own snapshot, which needs a higher index than all others.
+    snapshots.refreshWith(
+        () -> recovering ? CompletableFuture.completedFuture(null) : schedule.refresh());
     apply.execute(
         () -> {
           long[] next = machine.keys().next();
@@ -503,11 +505,15 @@ public final class Partitions implements Partition.Siblings {
    * index than the last one.
    */
   public CompletableFuture<?> beforeSnapshot() {
+    return whenUpToDate().thenCompose(done -> raft.barrier());
+  }
+
+  /** Waits until this node has applied all writes that were acknowledged before this call. */
+  public CompletableFuture<?> whenUpToDate() {
     return CompletableFuture.allOf(
-            partitions.stream()
-                .map(partition -> partition.whenUpToDate(() -> true, timeLimitNanos(SETTLE_LIMIT)))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(done -> raft.barrier());
+        partitions.stream()
+            .map(partition -> partition.whenUpToDate(() -> true, timeLimitNanos(SETTLE_LIMIT)))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private final class ScheduledLogs implements SnapshotSchedule.Logs {

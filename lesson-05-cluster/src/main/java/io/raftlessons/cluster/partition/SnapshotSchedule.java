@@ -73,9 +73,6 @@ final class SnapshotSchedule {
   /** The value of {@link Logs#bytes} when the last snapshot was taken. */
   private long bytesBefore;
 
-  /** Whether a snapshot waits only because the logs have too few bytes, as of the last check. */
-  private volatile boolean isPostponed;
-
   /** Completes after the snapshot that the archive waits for; done if it waits for none. */
   private CompletableFuture<Void> refreshed = CompletableFuture.completedFuture(null);
 
@@ -102,15 +99,11 @@ final class SnapshotSchedule {
   }
 
   /**
-   * Takes the snapshot that is waiting for more bytes, if there is one. May be called on any
-   * thread.
+   * Takes a snapshot at the next check, however few records it adds. May be called on any thread.
    *
    * @return a future that completes when the attempt has ended, even if it has failed
    */
   CompletableFuture<?> refresh() {
-    if (!isPostponed) {
-      return CompletableFuture.completedFuture(null);
-    }
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
@@ -128,13 +121,10 @@ final class SnapshotSchedule {
     long bytes = logs.bytes();
     long growth = bytes - bytesBefore + RECORD_OVERHEAD * (records - recordsBefore + entries);
     boolean hasEnoughRecords = Math.max(records - recordsBefore, entries) >= interval.records();
-    isPostponed = hasEnoughRecords && !interval.isWorthwhile(growth, size);
-    if (!hasEnoughRecords) {
-      refreshed.complete(null);
-    }
-    boolean isWanted = hasEnoughRecords && (!isPostponed || !refreshed.isDone());
+    boolean isWanted = hasEnoughRecords && interval.isWorthwhile(growth, size);
     boolean isDue =
         checkSegments(newest.isEmpty())
+            || !refreshed.isDone()
             || interval.isOverdue(growth, size)
             || (isWanted && loop.now() >= pauseEnd);
     boolean leads = raft.state() == Role.LEADER;
@@ -154,7 +144,6 @@ final class SnapshotSchedule {
                       if (failure == null) {
                         recordsBefore = records;
                         bytesBefore = bytes;
-                        isPostponed = false;
                       } else {
                         log.debug("no snapshot was taken", failure);
                       }

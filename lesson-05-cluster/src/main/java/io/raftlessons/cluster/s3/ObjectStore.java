@@ -53,6 +53,15 @@ public interface ObjectStore extends Closeable {
    */
   InputStream read(String key, long from) throws IOException;
 
+  /**
+   * Returns a text that changes with the content of an object.
+   *
+   * @throws ObjectStoreException.NotFound if the object does not exist
+   */
+  default String revision(String key) throws IOException {
+    return get(key, Integer.MAX_VALUE - 1).etag();
+  }
+
   /** Returns all keys with this prefix, sorted. */
   List<String> list(String prefix) throws ObjectStoreException;
 

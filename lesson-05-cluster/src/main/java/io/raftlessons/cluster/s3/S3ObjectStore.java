@@ -113,6 +113,14 @@ public final class S3ObjectStore implements ObjectStore {
         });
   }
 
+  /** Includes the size, because a store that keeps files may not notice that one was truncated. */
+  @Override
+  public String revision(String key) throws ObjectStoreException {
+    var found =
+        call(key, client -> client.headObject(head -> head.bucket(config.bucket()).key(key)));
+    return bare(String.valueOf(found.eTag())) + "/" + found.contentLength();
+  }
+
   static String bare(String etag) {
     return etag.replace("\"", "");
   }

@@ -1,6 +1,8 @@
 package io.raftlessons.cluster.s3;
 
 import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.cluster.archive.Coverage;
+import io.raftlessons.cluster.archive.SnapshotsLostException;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
@@ -21,6 +23,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 
 /**
  * Stores the snapshots of a cluster in an object store. Several servers may write at the same time,
@@ -70,6 +73,14 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   private final String prefix;
   private final RetainedObjects retained;
   private final SnapshotObjects snapshots;
+  private final SnapshotAudit audit;
+
+  /** Whether the last deletion of old objects has succeeded; false before the first one. */
+  private boolean isPruned;
+
+  /** The reason why the last deletion of old objects has failed; empty if it has not. */
+  private Optional<String> pruneProblem = Optional.empty();
+
   private final FormerSnapshots former;
 
   /** Whether the store has passed the test of conditional writes, or need not pass it. */
@@ -96,6 +107,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     this.retained = new RetainedObjects(objects, prefix, options.pause());
     this.snapshots = new SnapshotObjects(objects, prefix);
     this.former = new FormerSnapshots(objects, prefix);
+    this.audit = new SnapshotAudit(objects, prefix, owner.fingerprint());
     this.checked = !options.conditionalWrites();
   }
 
@@ -251,7 +263,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
    *     complete then
    */
   @Override
-  public void upload(SnapshotSource source) throws IOException {
+  public void upload(SnapshotSource source, Coverage coverage) throws IOException {
     SnapshotMeta meta = source.meta();
     if (meta.getSize() > MAX_BYTES) {
       throw new IOException(
@@ -261,6 +273,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     if (nameable(occupy(), meta)) {
       try {
         snapshots.write(source);
+        audit.writeReceipt(meta, coverage);
       } catch (ObjectStoreException.NotFound e) {
         // Another server may have published a newer snapshot and deleted these objects.
         requireNewer(meta, occupy());
@@ -277,6 +290,33 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
             });
     retained.copyToLatest();
     sweep(named);
+  }
+
+  /** Publishes a snapshot whose positions in the logs are unknown. */
+  public void upload(SnapshotSource source) throws IOException {
+    upload(source, Coverage.estimate(source.meta()));
+  }
+
+  @Override
+  public List<Archive.Stored> inspect() throws IOException {
+    List<Retained.Entry> listed;
+    try {
+      listed = read().map(Retained::snapshots).orElse(List.of());
+    } catch (ObjectStoreException e) {
+      // A store that is down, or that refuses the key, may still have the snapshots.
+      throw e.getCause() instanceof NoSuchBucketException ? new SnapshotsLostException(e) : e;
+    } catch (IOException e) {
+      throw new SnapshotsLostException(e); // The list is damaged, or names another cluster.
+    }
+    return audit.intact(listed);
+  }
+
+  @Override
+  public Optional<String> prune() throws IOException {
+    if (!isPruned) {
+      read().ifPresent(this::sweep);
+    }
+    return pruneProblem;
   }
 
   private IOException vanished(SnapshotMeta meta) {
@@ -306,7 +346,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     }
   }
 
-  /** Deletes old objects. Only logs a failure, because the new snapshot is already published. */
+  /** Deletes old objects. Only notes a failure, because the new snapshot is already published. */
   private void sweep(Retained named) {
     try {
       List<String> keys = objects.list(prefix);
@@ -319,10 +359,14 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
           objects.delete(key);
         }
       }
+      pruneProblem = Optional.empty();
     } catch (IOException e) {
-      LOG.warn(
-          "could not delete old snapshots; trying again after the next snapshot: {}", e.toString());
+      if (pruneProblem.isEmpty()) {
+        LOG.warn("could not delete old snapshots; this node will retry: {}", e.toString());
+      }
+      pruneProblem = Optional.of(String.valueOf(e.getMessage()));
     }
+    isPruned = pruneProblem.isEmpty();
   }
 
   /** Returns whether a snapshot can be deleted. The order of keys is that of log indexes. */
@@ -343,7 +387,6 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
    * Returns the listed snapshots, newest first, without those whose metadata is damaged. The
    * content of each snapshot was verified before it was added to the list.
    */
-  @Override
   public List<SnapshotMeta> list() throws IOException {
     List<SnapshotMeta> metas = new ArrayList<>();
     for (Retained.Entry entry : read().map(Retained::snapshots).orElse(List.of())) {

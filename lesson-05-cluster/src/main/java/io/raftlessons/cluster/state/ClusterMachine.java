@@ -96,6 +96,7 @@ public final class ClusterMachine implements StateMachine {
   private final AtomicLong commandBytes = new AtomicLong();
   private final List<Runnable> observers = new ArrayList<>();
   private Inspector inspector = (place, index, command, reply) -> {};
+  private WriteListener writes = WriteListener.NONE;
 
   /** Creates a machine with the default limits for registered services. */
   public ClusterMachine(
@@ -147,6 +148,11 @@ public final class ClusterMachine implements StateMachine {
             listener.accept(value);
           }
         });
+  }
+
+  /** Sets the listener for writes. Call this method before the machine is used. */
+  public void reportWritesTo(WriteListener listener) {
+    writes = listener;
   }
 
   public void inspect(Inspector newInspector) {
@@ -224,6 +230,8 @@ public final class ClusterMachine implements StateMachine {
     BuiltInGate gate = gates.get(partition);
     gate.advance(record.timeMillis(), room);
     if (command == null) {
+      writes.applied(
+          Place.of(partition), record.index(), record.timeMillis(), record.data().length > 0);
       List<Command> batch = List.of(record);
       return Optional.of(
           (gate.isInUse() ? keys.apply(partition, batch, gate) : keys.apply(partition, batch))
@@ -236,6 +244,9 @@ public final class ClusterMachine implements StateMachine {
 
   private byte[] apply(Place place, Command record, Room room, ServiceCommand command) {
     ServiceReply reply = services.apply(place, command, record.timeMillis(), room);
+    // A restored cluster elects its own leaders, and fires the timers that are due again.
+    boolean isBookkeeping = command.hasLead() || command.hasDue() || command.hasDivide();
+    writes.applied(place, record.index(), record.timeMillis(), !isBookkeeping);
     inspector.applied(place, record.index(), command, reply);
     return reply.toByteArray();
   }
@@ -276,6 +287,7 @@ public final class ClusterMachine implements StateMachine {
     // A partition that has not begun has the keys of a backup, if the cluster was made from one.
     restoreGates(head, partition -> before[partition] == 0 || isNewer(partition, before));
     services.restore(head.services(), newerThan(before));
+    writes.restored(keys.next());
     observers.forEach(Runnable::run);
   }
 
@@ -286,6 +298,7 @@ public final class ClusterMachine implements StateMachine {
     keys.catchUp(snapshot.keys);
     restoreGates(snapshot.head, partition -> isNewer(partition, before));
     services.catchUp(snapshot.head.services(), newerThan(before));
+    writes.restored(keys.next());
   }
 
   private void restoreGates(Head head, IntPredicate partitions) {

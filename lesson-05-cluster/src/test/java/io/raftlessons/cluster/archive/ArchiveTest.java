@@ -2,6 +2,7 @@ package io.raftlessons.cluster.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.partition.NodeSnapshots;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.membership.Configurations;
@@ -16,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +36,17 @@ class ArchiveTest {
     boolean unsafe;
     boolean broken;
     int asked;
+    boolean takenOver;
+    boolean readOnly;
+    Optional<String> pruneProblem = Optional.empty();
+
+    /** The size that snapshots seem to have, in bytes. */
+    long size;
+
+    /** The index up to which all snapshots are damaged. */
+    long damagedUpTo;
+
+    final Map<Long, Coverage> coverages = new HashMap<>();
 
     private void ask() throws IOException {
       asked++;
@@ -53,8 +67,12 @@ class ArchiveTest {
     }
 
     @Override
-    public void upload(SnapshotSource source) throws IOException {
+    public void upload(SnapshotSource source, Coverage coverage) throws IOException {
       ask();
+      if (readOnly) {
+        throw new IOException("access denied");
+      }
+      coverages.put(source.meta().getIndex(), coverage);
       try (SnapshotSink sink = store.create(source.meta())) {
         source.stream().transferTo(sink);
         sink.publish();
@@ -62,9 +80,24 @@ class ArchiveTest {
     }
 
     @Override
-    public List<SnapshotMeta> list() throws IOException {
+    public List<Archive.Stored> inspect() throws IOException {
       ask();
-      return store.list();
+      if (takenOver) {
+        throw new SnapshotsLostException(new IOException("another owner"));
+      }
+      return store.list().stream()
+          .filter(meta -> meta.getIndex() > damagedUpTo)
+          .map(
+              meta ->
+                  new Archive.Stored(
+                      meta.toBuilder().setSize(size).build(),
+                      coverages.getOrDefault(meta.getIndex(), Coverage.estimate(meta))))
+          .toList();
+    }
+
+    @Override
+    public Optional<String> prune() {
+      return pruneProblem;
     }
 
     @Override
@@ -73,22 +106,16 @@ class ArchiveTest {
     }
   }
 
-  private static final class LocalNode {
+  private final class LocalNode {
     final InmemSnapshotStore store = new InmemSnapshotStore(() -> 1, 2);
     boolean leads = true;
 
-    /** The size that snapshots seem to have, in bytes; 0 for their real one. */
-    long size;
-
     Archive.Node asNode() {
       return new Archive.Node(
-          () -> leads, () -> CompletableFuture.completedFuture(snapshots()), this::openSnapshot);
-    }
-
-    private List<SnapshotMeta> snapshots() {
-      return size == 0
-          ? store.list()
-          : store.list().stream().map(meta -> meta.toBuilder().setSize(size).build()).toList();
+          () -> leads,
+          ArchiveTest.this::millis,
+          () -> CompletableFuture.completedFuture(store.list()),
+          this::openSnapshot);
     }
 
     private CompletableFuture<SnapshotSource> openSnapshot(String id) {
@@ -103,14 +130,17 @@ class ArchiveTest {
   private final VirtualLoop loop = new VirtualLoop();
   private final Remote remote = new Remote();
   private final LocalNode node = new LocalNode();
-  private @TempDir Path log;
+  private Path log;
+  private long nextLsn = 1;
+  private int refreshes;
   private Archive archive;
 
   /** The snapshots of a node whose log stays for the archive. */
   private SnapshotStore own;
 
   @BeforeEach
-  void create() {
+  void create(@TempDir Path directory) throws IOException {
+    log = Files.createDirectory(directory.resolve("log"));
     archive = archive(Duration.ZERO);
     own = new NodeSnapshots(node.store, () -> Written.NONE, Optional.of(archive));
   }
@@ -120,17 +150,63 @@ class ArchiveTest {
         loop, remote, new Archive.Options(Duration.ofSeconds(1), 10, interval), log, 100);
   }
 
-  private static void take(SnapshotStore store, long index) throws IOException {
+  private long millis() {
+    return 1_000_000_000 + loop.now() / 1_000_000;
+  }
+
+  private void apply(boolean isWrite) {
+    archive.writes().applied(Place.of(0), nextLsn++, millis(), isWrite);
+  }
+
+  private long lag() {
+    return archive.status().lagSeconds().orElseThrow();
+  }
+
+  /** Starts or restarts a node that has an interval of a minute and takes snapshots on request. */
+  private void start() {
+    archive.close();
+    archive = archive(Duration.ofMinutes(1));
+    archive.writes().restored(new long[] {nextLsn});
+    archive.refreshWith(this::refresh);
+    archive.askLeaderWith(() -> refresh().thenCompose(taken -> archive.uploadNow()));
+    archive.begin(node.asNode());
+    run(Archive.LOOKS_BEFORE_START + 1);
+  }
+
+  private void startWithArchivedWrite() {
+    start();
+    apply(true);
+    run(1);
+    assertThat(archive.status().uploads()).isOne();
+  }
+
+  private CompletableFuture<?> refresh() {
+    try {
+      snapshot(node.store, ++refreshes);
+      return CompletableFuture.completedFuture(null);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Takes a snapshot with one more write. */
+  private void take(SnapshotStore store, long index) throws IOException {
+    apply(true);
+    snapshot(store, index);
+  }
+
+  private void snapshot(SnapshotStore store, long index) throws IOException {
     SnapshotMeta meta =
         SnapshotMeta.newBuilder()
             .setIndex(index)
             .setTerm(1)
+            .setTime(millis())
             .setConfiguration(Configurations.ofVoters(List.of("n")))
             .setConfigurationIndex(1)
             .build();
     try (SnapshotSink sink = store.create(meta)) {
       sink.write(("state at " + index).getBytes(java.nio.charset.StandardCharsets.UTF_8));
-      sink.publish();
+      archive.snapshotTaken(sink.publish(), new long[] {nextLsn});
     }
   }
 
@@ -317,7 +393,6 @@ class ArchiveTest {
     assertThat(archive.status().warning().orElse(""))
         .startsWith("cannot upload snapshots to ")
         .contains(": the store ignores conditions. ");
-    assertThat(archive.status().newestIndex()).isZero();
     node.leads = true;
     run(20);
     assertThat(remote.store.list()).hasSize(1);
@@ -344,83 +419,186 @@ class ArchiveTest {
 
   @Test
   void dueUploadWaitsForANewSnapshot() throws IOException {
-    Archive rare = archive(Duration.ofMinutes(1));
+    archive = archive(Duration.ofMinutes(1));
     take(node.store, 10);
-    begin(rare);
+    begin(archive);
     run(2);
     List<CompletableFuture<?>> requests = new ArrayList<>();
-    rare.refreshWith(
+    archive.refreshWith(
         () -> {
           requests.add(new CompletableFuture<>());
           return requests.get(0);
         });
     take(node.store, 20);
+    apply(true);
     run(50);
     assertThat(requests).isEmpty();
     run(20);
-    assertThat(rare.status().newestIndex()).isEqualTo(10);
+    assertThat(archive.status().newestIndex()).isEqualTo(10);
     take(node.store, 30);
     requests.get(0).complete(null);
     run(2);
-    assertThat(rare.status().newestIndex()).isEqualTo(30);
+    assertThat(archive.status().newestIndex()).isEqualTo(30);
     assertThat(requests).hasSize(1);
   }
 
   @Test
   void copiesAreAnIntervalApartUnlessAnOperatorOrdersOne() throws IOException {
-    Archive rare = archive(Duration.ofMinutes(1));
+    archive = archive(Duration.ofMinutes(1));
     take(node.store, 10);
-    begin(rare);
+    begin(archive);
     run(2);
-    assertThat(rare.status().newestIndex()).as("the first upload does not wait").isEqualTo(10);
+    assertThat(archive.status().newestIndex()).as("the first upload does not wait").isEqualTo(10);
     take(node.store, 20);
     run(50);
-    assertThat(rare.status().newestIndex()).isEqualTo(10);
+    assertThat(archive.status().newestIndex()).isEqualTo(10);
     take(node.store, 30);
     run(12);
-    assertThat(rare.status().newestIndex()).as("after the interval").isEqualTo(30);
-    assertThat(rare.status().uploads()).isEqualTo(2);
+    assertThat(archive.status().newestIndex()).as("after the interval").isEqualTo(30);
+    assertThat(archive.status().uploads()).isEqualTo(2);
     take(node.store, 40);
-    assertThat(rare.uploadNow()).isNotDone();
+    assertThat(archive.uploadNow()).isNotDone();
     run(0);
-    assertThat(rare.status().newestIndex()).isEqualTo(40);
+    assertThat(archive.status().newestIndex()).isEqualTo(40);
   }
 
-  /** The leader may lack the permission to write, although this node can read. */
   @Test
   void largeSnapshotsAreCopiedLessOften() throws IOException {
-    Archive rare = archive(Duration.ofMinutes(1));
-    begin(rare);
-    node.size = 80 << 20;
+    archive = archive(Duration.ofMinutes(1));
+    begin(archive);
+    remote.size = 80 << 20;
     take(node.store, 10);
     run(2);
     take(node.store, 20);
     run(5 * 60);
-    assertThat(rare.status().newestIndex()).as("after 5 minutes").isEqualTo(10);
+    assertThat(archive.status().newestIndex()).as("after 5 minutes").isEqualTo(10);
     run(60);
-    assertThat(rare.status().newestIndex()).as("after 6 minutes").isEqualTo(20);
+    assertThat(archive.status().newestIndex()).as("after 6 minutes").isEqualTo(20);
   }
 
   @Test
-  void followerReportsThatNoNewSnapshotArrives() throws IOException {
-    node.leads = false;
-    take(remote.store, 10);
-    begin(archive);
-    run(2);
-    take(node.store, 12);
-    run(3600);
-    assertThat(archive.status().problem()).as("the leader may not have a newer snapshot").isEmpty();
-    take(node.store, 22);
-    run(500);
-    assertThat(archive.status().problem()).as("an upload may take some minutes").isEmpty();
-    run(200);
-    for (int second = 0; second < 30; second++) {
-      run(1);
-      assertThat(archive.status().problem().orElse("")).contains("no new snapshot has arrived");
-    }
-    take(remote.store, 21);
-    run(20);
+  void singleWriteIsUploadedWithinTheInterval() {
+    startWithArchivedWrite();
+    apply(true);
+    run(59);
+    assertThat(lag()).isEqualTo(59);
     assertThat(archive.status().problem()).isEmpty();
+    run(1);
+    assertThat(lag()).isZero();
+    assertThat(archive.status().uploads()).isEqualTo(2);
+  }
+
+  @Test
+  void bookkeepingCausesNoUploadEvenAfterASnapshotAndARestart() {
+    startWithArchivedWrite();
+    apply(false);
+    refresh().join();
+    run(600);
+    start();
+    CompletableFuture<?> flushed = archive.flush();
+    run(600);
+    assertThat(flushed).isCompleted();
+    assertThat(lag()).isZero();
+    assertThat(remote.store.list()).hasSize(1);
+  }
+
+  @Test
+  void lagSurvivesManyWritesAndARestartWhileTheStoreIsDown() {
+    startWithArchivedWrite();
+    run(500);
+    remote.down = true;
+    long first = millis();
+    for (int i = 0; i < 3 * Backlog.MAX_SPANS; i++) {
+      apply(true);
+      run(2);
+    }
+    refresh().join();
+    start();
+    assertThat(lag()).isEqualTo((millis() - first) / 1_000);
+  }
+
+  @Test
+  void writeInASnapshotIsUploadedAlthoughTheBacklogFileIsDamaged() throws IOException {
+    startWithArchivedWrite();
+    apply(true);
+    refresh().join();
+    Files.writeString(log.resolveSibling("backlog.json"), "{");
+    start();
+    assertThat(lag()).isPositive();
+    run(60);
+    assertThat(archive.status().uploads()).isOne();
+  }
+
+  @Test
+  void idleLeaderReplacesADamagedSnapshot() {
+    startWithArchivedWrite();
+    remote.damagedUpTo = 1;
+    run(12);
+    assertThat(archive.status().newestIndex()).isEqualTo(2);
+  }
+
+  @Test
+  void takeoverMakesAllWritesMissingButAnOutageDoesNot() {
+    startWithArchivedWrite();
+    remote.down = true;
+    run(100);
+    assertThat(lag()).isZero();
+    remote.down = false;
+    remote.takenOver = true;
+    run(99);
+    assertThat(lag()).isEqualTo(200);
+  }
+
+  @Test
+  void refusedUploadsCauseOneSnapshotPerInterval() {
+    startWithArchivedWrite();
+    remote.readOnly = true;
+    for (int second = 0; second < 300; second++) {
+      apply(true);
+      run(1);
+    }
+    assertThat(archive.status().problem()).contains("access denied");
+    assertThat(refreshes).isBetween(4, 6);
+  }
+
+  @Test
+  void followerAsksForAMissingUploadAndThenReportsIt() {
+    startWithArchivedWrite();
+    node.leads = false;
+    List<Long> lagAtRequest = new ArrayList<>();
+    archive.askLeaderWith(() -> CompletableFuture.completedFuture(lagAtRequest.add(lag())));
+    apply(true);
+    run(90);
+    assertThat(lagAtRequest).containsExactly(75L);
+    assertThat(archive.status().problem()).isEmpty();
+    run(1);
+    assertThat(archive.status().problem().orElse("")).contains("older than 90 s");
+  }
+
+  @Test
+  void flushIgnoresTheIntervalAndReportsAFailure() {
+    startWithArchivedWrite();
+    apply(true);
+    remote.readOnly = true;
+    CompletableFuture<?> refused = archive.flush();
+    run(0);
+    assertThat(refused).isCompletedExceptionally();
+    remote.readOnly = false;
+    CompletableFuture<?> flushed = archive.flush();
+    run(0);
+    assertThat(flushed).isCompleted();
+    assertThat(lag()).isZero();
+  }
+
+  @Test
+  void failedPruningIsReportedUntilItSucceeds() {
+    remote.pruneProblem = Optional.of("access denied");
+    startWithArchivedWrite();
+    assertThat(archive.status().pruneWarning().orElse("")).contains("access denied");
+    assertThat(archive.status().problem()).isEmpty();
+    remote.pruneProblem = Optional.empty();
+    run(12);
+    assertThat(archive.status().pruneWarning()).isEmpty();
   }
 
   /**
@@ -429,14 +607,14 @@ class ArchiveTest {
    */
   @Test
   void archiveThatReceivesSnapshotsIsNotReportedAsLate() throws IOException {
-    Archive busy = archive(Duration.ofMinutes(1));
-    begin(busy);
+    archive = archive(Duration.ofMinutes(1));
+    begin(archive);
     for (int index = 1; index <= 400; index++) {
       take(node.store, index);
       run(4);
-      assertThat(busy.status().problem()).isEmpty();
+      assertThat(archive.status().problem()).isEmpty();
     }
-    assertThat(busy.status().uploads()).isGreaterThan(20);
+    assertThat(archive.status().uploads()).isGreaterThan(20);
   }
 
   /** If the archive is unavailable for days, the log must not fill the disk. */

@@ -86,6 +86,8 @@ class SnapshotsTest {
     assertThat(cluster.run("backup", backup.toString()).err()).contains("already exists");
     count(1);
     assertThat(cluster.done("snapshot")).contains("uploaded to s3://raft/snapshots");
+    assertThat(cluster.done("status")).contains("s3://raft/snapshots lacks no write");
+    count(1); // Only the stop uploads this write.
     long inBucket = counted;
     assertThat(cluster.done("down")).contains("stopped");
     assertThat(cluster.done("snapshots")).contains("cluster raft-lessons in s3://raft/snapshots");
@@ -144,7 +146,7 @@ class SnapshotsTest {
       assertThat(cluster.done("logs", "" + node, "--lines", "5000"))
           .doesNotContain(user.secretAccessKey());
     }
-    assertThat(cluster.done("down")).contains("stopped");
+    assertThat(cluster.done("down")).contains("stopped", "warning: the last upload");
   }
 
   /**

@@ -169,13 +169,10 @@ class SnapshotScheduleTest {
   }
 
   @Test
-  void archiveGetsANewSnapshotOnlyAfterEnoughRecords() throws IOException {
+  void archiveGetsANewSnapshotEvenOfOneRecordAndDuringThePause() throws IOException {
     stateBytes = 4 << 20;
     lead();
-    applied = 99;
-    pass(30);
-    assertThat(schedule.refresh()).isDone();
-    applied = 100;
+    applied = 1;
     pass(2);
     assertThat(snapshots).isEqualTo(1);
     CompletableFuture<?> refreshed = schedule.refresh();

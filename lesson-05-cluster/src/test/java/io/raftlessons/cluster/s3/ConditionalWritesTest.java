@@ -146,6 +146,6 @@ class ConditionalWritesTest {
     objects.put(CHECK, new byte[1]);
     S3SnapshotStore store = open(objects, OWNER, OPTIONS);
     publish(store, meta(7), content(30, 1));
-    assertThat(objects.all()).doesNotContainKey(CHECK).hasSize(4);
+    assertThat(objects.all()).doesNotContainKey(CHECK).hasSize(5);
   }
 }

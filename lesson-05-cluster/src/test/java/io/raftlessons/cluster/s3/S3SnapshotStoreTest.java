@@ -12,6 +12,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.raftlessons.cluster.archive.Archive;
+import io.raftlessons.cluster.archive.Coverage;
+import io.raftlessons.cluster.archive.SnapshotsLostException;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -52,6 +55,7 @@ class S3SnapshotStoreTest {
         .containsOnlyKeys(
             GROUP + "latest.json",
             GROUP + key + "/meta.json",
+            GROUP + key + "/receipt.json",
             GROUP + key + "/state.bin",
             GROUP + "retained_00000000000000000002.json");
     assertThat(objects.bytes(GROUP + key + "/state.bin")).isEqualTo(content(3000, 1));
@@ -60,6 +64,36 @@ class S3SnapshotStoreTest {
         .isEqualTo(text("retained_00000000000000000002.json"))
         .contains("\"clusterName\" : \"of-tests\"", "\"clusterFingerprint\" : \"0000000000000abc\"")
         .contains("\"index\" : 7", "\"size\" : 3000", "\"key\" : \"" + key + "\"");
+  }
+
+  @Test
+  void inspectionLeavesOutAStateThatWasReplacedTruncatedOrDeleted() throws IOException {
+    SnapshotMeta meta = publish(store, meta(7), content(3000, 1));
+    String state = GROUP + Retained.Entry.key(meta) + "/state.bin";
+    objects.put(state, content(3000, 2));
+    assertThat(store.inspect()).isEmpty();
+    objects.put(state, content(10, 1));
+    assertThat(store.inspect()).isEmpty();
+    objects.delete(state);
+    assertThat(store.inspect()).isEmpty();
+    objects.put(state, content(3000, 1));
+    assertThat(store.inspect()).containsExactly(new Archive.Stored(meta, S3Snapshots.COVERAGE));
+  }
+
+  @Test
+  void snapshotWithoutAReceiptHasAnEstimatedCoverage() throws IOException {
+    SnapshotMeta meta = publish(store, meta(7), content(3000, 1));
+    objects.delete(GROUP + Retained.Entry.key(meta) + "/receipt.json");
+    assertThat(store.inspect()).containsExactly(new Archive.Stored(meta, Coverage.estimate(meta)));
+  }
+
+  @Test
+  void afterATakeoverNeitherClusterTrustsTheOldPositions() throws IOException {
+    SnapshotMeta meta = publish(store, meta(7), content(3000, 1));
+    store.claim(OTHER, meta.getId());
+    assertThatIOException().isThrownBy(store::inspect).isInstanceOf(SnapshotsLostException.class);
+    assertThat(store(OTHER).inspect())
+        .containsExactly(new Archive.Stored(meta, Coverage.estimate(meta)));
   }
 
   @Test
@@ -147,7 +181,7 @@ class S3SnapshotStoreTest {
     assertThat(objects.all()).doesNotContainKey(old).containsKey(young);
     publish(store, meta(40), content(1, 40));
     publish(store, meta(50), content(1, 50));
-    assertThat(objects.all()).doesNotContainKey(young).hasSize(6);
+    assertThat(objects.all()).doesNotContainKey(young).hasSize(8);
   }
 
   @Test

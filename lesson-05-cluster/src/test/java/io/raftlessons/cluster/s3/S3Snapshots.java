@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import io.raftlessons.cluster.archive.Coverage;
 import io.raftlessons.cluster.config.SnapshotDestination;
 import io.raftlessons.snapshots.InmemSnapshotStore;
 import io.raftlessons.snapshots.SnapshotSource;
@@ -7,10 +8,12 @@ import io.raftlessons.snapshots.TestSnapshots;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /** Uploads and reads snapshots, for tests. */
 final class S3Snapshots {
   static final SnapshotOwner OWNER = new SnapshotOwner("of-tests", 0xabcL);
+  static final Coverage COVERAGE = new Coverage(9, List.of(8L, 3L));
   static final S3SnapshotOptions OPTIONS = options("snapshots", true);
 
   /** Prefix of all keys with these options. */
@@ -29,7 +32,7 @@ final class S3Snapshots {
     InmemSnapshotStore node = new InmemSnapshotStore(() -> 5, 1);
     SnapshotMeta published = TestSnapshots.publish(node, meta, content);
     try (SnapshotSource source = node.open(published.getId())) {
-      store.upload(source);
+      store.upload(source, COVERAGE);
     }
     return published;
   }

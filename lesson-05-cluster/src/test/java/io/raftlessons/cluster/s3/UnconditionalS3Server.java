@@ -48,6 +48,7 @@ public final class UnconditionalS3Server implements Closeable {
         objects.delete(key);
         request.sendResponseHeaders(204, -1);
       }
+      case "HEAD" -> request.sendResponseHeaders(objects.all().containsKey(key) ? 200 : 404, -1);
       default -> {
         if (key.isEmpty()) {
           send(request, 200, list(request.getRequestURI()).getBytes(UTF_8));

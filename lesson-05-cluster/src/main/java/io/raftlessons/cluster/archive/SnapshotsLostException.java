@@ -1,0 +1,12 @@
+package io.raftlessons.cluster.archive;
+
+import java.io.IOException;
+
+/** The destination has answered, and this cluster could restore no snapshot from it. */
+public final class SnapshotsLostException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  public SnapshotsLostException(IOException cause) {
+    super(cause.getMessage(), cause);
+  }
+}
