@@ -348,19 +348,23 @@ public final class Capacity {
   /**
    * Returns a sentence for operators if the data approaches the size beside which full journals
    * would stop their own calls. Ended calls do not count, because they make room.
+   *
+   * <p>Only a node that lacks the room warns. So the warning names the heap that must change, and
+   * nodes of version 0.9 cause no warning during a rolling upgrade.
    */
   public Optional<String> journalWarning() {
     Limit now = limit();
+    boolean hasRoom = memory.roomForState() >= now.memory().largestState();
     long safeBytes = Math.max(0, (long) (OVERFULL * now.bytes()) - now.memory().fullJournals());
     double dataBytes = ratioWithoutRunningCalls(ratio()) * now.bytes() - state.ended().getAsLong();
-    if (now.journalsHaveOwnRoom() || Math.max(0, dataBytes) < WARNING * safeBytes) {
+    if (hasRoom || Math.max(0, dataBytes) < WARNING * safeBytes) {
       return Optional.empty();
     }
     return Optional.of(
         "the data may leave too little room for the journals: beside more than %d MiB of data in the heap of %s, many large calls can stall or end a node. Delete data, or restart the nodes with a larger 'heap'. With 1.5 GiB of memory for each node, 'heap = auto' holds full journals beside %d MiB"
             .formatted(
                 safeBytes >> 20,
-                now.node(),
+                node,
                 MemoryBudget.automatic(MemoryBudget.LARGEST_AUTOMATIC_HEAP).data() >> 20));
   }
 

@@ -95,9 +95,20 @@ class CapacityTest {
     assertThat(stopsHandlers(capacity)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"247", "512"})
+  void onlyTheNodeThatLacksRoomForTheJournalsWarns(long heap) {
+    assertThat(clusterWith(new MemoryBudget(heap * MIB)).journalWarning()).isEmpty();
+    Capacity third = node(3, heap * MIB);
+    third.heapsChanged(group.value());
+    assertThat(third.journalWarning().orElseThrow()).contains("the heap of node-3");
+  }
+
   @Test
   void setHeapWarnsBeforeFullJournalsCanStopTheirCalls() {
-    Capacity capacity = clusterWith(new MemoryBudget(247 * MIB));
+    clusterWith(AUTOMATIC);
+    Capacity capacity = node(3, 247 * MIB);
+    capacity.heapsChanged(group.value());
     running = 120 * MIB;
     data = 15 * MIB;
     assertThat(capacity.journalWarning()).isEmpty();
