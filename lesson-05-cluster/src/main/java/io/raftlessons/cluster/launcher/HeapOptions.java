@@ -17,6 +17,9 @@ final class HeapOptions {
   /** The bytes that a JVM needs beside its heap, for network buffers, classes and threads. */
   private static final long OUTSIDE_HEAP = 256L << 20;
 
+  /** A third of the base heap. A larger value would lower the limits on the smallest machines. */
+  private static final long YOUNG_GENERATION = 85L << 20;
+
   private HeapOptions() {}
 
   /** Returns the memory of this machine in bytes, or the limit of this container if it has one. */
@@ -48,7 +51,7 @@ final class HeapOptions {
     return List.of(
         option("-Xmx", heap),
         option("-Xms", Math.min(memory / 64, MemoryBudget.BASE_HEAP)),
-        option("-XX:MaxNewSize=", MemoryBudget.BASE_HEAP / 3),
+        option("-XX:MaxNewSize=", YOUNG_GENERATION),
         "-D" + MemoryBudget.AUTOMATIC_PROPERTY + "=true");
   }
 
