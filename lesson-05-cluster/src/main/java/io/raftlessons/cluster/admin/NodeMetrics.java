@@ -135,7 +135,11 @@ public final class NodeMetrics implements AutoCloseable {
           "0 if this leader cannot delete old snapshots",
           node,
           s -> s.pruneProblem().isPresent() ? 0 : 1);
-      archive("up", "1 if the last attempt succeeded", node, s -> s.problem().isPresent() ? 0 : 1);
+      archive(
+          "up",
+          "0 if the last attempt failed or the lag exceeds its limit",
+          node,
+          s -> s.problem().isPresent() ? 0 : 1);
     }
     for (int partition = 0; partition < now.partitions().size(); partition++) {
       partition(node, partition);

@@ -102,6 +102,18 @@ final class Backlog implements WriteListener {
     }
   }
 
+  @Override
+  public synchronized void restoredGroup(long millis) {
+    // The index would not do, because it also rises with each snapshot of an idle cluster.
+    History history = history(Place.GROUP.number());
+    if (millis > history.latestMillis) {
+      add(
+          Place.GROUP.number(),
+          new Span(history.next, history.latestMillis, history.next, millis, true));
+      history.latestMillis = millis;
+    }
+  }
+
   private void add(int place, Span span) {
     List<Span> spans = history(place).spans;
     spans.add(span);

@@ -12,8 +12,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Keeps a {@link Backlog} across restarts, because a node does not replay the records in its
- * snapshot. The file needs no fsync: without the file, all these records count as writes, which
- * costs at most one upload. Thread-safe.
+ * snapshot. The file needs no fsync: without the file, every record that may be a write counts as
+ * one, which costs at most one upload. Thread-safe.
  */
 record BacklogFile(Path file, Backlog backlog, String destination) {
   private static final Logger log = LoggerFactory.getLogger(BacklogFile.class);

@@ -698,8 +698,15 @@ final class Launcher implements AutoCloseable {
 
   /** Lets one node bring the last writes to S3, while the others still form a quorum. */
   private void uploadLastWrites() {
+    if (!ready || config.snapshotDestination().isEmpty()) {
+      return;
+    }
     List<LocalNode> alive = nodes.values().stream().filter(LocalNode::hasConfirmedDrain).toList();
-    if (alive.isEmpty() || config.snapshotDestination().isEmpty()) {
+    if (alive.isEmpty()) {
+      uploadWarning =
+          event(
+              "warning: no node answers, so %s may lack the last writes. The nodes keep all writes on their disks, and upload them when they run"
+                  .formatted(config.snapshotDestination().orElseThrow()));
       return;
     }
     // A node that is cut off does not know the last writes, so the leader is the best choice.

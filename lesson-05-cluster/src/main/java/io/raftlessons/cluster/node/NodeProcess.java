@@ -365,7 +365,8 @@ final class NodeProcess implements AutoCloseable {
    * @return the exit code of the process
    */
   int run(CountDownLatch stop, Consumer<String> steps) throws InterruptedException {
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(steps), "shutdown"));
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> shutDown(stop.getCount() == 0, steps), "shutdown"));
     int number = config.thisNode();
     log.info(
         "ready node={} ingress={} admin={} peers={}",
@@ -401,12 +402,13 @@ final class NodeProcess implements AutoCloseable {
     return new NodeShutdown(node, StopLimits.of(config), config.get(Settings.STOP_TIMEOUT));
   }
 
-  private void shutDown(Consumer<String> steps) {
+  private void shutDown(boolean isOrdered, Consumer<String> steps) {
     StopWatchdog watchdog =
         new StopWatchdog(
             StopLimits.giveUpAfter(config), steps, () -> Runtime.getRuntime().halt(FAULT));
-    // A launcher knows when the whole cluster stops, and asks for the last upload itself.
-    Optional<Archive> toFlush = together ? Optional.empty() : archive;
+    // A launcher that orders the stop asks for the last upload itself. A signal may reach all nodes
+    // at once, and would end them before the launcher can ask.
+    Optional<Archive> toFlush = together && isOrdered ? Optional.empty() : archive;
     watchdog.watch(
         () -> stopper().run(handsOver, failure().isEmpty(), toFlush, open, watchdog::begin));
     log.info("stopped");

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,14 +80,10 @@ final class NodeShutdown {
   Optional<String> upload(Archive archive, Duration limit) {
     String reason;
     try {
-      // Without a quorum, only the writes that this node has applied count.
-      node.partitions()
-          .whenUpToDate()
-          .orTimeout(limits.transfer().toMillis(), TimeUnit.MILLISECONDS)
-          .handle((done, failure) -> archive)
-          .thenCompose(Archive::flush)
-          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
-      return Optional.empty();
+      if (flush(whenUpToDate(), archive::flush).get(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        return Optional.empty();
+      }
+      reason = "may be incomplete, because no quorum has confirmed that this node has all writes";
     } catch (ExecutionException e) {
       reason = "failed: " + CallException.causeOf(requireNonNullElse(e.getCause(), e)).getMessage();
     } catch (TimeoutException e) {
@@ -99,6 +96,24 @@ final class NodeShutdown {
     return Optional.of(
         "the last upload %s. As far as is known, %s. The nodes keep all writes on their disks, and upload them when they run"
             .formatted(reason, status.describeLag().orElseThrow()));
+  }
+
+  private CompletableFuture<?> whenUpToDate() {
+    return node.partitions()
+        .whenUpToDate()
+        .orTimeout(limits.transfer().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Uploads the writes that this node has applied, even if the node cannot catch up.
+   *
+   * @return a future that says whether the node had caught up when the upload began
+   */
+  static CompletableFuture<Boolean> flush(
+      CompletableFuture<?> catchUp, Supplier<CompletableFuture<?>> upload) {
+    return catchUp
+        .handle((done, failure) -> failure == null)
+        .thenCompose(isUpToDate -> upload.get().thenApply(done -> isUpToDate));
   }
 
   /**

@@ -288,6 +288,7 @@ public final class ClusterMachine implements StateMachine {
     restoreGates(head, partition -> before[partition] == 0 || isNewer(partition, before));
     services.restore(head.services(), newerThan(before));
     writes.restored(keys.next());
+    writes.restoredGroup(services.at(GROUP).logTimeMillis());
     observers.forEach(Runnable::run);
   }
 

@@ -16,4 +16,10 @@ public interface WriteListener {
 
   /** Receives the next LSN of each partition after the machine has read a snapshot. */
   default void restored(long[] next) {}
+
+  /**
+   * Receives the log time of the Raft group's last command for registered services, after the
+   * machine has taken the group's state from a snapshot. The time is 0 if there is no such command.
+   */
+  default void restoredGroup(long logTimeMillis) {}
 }

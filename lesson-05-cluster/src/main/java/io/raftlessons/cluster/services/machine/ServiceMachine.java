@@ -569,6 +569,11 @@ public final class ServiceMachine {
     return placement;
   }
 
+  /** Returns the log time of the last command; 0 until a service is registered. */
+  public long logTimeMillis() {
+    return invocations.time();
+  }
+
   /**
    * Returns whether a leader's command would change the limits, because they are for another heap.
    *
