@@ -47,11 +47,26 @@ final class RetainedObjects {
   private final String group;
   private final Duration pause;
 
+  /** Replaces a damaged or missing list; null if only the stored list counts. */
+  private final @Nullable ListRecovery recovery;
+
   /**
    * @param group prefix of all keys, with a slash at the end
    * @param pause wait after the first failed attempt; doubles after each further one
    */
   RetainedObjects(ObjectStore objects, String group, Duration pause) {
+    this(objects, group, pause, null);
+  }
+
+  /** Returns an instance that recovers a damaged or missing list. */
+  static RetainedObjects forRestore(ObjectStore objects, S3SnapshotOptions options) {
+    return new RetainedObjects(
+        objects, options.prefix(), options.pause(), new ListRecovery(objects, options.prefix()));
+  }
+
+  private RetainedObjects(
+      ObjectStore objects, String group, Duration pause, @Nullable ListRecovery recovery) {
+    this.recovery = recovery;
     this.objects = objects;
     this.group = group;
     this.pause = pause;
@@ -67,15 +82,22 @@ final class RetainedObjects {
         return Optional.of(Retained.decode(name, objects.get(name, Retained.MAX_BYTES).bytes()));
       } catch (ObjectStoreException.NotFound e) {
         if (versions.isEmpty()) {
-          return Optional.empty();
+          return recovery == null ? Optional.empty() : recovery.recover(0);
         }
         // The version was deleted after it was listed, so there must be a higher version.
         retry.failed(e);
       } catch (Retained.BrokenException e) {
+        if (recovery != null) {
+          return recovery.recover(versions.isEmpty() ? 0 : numberOf(name));
+        }
         retry.failed(new IOException(name + " in " + objects + " is damaged: " + e.getMessage()));
       }
     }
     throw retry.given();
+  }
+
+  private long numberOf(String key) {
+    return Long.parseLong(key.substring((group + RETAINED).length(), key.lastIndexOf('.')));
   }
 
   private List<String> versions() throws ObjectStoreException {

@@ -99,12 +99,26 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
    */
   S3SnapshotStore(
       ObjectStore objects, LongSupplier millis, SnapshotOwner owner, S3SnapshotOptions options) {
+    this(
+        objects,
+        millis,
+        owner,
+        options,
+        new RetainedObjects(objects, options.prefix(), options.pause()));
+  }
+
+  private S3SnapshotStore(
+      ObjectStore objects,
+      LongSupplier millis,
+      SnapshotOwner owner,
+      S3SnapshotOptions options,
+      RetainedObjects retained) {
     this.objects = objects;
     this.millis = millis;
     this.owner = owner;
     this.options = options;
     this.prefix = options.prefix();
-    this.retained = new RetainedObjects(objects, prefix, options.pause());
+    this.retained = retained;
     this.snapshots = new SnapshotObjects(objects, prefix);
     this.former = new FormerSnapshots(objects, prefix);
     this.audit = new SnapshotAudit(objects, prefix, owner.fingerprint());
@@ -128,16 +142,22 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   public static S3SnapshotStore ofLostCluster(ClusterConfig config) throws IOException {
     S3ObjectStore objects = connect(config);
     try {
-      S3SnapshotOptions options = S3SnapshotOptions.of(config);
-      SnapshotOwner owner =
-          ownerOf(objects, options)
-              .orElseThrow(
-                  () -> new IOException("there are no snapshots in " + options.destination()));
-      return open(config, objects, owner);
+      return ofLostCluster(objects, S3SnapshotOptions.of(config));
     } catch (IOException | RuntimeException e) {
       objects.close();
       throw e;
     }
+  }
+
+  static S3SnapshotStore ofLostCluster(ObjectStore objects, S3SnapshotOptions options)
+      throws IOException {
+    RetainedObjects retained = RetainedObjects.forRestore(objects, options);
+    Retained list =
+        retained
+            .read()
+            .orElseThrow(
+                () -> new IOException("there are no snapshots in " + options.destination()));
+    return new S3SnapshotStore(objects, System::currentTimeMillis, list.owner(), options, retained);
   }
 
   /**
@@ -156,7 +176,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   public static Optional<SnapshotOwner> ownerOfSnapshots(ClusterConfig config) throws IOException {
     S3SnapshotOptions options = S3SnapshotOptions.of(config);
     try (S3ObjectStore objects = connect(config)) {
-      return new RetainedObjects(objects, options.prefix(), options.pause())
+      return RetainedObjects.forRestore(objects, options)
           .read()
           .filter(list -> !list.snapshots().isEmpty())
           .map(Retained::owner);
@@ -171,14 +191,6 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
       ClusterConfig config, ObjectStore objects, SnapshotOwner owner) {
     return new S3SnapshotStore(
         objects, System::currentTimeMillis, owner, S3SnapshotOptions.of(config));
-  }
-
-  /** Returns the owner of the snapshots; empty if there never were any. */
-  static Optional<SnapshotOwner> ownerOf(ObjectStore objects, S3SnapshotOptions options)
-      throws IOException {
-    return new RetainedObjects(objects, options.prefix(), options.pause())
-        .read()
-        .map(Retained::owner);
   }
 
   public SnapshotOwner owner() {

@@ -175,7 +175,7 @@ final class SnapshotObjects {
     return meta;
   }
 
-  private SnapshotMeta readMeta(String snapshot, String id) throws IOException {
+  SnapshotMeta readMeta(String snapshot, String id) throws IOException {
     String key = key(snapshot, META);
     String reason = "";
     for (int attempt = 0; attempt < S3SnapshotOptions.ATTEMPTS; attempt++) {

@@ -73,9 +73,9 @@ class ConditionalWritesTest {
     assertThatExceptionOfType(SnapshotRefusedException.class)
         .isThrownBy(() -> store.claim(RESTORED, "3-7-5"));
     assertThat(objects.all().keySet()).isEqualTo(before);
-    assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).contains(OWNER);
+    assertThat(S3SnapshotStore.ofLostCluster(objects, OPTIONS).owner()).isEqualTo(OWNER);
     open(objects, OWNER, RISK_ACCEPTED).claim(RESTORED, "3-7-5");
-    assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).contains(RESTORED);
+    assertThat(S3SnapshotStore.ofLostCluster(objects, OPTIONS).owner()).isEqualTo(RESTORED);
   }
 
   /**
@@ -108,7 +108,7 @@ class ConditionalWritesTest {
         // The old cluster has noticed the new owner.
       }
       if (untilClaim[0] <= 0
-          && S3SnapshotStore.ownerOf(objects, OPTIONS).orElseThrow().equals(OWNER)) {
+          && S3SnapshotStore.ofLostCluster(objects, OPTIONS).owner().equals(OWNER)) {
         takenBack++;
       }
     }

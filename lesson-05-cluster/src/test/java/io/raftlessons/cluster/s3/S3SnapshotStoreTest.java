@@ -24,8 +24,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class S3SnapshotStoreTest {
   private static final String GROUP = S3Snapshots.PREFIX;
@@ -198,7 +201,7 @@ class S3SnapshotStoreTest {
       assertRefused(() -> stranger.claim(new SnapshotOwner("third", 3), meta.getId()));
     }
     assertThat(objects.all()).isEqualTo(before);
-    assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).contains(OWNER);
+    assertThat(S3SnapshotStore.ofLostCluster(objects, OPTIONS).owner()).isEqualTo(OWNER);
   }
 
   private static void assertRefused(Call call) {
@@ -226,7 +229,9 @@ class S3SnapshotStoreTest {
   /** The cluster must own the destination before it uploads gigabytes. */
   @Test
   void clusterClaimsItsPlaceBeforeItWritesTheFirstSnapshot() throws IOException {
-    assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).isEmpty();
+    assertThatIOException()
+        .isThrownBy(() -> S3SnapshotStore.ofLostCluster(objects, OPTIONS))
+        .withMessageContaining("no snapshots");
     assertThat(store.list()).isEmpty();
     assertThat(objects.all()).isEmpty();
     SnapshotMeta meta = received("9-7-1", 7, content(1, 1));
@@ -247,7 +252,7 @@ class S3SnapshotStoreTest {
     store.claim(OTHER, "3-10-5");
     store.claim(OTHER, "3-10-5");
 
-    assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).contains(OTHER);
+    assertThat(S3SnapshotStore.ofLostCluster(objects, OPTIONS).owner()).isEqualTo(OTHER);
     assertThat(text("latest.json")).contains("0000000000000def").doesNotContain("3-20-5");
     assertThatExceptionOfType(SnapshotRefusedException.class)
         .isThrownBy(() -> publish(store, meta(30), content(30, 3)));
@@ -296,7 +301,7 @@ class S3SnapshotStoreTest {
     assertThatIOException()
         .isThrownBy(() -> store.claim(OTHER, "3-10-5"))
         .withMessageContaining("3-10-5 is no longer retained");
-    assertThat(S3SnapshotStore.ownerOf(objects, OPTIONS)).contains(OWNER);
+    assertThat(S3SnapshotStore.ofLostCluster(objects, OPTIONS).owner()).isEqualTo(OWNER);
   }
 
   @Test
@@ -333,6 +338,41 @@ class S3SnapshotStoreTest {
     publish(store, meta(20), content(1, 2));
     assertThat(objects.all()).containsKey(GROUP + "retained_00000000000000000003.json");
     assertThat(store.list()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "damaged,intact",
+    "damaged,stale",
+    "damaged,damaged",
+    "damaged,deleted",
+    "deleted,damaged",
+    "deleted,deleted"
+  })
+  void restoreFindsTheSnapshotsWithoutTheirList(String list, String mirror) throws IOException {
+    publish(store, meta(10), content(1, 1));
+    byte[] stale = objects.bytes(GROUP + "latest.json");
+    publish(store, meta(20), content(1, 2));
+    List<String> ids = store.ids();
+    for (var fault :
+        Map.of("retained_00000000000000000003.json", list, "latest.json", mirror).entrySet()) {
+      String key = GROUP + fault.getKey();
+      switch (fault.getValue()) {
+        case "damaged" -> objects.put(key, new byte[3]);
+        case "stale" -> objects.put(key, stale);
+        case "deleted" -> objects.delete(key);
+        default -> {}
+      }
+    }
+
+    S3SnapshotStore lost = S3SnapshotStore.ofLostCluster(objects, OPTIONS);
+    assertThat(lost.ids()).hasSize(2).isEqualTo(ids);
+    lost.open(ids.get(0)).close();
+    lost.claim(OTHER, ids.get(0));
+    assertThat(store(OTHER).ids()).isEqualTo(ids);
+    assertThatExceptionOfType(SnapshotRefusedException.class)
+        .isThrownBy(store::list)
+        .withMessageContaining("belong to " + OTHER);
   }
 
   @Test
