@@ -107,8 +107,8 @@ abstract class BaseCommand {
     }
   }
 
-  /** Sends a request that waits for running handlers, and says why if the request takes long. */
-  final JsonNode afterHandlers(Supplier<JsonNode> request) {
+  /** Sends a request, and names its steps if it takes long. The current step is unknown here. */
+  final JsonNode explainingDelay(String steps, Supplier<JsonNode> request) {
     CompletableFuture<Boolean> isQuick = new CompletableFuture<>();
     isQuick
         .completeOnTimeout(false, QUICK_SECONDS, TimeUnit.SECONDS)
@@ -117,8 +117,8 @@ abstract class BaseCommand {
               if (!quick) {
                 out()
                     .printf(
-                        "waiting: handlers that are running get up to %d s to finish their steps%n",
-                        StopLimits.HANDLERS.toSeconds())
+                        "waiting: %s; running handlers, if any, get up to %d s%n",
+                        steps, StopLimits.HANDLERS.toSeconds())
                     .flush();
               }
             });

@@ -23,6 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /** The commands that show and change the members of the cluster. */
 final class MemberCommands extends BaseCommand {
+  private static final String DEPARTURE_STEPS =
+      "the cluster checks its quorum, and the node hands over its work";
 
   /** Time between two questions about the progress. */
   private static final long POLL_MILLIS = 200;
@@ -229,7 +231,10 @@ final class MemberCommands extends BaseCommand {
         "'cluster add N' makes it a voter again."
       })
   void demote(@Mixin Target target) {
-    report(afterHandlers(() -> cluster().manage("POST", target.path("demote"), departureLimit())));
+    report(
+        explainingDelay(
+            DEPARTURE_STEPS,
+            () -> cluster().manage("POST", target.path("demote"), departureLimit())));
   }
 
   @Command(
@@ -238,7 +243,10 @@ final class MemberCommands extends BaseCommand {
   void remove(@Mixin Target target) throws InterruptedException {
     String name = target.name();
     RunningCluster cluster = cluster();
-    report(afterHandlers(() -> cluster.manage("POST", target.path("remove"), departureLimit())));
+    report(
+        explainingDelay(
+            DEPARTURE_STEPS,
+            () -> cluster.manage("POST", target.path("remove"), departureLimit())));
     awaitCopies(name, cluster);
     cluster
         .launcher()

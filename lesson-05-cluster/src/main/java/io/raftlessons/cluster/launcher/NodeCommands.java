@@ -32,7 +32,10 @@ final class NodeCommands extends BaseCommand {
   @Command(description = "Stops a node cleanly.")
   void stop(@Parameters(paramLabel = "N", description = NODE) int node) {
     ControlClient control = cluster().requireLauncher("stop");
-    report(afterHandlers(() -> control.call("stop", requireNode(node))));
+    report(
+        explainingDelay(
+            "the node hands over its work and stops",
+            () -> control.call("stop", requireNode(node))));
   }
 
   @Command(description = "Starts a node that was killed, was stopped or has ended by itself.")
@@ -107,7 +110,8 @@ final class NodeCommands extends BaseCommand {
     ControlClient control = cluster().requireLauncher("down");
     long launcher = StatusReport.read(control.call("status", 0)).launcherPid();
     JsonNode answer =
-        afterHandlers(
+        explainingDelay(
+            "the nodes upload any writes that S3 lacks, and stop",
             () -> control.call("down", 0, reason -> out().printf("waiting: %s%n", reason).flush()));
     Optional<ProcessHandle> process = ProcessHandle.of(launcher);
     if (process.isPresent()) {

@@ -1,13 +1,13 @@
 package io.raftlessons.cluster.operator;
 
+import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
-import io.raftlessons.cluster.operator.wire.IdentifyRequest;
-import io.raftlessons.cluster.operator.wire.Identity;
 import io.raftlessons.cluster.operator.wire.OperatorGrpc;
 import io.raftlessons.runtime.PeerTls;
 import java.io.IOException;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells other nodes that this node is about to create a cluster, so that they create no second one.
- * While the claim is announced, it answers {@code Identify} at the node's port with an error that
- * contains its id. Nodes of earlier versions read that error as no answer.
+ * While the claim is announced, it answers each call at the node's port with an error that contains
+ * its id. Nodes of earlier versions read that error as no answer.
  *
  * <p>A node without data can also {@linkplain #listen listen} without a claim. In both cases, the
  * error names the node, so that other nodes can count the nodes without data. Not thread-safe.
@@ -94,14 +94,22 @@ public final class CreationClaim implements AutoCloseable {
         NettyServerBuilder.forAddress(address)
             .directExecutor()
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
-            .addService(new Answers());
+            .fallbackHandlerRegistry(new Answers());
     tls.ifPresent(own -> builder.sslContext(own.server()));
     server = builder.build().start();
   }
 
-  private final class Answers extends OperatorGrpc.OperatorImplBase {
+  /** Refuses every method alike. A caller would take UNIMPLEMENTED for an older version. */
+  private final class Answers extends HandlerRegistry {
     @Override
-    public void identify(IdentifyRequest request, StreamObserver<Identity> caller) {
+    public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+      // No message is read or sent, so the message types of any method fit.
+      return ServerMethodDefinition.create(
+          OperatorGrpc.getIdentifyMethod().toBuilder().setFullMethodName(name).build(),
+          (call, headers) -> refuse(call));
+    }
+
+    private <T> ServerCall.Listener<T> refuse(ServerCall<T, ?> call) {
       Metadata trailers = new Metadata();
       trailers.put(EMPTY_NODE, node);
       String why = node + " has no data";
@@ -109,7 +117,8 @@ public final class CreationClaim implements AutoCloseable {
         trailers.put(ID, id);
         why = node + " is about to create the cluster";
       }
-      caller.onError(Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException(trailers));
+      call.close(Status.FAILED_PRECONDITION.withDescription(why), trailers);
+      return new ServerCall.Listener<>() {};
     }
   }
 

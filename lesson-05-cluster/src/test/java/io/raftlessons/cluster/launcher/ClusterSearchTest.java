@@ -14,6 +14,8 @@ import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.operator.CreationClaim;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.Identity;
+import io.raftlessons.cluster.operator.wire.OperatorGrpc;
+import io.raftlessons.cluster.operator.wire.Question;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -192,6 +194,25 @@ class ClusterSearchTest {
         return super.call(address, method, request, limit);
       }
     };
+  }
+
+  @Test
+  void waitingNodeAnswersEveryMethodThatItHasNoData(@TempDir Path data) throws Exception {
+    int port = new Commands(data).port(1, Listener.NODE);
+    try (CreationClaim claim = claim(1, port);
+        NodeCalls calls = new NodeCalls(Optional.empty())) {
+      claim.listen();
+      assertThatThrownBy(
+              () ->
+                  calls
+                      .call(
+                          "127.0.0.1:" + port,
+                          OperatorGrpc.getAppliedMethod(),
+                          Question.getDefaultInstance(),
+                          Duration.ofMinutes(1))
+                      .next())
+          .hasMessage("FAILED_PRECONDITION: node-1 has no data");
+    }
   }
 
   @Test
