@@ -233,9 +233,12 @@ public final class ClusterConfig {
     for (Setting<?> setting : Settings.ALL) {
       environment.put(setting.variable(), text(setting));
     }
-    if (!isSet(Settings.SNAPSHOT_INTERVAL)) {
-      // The other process would take the default for the user's choice, which has another meaning.
-      environment.put(Settings.SNAPSHOT_INTERVAL.variable(), "");
+    // The other process would take a default for the user's choice, which has another meaning.
+    for (Setting<?> setting :
+        List.of(Settings.SNAPSHOT_INTERVAL, Settings.REQUIRE_UNUSED_DESTINATION)) {
+      if (!isSet(setting)) {
+        environment.put(setting.variable(), "");
+      }
     }
     environment.put(Settings.CONFIG_FILE.variable(), "");
     environment.put(Settings.DATA_DIR.variable(), dataDirectory().toString());

@@ -427,7 +427,9 @@ public final class Settings {
           "false",
           SWITCH,
           "Whether to refuse to create an empty cluster if the destination contains snapshots or cannot"
-              + " be read. With `false`, nodes that have all lost their disks warn, and start without data.");
+              + " be read. With `false`, nodes that have all lost their disks warn, and start without data."
+              + " If it is not set, a node with `bootstrap-expect` above 1 refuses if it finds snapshots,"
+              + " and only warns if it cannot read the destination.");
 
   public static final Setting<String> S3_ENDPOINT_URL =
       add(

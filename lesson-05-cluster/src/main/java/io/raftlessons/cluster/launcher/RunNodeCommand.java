@@ -100,7 +100,7 @@ final class RunNodeCommand extends BaseCommand {
       ClusterIdentity found = new ClusterSearch(config, calls, claim).findOrCreate();
       if (!found.bootstrapped()) {
         progress.begin("looking for snapshots in its destination");
-        new UnusedDestinationCheck(config, log()::warn).run(directory);
+        UnusedDestinationCheck.ofNode(config, log()::warn).run(directory);
       }
       log().info("{} cluster {}", found.bootstrapped() ? "joining" : "creating", found.name());
       directory.adopt(found);

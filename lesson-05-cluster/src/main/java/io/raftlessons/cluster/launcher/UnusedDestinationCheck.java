@@ -22,14 +22,30 @@ final class UnusedDestinationCheck {
   /** How long a mere warning may delay the start. The nodes repeat the warning when they run. */
   private static final long WARNING_SECONDS = 10;
 
+  /** How long an automatic creation waits for the store, so that a slow store is still heard. */
+  private static final long AUTOMATIC_SECONDS = 60;
+
   private final ClusterConfig config;
   private final Consumer<String> warn;
   private final boolean isRequired;
 
+  /** Whether snapshots prevent the creation. An unreadable store does so only if required. */
+  private final boolean refusesSnapshots;
+
+  /** Returns the check for a node. With {@code bootstrap-expect}, no operator reads a warning. */
+  static UnusedDestinationCheck ofNode(ClusterConfig config, Consumer<String> warn) {
+    return new UnusedDestinationCheck(config, warn, config.get(Settings.BOOTSTRAP_EXPECT) > 1);
+  }
+
   UnusedDestinationCheck(ClusterConfig config, Consumer<String> warn) {
+    this(config, warn, false);
+  }
+
+  private UnusedDestinationCheck(ClusterConfig config, Consumer<String> warn, boolean isAutomatic) {
     this.config = config;
     this.warn = warn;
     isRequired = config.get(Settings.REQUIRE_UNUSED_DESTINATION);
+    refusesSnapshots = config.isSet(Settings.REQUIRE_UNUSED_DESTINATION) ? isRequired : isAutomatic;
   }
 
   /**
@@ -51,10 +67,12 @@ final class UnusedDestinationCheck {
                   .ifPresent(
                       owner ->
                           report(
+                              refusesSnapshots,
                               "%s contains the snapshots of %s. %s"
                                   .formatted(destination, owner, S3SnapshotStore.RESTORE_ADVICE))));
     } catch (IOException e) {
       report(
+          isRequired,
           "cannot find out whether %s contains snapshots to restore: %s. Test the store with 'cluster snapshots --check'"
               .formatted(destination, LocalFiles.reason(e)));
     }
@@ -67,22 +85,23 @@ final class UnusedDestinationCheck {
     FutureTask<Optional<SnapshotOwner>> task =
         new FutureTask<>(() -> S3SnapshotStore.ownerOfSnapshots(config));
     LocalNode.daemon(task, "destination-check");
+    long seconds = refusesSnapshots ? AUTOMATIC_SECONDS : WARNING_SECONDS;
     try {
-      return task.get(WARNING_SECONDS, TimeUnit.SECONDS);
+      return task.get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
     } catch (TimeoutException e) {
-      throw new IOException("no answer within " + WARNING_SECONDS + " s", e);
+      throw new IOException("no answer within " + seconds + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     }
   }
 
-  private void report(String problem) {
-    if (isRequired) {
+  private void report(boolean refuses, String problem) {
+    if (refuses) {
       throw new CommandException(
-          "%s. No cluster was created, because %s is true"
+          "%s. No cluster was created. To create an empty one anyway, set %s to false"
               .formatted(problem, Settings.REQUIRE_UNUSED_DESTINATION.name()));
     }
     warn.accept("the new cluster is empty: " + problem);

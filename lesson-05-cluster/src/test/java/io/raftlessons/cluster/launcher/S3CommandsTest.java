@@ -4,6 +4,7 @@ import static io.raftlessons.snapshots.TestSnapshots.content;
 import static io.raftlessons.snapshots.TestSnapshots.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
@@ -206,6 +207,18 @@ class S3CommandsTest {
           .asString()
           .containsSubsequence("cluster production", restore, "another destination");
 
+      String setting = "worker.snapshots.require-unused-destination";
+      assertThatThrownBy(() -> warningsOfNode(Map.of("bootstrap-expect", "3")))
+          .hasMessageContainingAll(restore, setting + " to false");
+      assertThat(warningsOfNode(Map.of())).hasSize(1);
+      assertThat(warningsOfNode(Map.of("bootstrap-expect", "3", setting, "false"))).hasSize(1);
+      assertThat(
+              warningsOfNode(
+                  Map.of("bootstrap-expect", "3", "worker.snapshots.destination", "s3://nowhere")))
+          .singleElement()
+          .asString()
+          .contains("cannot find out");
+
       cluster.environment.put("RAFT_WORKER__SNAPSHOTS__REQUIRE_UNUSED_DESTINATION", "true");
       assertFails(cluster.run("up"), restore);
       assertFails(cluster.run("node", "--node-name=node-1", "--auto-provision"), restore);
@@ -213,6 +226,14 @@ class S3CommandsTest {
           cluster.run("up", "--worker.snapshots.destination=s3://nowhere"), "cannot find out");
       assertThat(data.resolve(ClusterIdentity.FILE)).doesNotExist();
     }
+  }
+
+  private List<String> warningsOfNode(Map<String, String> flags) {
+    Map<String, String> inherited = ConfigLoader.load(flags, cluster.environment).environment();
+    List<String> warnings = new ArrayList<>();
+    UnusedDestinationCheck.ofNode(ConfigLoader.load(Map.of(), inherited), warnings::add)
+        .run(new ClusterDirectory(data));
+    return warnings;
   }
 
   @Test
