@@ -119,6 +119,7 @@ public final class Archive {
    */
   record Node(
       BooleanSupplier isLeader,
+      LongSupplier lastIndex,
       LongSupplier logTimeMillis,
       Supplier<CompletableFuture<List<SnapshotMeta>>> snapshots,
       Function<String, CompletableFuture<SnapshotSource>> openSnapshot) {}
@@ -171,6 +172,12 @@ public final class Archive {
 
   /** Whether this node has begun to use the destination. Until then, it reports no late upload. */
   private volatile boolean isInUse;
+
+  /**
+   * The index up to which archived snapshots belong to a history that the cluster has lost, as
+   * after {@code cluster recover}; 0 if none do. Their positions say nothing about today's writes.
+   */
+  private long divergedIndex;
 
   private long oldestIndex;
 
@@ -309,6 +316,7 @@ public final class Archive {
     begin(
         new Node(
             () -> raft.state() == Role.LEADER,
+            () -> raft.indexes().lastLogIndex(),
             () -> raft.logTime().orElseGet(Instant::now).toEpochMilli(),
             raft::snapshots,
             raft::openSnapshot));
@@ -451,6 +459,9 @@ public final class Archive {
         checked = true;
       }
       if (isOrdered) {
+        if (leads) {
+          compareWithNewest();
+        }
         uploadNewest();
       } else if (!leads) {
         watchLeader();
@@ -553,6 +564,7 @@ public final class Archive {
     refresh = null;
     List<SnapshotMeta> kept = await(server().snapshots().get());
     if (kept.isEmpty() || hasArrived(kept.get(0))) {
+      requireSameHistory();
       return;
     }
     SnapshotMeta newest = kept.get(0);
@@ -565,6 +577,7 @@ public final class Archive {
       if (!hasArrived(newest)) {
         throw e;
       }
+      requireSameHistory();
       return; // The archive has a newer snapshot: another leader has uploaded it.
     }
     read();
@@ -576,6 +589,28 @@ public final class Archive {
     uploads++;
     log.info("snapshot {} was uploaded to {}", newest.getId(), destination);
     pruneProblem = destination.prune();
+  }
+
+  /** Marks an archived snapshot that blocks the one which this leader has just taken. */
+  private void compareWithNewest() throws IOException {
+    List<SnapshotMeta> kept = await(server().snapshots().get());
+    if (kept.isEmpty() || !hasArrived(kept.get(0))) {
+      return;
+    }
+    SnapshotMeta other = archived.meta();
+    if (other.getIndex() != kept.get(0).getIndex() || other.getTime() != kept.get(0).getTime()) {
+      divergedIndex = other.getIndex();
+    }
+    read(); // The archive may also have lost the snapshot after the last read.
+  }
+
+  private void requireSameHistory() throws IOException {
+    long index = archived.meta().getIndex();
+    if (index > 0 && index <= divergedIndex) {
+      throw new IOException(
+          "it has a snapshot at index %d that is not from this leader's log, as after 'cluster recover' or a rollback of the disks. Uploads resume when the log passes that index; to upload at once, set a destination with a new prefix"
+              .formatted(index));
+    }
   }
 
   private boolean hasArrived(SnapshotMeta snapshot) {
@@ -594,6 +629,16 @@ public final class Archive {
 
   private void found(List<Stored> intact) {
     Stored newest = intact.isEmpty() ? NOTHING : intact.get(0);
+    long index = newest.meta().getIndex();
+    // Leader Completeness: a leader's log has every committed entry of its own history.
+    if (server().isLeader().getAsBoolean() && index > server().lastIndex().getAsLong()) {
+      divergedIndex = index;
+    } else if (intact.isEmpty()) {
+      divergedIndex = 0;
+    }
+    if (index <= divergedIndex) {
+      newest = new Stored(newest.meta().toBuilder().clearTime().build(), Coverage.NONE);
+    }
     if (!hasArrived(newest.meta())) {
       lastArrival = loop.now();
       dueSince = null;

@@ -109,10 +109,12 @@ class ArchiveTest {
   private final class LocalNode {
     final InmemSnapshotStore store = new InmemSnapshotStore(() -> 1, 2);
     boolean leads = true;
+    long lastIndex = Long.MAX_VALUE;
 
     Archive.Node asNode() {
       return new Archive.Node(
           () -> leads,
+          () -> lastIndex,
           ArchiveTest.this::millis,
           () -> CompletableFuture.completedFuture(store.list()),
           this::openSnapshot);
@@ -527,6 +529,50 @@ class ArchiveTest {
     assertThat(lag()).isPositive();
     run(60);
     assertThat(archive.status().uploads()).isOne();
+  }
+
+  private void archiveLostHistory() throws IOException {
+    try (SnapshotSink sink =
+        remote.store.create(
+            SnapshotMeta.newBuilder()
+                .setIndex(50)
+                .setTerm(1)
+                .setTime(millis() + 600_000)
+                .setConfiguration(Configurations.ofVoters(List.of("n")))
+                .setConfigurationIndex(1)
+                .build())) {
+      remote.coverages.put(50L, new Coverage(sink.publish().getTime(), List.of(51L, 1_000L)));
+    }
+  }
+
+  @Test
+  void snapshotBeyondTheLeadersLogCoversNoWrite() throws IOException {
+    archiveLostHistory();
+    node.lastIndex = 20;
+    start();
+    apply(true);
+    run(10);
+    assertThat(lag()).isEqualTo(10);
+    assertThat(archive.status().problem().orElse("")).contains("index 50");
+    CompletableFuture<?> flushed = archive.flush();
+    run(0);
+    assertThat(flushed).isCompletedExceptionally();
+  }
+
+  @Test
+  void orderedUploadFailsUntilTheLogPassesTheSnapshotOfALostHistory() throws IOException {
+    archiveLostHistory();
+    start();
+    take(node.store, 50);
+    CompletableFuture<?> refused = archive.uploadNow();
+    run(0);
+    assertThat(refused).isCompletedExceptionally();
+    assertThat(lag()).isPositive();
+    take(node.store, 51);
+    CompletableFuture<?> accepted = archive.uploadNow();
+    run(0);
+    assertThat(accepted).isCompleted();
+    assertThat(lag()).isZero();
   }
 
   @Test
