@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A ledger in memory with three planted mistakes. Chapter 4.6 shows how to find them. */
+/** A ledger in memory with three planted mistakes. Chapter 11 shows how to find them. */
 public final class DraftLedger implements StateMachine {
   private static final List<String> NAMES = List.of("alice", "bob", "carol");
   private static final long FIRST_BALANCE = 100;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks that a reader of chapter 4.6 can find the three mistakes, and that there is no fourth. */
+/** Checks that a reader of chapter 11 can find the three mistakes, and that there is no fourth. */
 class DraftLedgerTest {
   /** The mistakes, in the order in which the check reports them. */
   enum Mistake {

@@ -11,7 +11,7 @@ import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
 import org.junit.jupiter.api.Test;
 
-/** Prints the stories that chapters 1.9 and 2.9 show, and checks what they say about them. */
+/** Prints the stories that chapters 2 to 6 show, and checks what they say about them. */
 class ChapterStoryTest {
   @Test
   void candidateThatCountsAVoteOfAnEarlierTermLeadsWithoutAMajority() {
@@ -35,7 +35,7 @@ class ChapterStoryTest {
     assertThat(story.moves()).hasSize(5).element(2).asString().startsWith("s0: crashes");
   }
 
-  /** Our solution of chapter 1.9, except that it takes every vote for one of its own term. */
+  /** Our solution of chapter 2, except that it takes every vote for one of its own term. */
   private static final class CountsOldVotes implements RaftServer, Outside {
     private final Outside outside;
     private final RaftServer server;

@@ -9,7 +9,7 @@ import io.raftlessons.emptypage.store.Store.Request;
  *
  * <p>The store keeps a session for each client id: the number of the last executed request, and its
  * answer. It executes a request with any higher number, repeats the answer for the same number, and
- * ignores a lower number without a reply. Numbers begin at 1. Chapter 5.7 has the rules.
+ * ignores a lower number without a reply. Numbers begin at 1. Chapter 13 has the rules.
  */
 public interface Ingress {
   /**

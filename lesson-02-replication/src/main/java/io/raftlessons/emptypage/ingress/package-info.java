@@ -1,4 +1,4 @@
-/** The task of chapter 5.7. It is in lesson 2 because the checker is there. */
+/** The task of chapter 13. It is in lesson 2 because the checker is there. */
 @NullMarked
 package io.raftlessons.emptypage.ingress;
 

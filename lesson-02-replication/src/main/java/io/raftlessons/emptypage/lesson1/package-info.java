@@ -1,5 +1,5 @@
 /**
- * Our solution of the first step in "your own Raft", chapter 1.9. It belongs to the module of
+ * Our solution of the first step in "your own Raft", chapter 2. It belongs to the module of
  * lesson 2 because {@link io.raftlessons.emptypage.RaftServer} does.
  */
 @NullMarked

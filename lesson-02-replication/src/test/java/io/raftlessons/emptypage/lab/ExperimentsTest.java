@@ -33,13 +33,13 @@ class ExperimentsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "1, election, 1.9-your-own-raft",
-    "2, replication, 2.9-your-own-raft",
-    "3, membership, 3.9-your-own-raft",
-    "4, snapshots, 4.9-your-own-raft",
-    "5, cluster, 5.7-ingress",
-    "5, cluster, 5.8-archive",
-    "5, cluster, 5.9-your-own-raft"
+    "1, election, 02-election",
+    "2, replication, 05-commit",
+    "3, membership, 08-membership",
+    "4, snapshots, 09-snapshots",
+    "5, cluster, 13-ingress",
+    "5, cluster, 14-archive",
+    "5, cluster, 12-store"
   })
   void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject, String name)
       throws IOException {

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lets a student who has skipped chapter 1.9 begin chapter 2.9 with our election. */
+/** Lets a student who has skipped chapter 2 begin chapter 4 with our election. */
 public final class ElectionStep {
   private static final RaftLesson LESSON = RaftLesson.FIGURE_2;
 
   private ElectionStep() {}
 
-  /** Returns our solution of chapter 1.9 as the text of the student's MyRaft. */
+  /** Returns our solution of chapter 2 as the text of the student's MyRaft. */
   public static String oursAsMyRaft() throws IOException {
     return TextFile.readString(LessonStep.ours(LESSON, "lesson1/" + LessonStep.PLAIN_RAFT))
         .replace(LESSON.packageName() + ".lesson1;", LESSON.packageName() + ";")
@@ -37,7 +37,7 @@ public final class ElectionStep {
     }
     String ours = oursAsMyRaft();
     List<String> lines = new ArrayList<>();
-    lines.add(RaftFiles.shown(mine) + " contains our solution of chapter 1.9.");
+    lines.add(RaftFiles.shown(mine) + " contains our solution of chapter 2.");
     if (RaftFiles.isStarted(LESSON)) {
       // The student may have written other methods than tick.
       Path old = mine.resolveSibling("MyRaft.old");
@@ -51,7 +51,7 @@ public final class ElectionStep {
     }
     Files.createDirectories(RaftFiles.directory(LESSON));
     Files.writeString(mine, ours);
-    lines.add("Read chapters/2.9-your-own-raft.md. Then ./lab raft 2 says what to add first.");
+    lines.add("Read chapters/04-log.md. Then ./lab raft 2 says what to add first.");
     return lines;
   }
 }

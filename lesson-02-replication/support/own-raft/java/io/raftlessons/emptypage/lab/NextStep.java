@@ -51,7 +51,7 @@ public final class NextStep {
     }
     Goal passed = verdicts.get(verdicts.size() - 1).goal();
     if (lesson == RaftLesson.FIGURE_2 && passed == Goal.ELECTION) {
-      return "Next: stage 2 in chapter 2.9, with ./lab raft 2. But first let ./lab raft run start your servers.";
+      return "Next: stage 2 in chapter 4, with ./lab raft 2. But first let ./lab raft run start your servers.";
     }
     return lesson.goals().stream()
         .filter(goal -> goal.number() == passed.number() + 1)

@@ -37,7 +37,7 @@ public final class RaftCommand implements LessonCommand {
       Usage: ./lab raft [1|2|3|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft         grades MyRaft in three stages, and tells the first failure
-        ./lab raft 1       grades one stage: 1 elections (chapter 1.9), 2 replication, 3 crashes
+        ./lab raft 1       grades one stage: 1 elections (chapter 2), 2 replication, 3 crashes
         ./lab raft start --reference
                            replaces a MyRaft that you have not written by our solution of stage 1
         ./lab hint raft 1  prints the next of three hints for a stage
@@ -87,8 +87,8 @@ public final class RaftCommand implements LessonCommand {
 
       The ingress and the archive need no Raft, and have a score of their own:
 
-        ./lab raft 7       grades MyIngress (chapter 5.7). The first call creates the empty class
-        ./lab raft 8       does the same for MyArchive (chapter 5.8)
+        ./lab raft 7       grades MyIngress (chapter 13). The first call creates the empty class
+        ./lab raft 8       does the same for MyArchive (chapter 14)
         ./lab raft diff 7  prints our solution of a stage
 
       These stages also have hints, --deep, watch and why. ./lab raft includes each that you have begun.
@@ -235,7 +235,7 @@ public final class RaftCommand implements LessonCommand {
         return ElectionStep.startFromOurs();
       }
       throw new UsageException(
-          "./lab raft %s works in lessons 3 to 5. In chapters 1.9 and 2.9, write your Raft in %s"
+          "./lab raft %s works in lessons 3 to 5. In chapters 2 to 6, write your Raft in %s"
               .formatted(args.get(0), RaftFiles.shown(RaftFiles.mainFile(lesson))));
     }
     if (args.size() == 2 && args.get(0).equals("diff")) {

@@ -1,5 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.check.Goal;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,13 +82,9 @@ public enum RaftLesson {
     return "Your own " + (hasRaft() ? "Raft" : name().toLowerCase(Locale.ROOT));
   }
 
-  /** Returns the path of the chapter in the lesson's directory. */
+  /** Returns the path, in the lesson's directory, of the first chapter about these classes. */
   public String chapter() {
-    return switch (this) {
-      case INGRESS -> "chapters/5.7-ingress.md";
-      case ARCHIVE -> "chapters/5.8-archive.md";
-      default -> "chapters/" + number + ".9-your-own-raft.md";
-    };
+    return (this == FIGURE_2 ? Chapter.LOG : Chapter.ofStage(goals().get(0).number())).file();
   }
 
   public int number() {

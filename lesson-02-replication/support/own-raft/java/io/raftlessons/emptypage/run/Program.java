@@ -49,7 +49,7 @@ record Program(int lesson, List<String> mine) {
     return mine.contains(kind);
   }
 
-  /** Returns whether the class may be that of chapter 1.9, which has no log. */
+  /** Returns whether the class may be that of chapter 2, which has no log. */
   boolean mayOnlyElect() {
     return lesson == 2 && isMine("Raft");
   }
