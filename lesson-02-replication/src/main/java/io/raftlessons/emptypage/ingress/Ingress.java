@@ -59,11 +59,15 @@ public interface Ingress {
 
     /**
      * Tells a caller that its call has not taken effect, and never will. Another call with the same
-     * idempotency key still can. A GET has no effect, so this outcome is always true of it.
+     * idempotency key may have taken effect, or still can, so the caller retries with the same key.
+     * A GET has no effect, so this outcome is always true of it.
      */
     void notDone(int call);
 
-    /** Tells a caller that its call takes effect at most once, perhaps later. */
+    /**
+     * Tells a caller that its call takes effect at most once, perhaps later. A retry of a write is
+     * safe only with the same idempotency key.
+     */
     void unknown(int call);
   }
 

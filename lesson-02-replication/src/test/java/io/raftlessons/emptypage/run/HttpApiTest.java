@@ -79,7 +79,8 @@ class HttpApiTest {
     api.close();
     api = start(5);
     assertThat(send("PUT", "Idempotency-Key: order-17")).contains(" 200 ", "Outcome: done");
-    assertThat(send("GET", "Lose-Answers: 1")).contains(" 503 ", "Outcome: unknown");
+    assertThat(send("GET", "Lose-Answers: 1"))
+        .contains(" 503 ", "Outcome: unknown", "same Idempotency-Key");
     assertThat(send("PUT", "Idempotency-Key: " + "k".repeat(129))).contains(" 400 ", "1 to 128");
     assertThat(send("PUT", "Lose-Answers: all")).contains(" 400 ").doesNotContain("Outcome");
     assertThat(keys).containsExactly("order-17", "");

@@ -47,10 +47,11 @@ class RunCommandTest {
   /** At the end only the restarted server and one other server run, so both must take part. */
   @Test
   @Tag("slow")
-  void valueSurvivesTheKillOfTheLeader() throws Exception {
+  void valueSurvivesTheCutAndTheKillOfTheLeader() throws Exception {
     // A request can time out during an election on a busy machine, so each read is typed twice.
     String get = "get color\nget color\n";
-    String typed = "put color light blue\nkill\n" + get + "start\nkill\n" + get + "quit\n";
+    String typed =
+        "put color light blue\ncut\nstatus\nheal\nkill\n" + get + "start\nkill\n" + get + "quit\n";
     assertThat(run(typed, "--reference", "--port", "0")).as("%s", printed).isTrue();
 
     String text = printed.toString(UTF_8);
@@ -59,14 +60,22 @@ class RunCommandTest {
             "is the leader of term",
             "curl -X PUT http://127.0.0.1:",
             "answers: ok",
+            "is cut off from",
+            ", is cut off",
+            "is connected again",
             "was killed",
             "answers: light blue",
             "runs at",
             "was killed",
             "answers: light blue");
-    assertThat(Pattern.compile("process (\\d+)").matcher(text).results())
+    assertThat(
+            Pattern.compile("process (\\d+)")
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .distinct())
         .hasSize(4)
-        .allMatch(process -> ProcessHandle.of(Long.parseLong(process.group(1))).isEmpty());
+        .allMatch(process -> ProcessHandle.of(Long.parseLong(process)).isEmpty());
   }
 
   @Test
@@ -124,7 +133,18 @@ class RunCommandTest {
     try (LocalCluster cluster = new LocalCluster(program, "", data, 0, out)) {
       ClusterConsole console = new ClusterConsole(program, data, cluster, Optional.empty(), out);
       for (String line :
-          List.of("crash", "add", "kill d", "kill", "put color", "get a/b", "get color")) {
+          List.of(
+              "crash",
+              "add",
+              "kill d",
+              "kill",
+              "put color",
+              "get a/b",
+              "get color",
+              "cut s1",
+              "heal",
+              "get @cut color",
+              "put @ color red")) {
         assertThat(console.run(line)).isTrue();
       }
     }
@@ -136,7 +156,11 @@ class RunCommandTest {
             "There is no leader",
             "like this: put color blue",
             "a key has 1 to 64 letters, digits or the signs _ . -",
-            "No server runs");
+            "No server runs",
+            "s1 does not run",
+            "nothing to heal",
+            "No server is cut off",
+            "There is no server ''");
   }
 
   @Test

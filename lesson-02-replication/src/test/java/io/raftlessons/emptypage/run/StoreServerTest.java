@@ -61,6 +61,38 @@ class StoreServerTest {
   }
 
   @Test
+  void writeAtAnIsolatedLeaderIsReportedAsReplacedAndNotRetriedAfterItsTimeout() {
+    MinorityEntries entries = cluster.server(leader).minorityEntries();
+    cluster.isolated = leader;
+    entries.setCutOff(true);
+    assertThat(request(leader, "PUT", "dark\nred").cancel(false)).as("timed out").isTrue();
+    assertThat(request(follower, "PUT", "green")).isCompletedWithValue(Answer.OK);
+    assertThat(entries.takeSentences())
+        .singleElement()
+        .asString()
+        .startsWith("accepts \"PUT k dark red\"");
+
+    cluster.isolated = -1;
+    entries.setCutOff(false);
+    assertThat(request(leader, "GET", "")).isCompletedWithValue(new Answer(200, "green"));
+    assertThat(entries.takeSentences())
+        .singleElement()
+        .asString()
+        .containsSubsequence("has replaced \"PUT k dark red\"", "entry 1 is \"PUT k green\"");
+  }
+
+  @Test
+  void entryThatSurvivesACutIsNotReportedAsReplaced() {
+    MinorityEntries entries = new MinorityEntries();
+    entries.setCutOff(true);
+    entries.proposed(new Entry(1, "x"));
+    entries.setCutOff(false);
+    entries.applied(1, new Entry(1, "x"));
+    entries.applied(2, new Entry(2, "y"));
+    assertThat(entries.takeSentences()).last().isEqualTo("applies \"x\" of term 1 after all");
+  }
+
+  @Test
   void secondCopyOfACommandHasNoEffect() {
     KeyValueStore store = new KeyValueStore(false);
     assertThat(store.apply("1 PUT k old")).contains(Answer.OK);

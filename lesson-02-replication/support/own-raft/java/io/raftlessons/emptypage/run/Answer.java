@@ -7,18 +7,31 @@ import java.util.Optional;
 record Answer(int status, String text) {
   private static final String CHECK = "Check that most voters run, and that ./lab raft passes";
 
+  /** The advice after an unknown outcome. Any other retry could apply a write twice. */
+  static final String RETRY =
+      "Retry a write only with the same Idempotency-Key, or the same client and number. ";
+
   static final Answer OK = new Answer(200, "ok");
   static final Answer NOT_DONE =
-      new Answer(503, "not done: this call was not applied, and never will be. " + CHECK);
+      new Answer(
+          503,
+          "not done: this call was not applied, and never will be. If it has an"
+              + " Idempotency-Key, retry with the same key: another call with that key may have been"
+              + " applied. "
+              + CHECK);
   static final Answer UNKNOWN =
       new Answer(
           503,
-          "unknown: the command was not confirmed in time, but may still be applied. " + CHECK);
+          "unknown: the command was not confirmed in time, but may still be applied. "
+              + RETRY
+              + CHECK);
   static final Answer NO_OUTCOME =
       new Answer(
           503,
           "unknown: MyIngress has reported no outcome within the timeout, and the command may still"
-              + " be applied. Run ./lab raft 7");
+              + " be applied. "
+              + RETRY
+              + "Run ./lab raft 7");
   static final Answer KEY_IN_USE =
       new Answer(422, "this Idempotency-Key belongs to another request. Use a new key");
   static final Answer NO_SESSION =
@@ -50,8 +63,9 @@ record Answer(int status, String text) {
   static Answer outdated(Request request) {
     return new Answer(
         409,
-        "client %d has already used a higher number than %d. Use its next number, or another client"
-            .formatted(request.client(), request.number()));
+        "client %d has already used a higher number than %d. "
+                .formatted(request.client(), request.number())
+            + "This request may have been applied earlier. Give only a new request the next number");
   }
 
   /** Returns the outcome of a call to the store; empty if the call was rejected. */

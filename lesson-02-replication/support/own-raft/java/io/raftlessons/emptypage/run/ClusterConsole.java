@@ -13,9 +13,11 @@ final class ClusterConsole {
   private static final String COMMANDS =
       """
         put color blue   writes a value
-        get color        reads it
+        get color        reads it. 'get @s1 color' and 'put @s1 color red' ask server s1
         kill             kills the leader like a crash. 'kill s1' kills server s1
         start            starts the killed servers again. 'start s1' starts only s1
+        cut              cuts the leader off from the other servers. 'cut s1' cuts s1 off
+        heal             connects all servers again. 'heal s1' connects only s1
         status           shows which servers run, and which one leads
       """;
   private static final String MEMBER_COMMANDS =
@@ -126,6 +128,8 @@ final class ClusterConsole {
         case "append" -> request("POST", arguments, 2, "append color ish");
         case "kill" -> kill(servers(arguments));
         case "start" -> start(servers(arguments));
+        case "cut" -> cut(servers(arguments));
+        case "heal" -> heal(servers(arguments));
         case "status" -> status();
         case "add" -> changes.add(oneServer(arguments).orElseGet(changes::nextServer));
         case "remove" -> remove(oneServer(arguments));
@@ -182,6 +186,36 @@ final class ClusterConsole {
     cluster.requireMajority();
   }
 
+  private void cut(List<String> named) throws InterruptedException {
+    for (String name : named.isEmpty() ? List.of(leader("cut")) : named) {
+      if (!cluster.running().contains(name)) {
+        throw new UsageException(name + " does not run. Type status.");
+      }
+      cluster.tell(name, "cut");
+      cluster.await(ELECTION_TIMEOUT, () -> !cluster.reachable().contains(name));
+    }
+    cluster.requireMajority();
+    if (!cluster.await(ELECTION_TIMEOUT, () -> !cluster.cutOff().containsAll(cluster.leaders()))) {
+      out.println("The other servers have elected no leader. Run ./lab raft to find the reason.");
+    }
+    out.println(
+        "'put @cut color red' asks the server that is cut off, 'put color green' the others.");
+  }
+
+  private void heal(List<String> named) throws InterruptedException {
+    List<String> names =
+        cluster.cutOff().stream().filter(name -> named.isEmpty() || named.contains(name)).toList();
+    if (names.isEmpty()) {
+      throw new UsageException("There is nothing to heal. Type status.");
+    }
+    names.forEach(name -> cluster.tell(name, "heal"));
+    cluster.await(
+        ELECTION_TIMEOUT,
+        () ->
+            names.stream().noneMatch(cluster.cutOff()::contains)
+                && cluster.leaders().stream().filter(cluster.reachable()::contains).count() <= 1);
+  }
+
   private String leader(String command) throws InterruptedException {
     return cluster
         .awaitLeader(ELECTION_TIMEOUT)
@@ -232,6 +266,9 @@ final class ClusterConsole {
 
   /** Returns true if all answers to the test clients are linearizable. */
   boolean chaos(int seconds) throws IOException, InterruptedException {
+    if (!cluster.cutOff().isEmpty()) {
+      heal(List.of());
+    }
     cluster.start(data.wanted());
     cluster.requireMajority();
     return new Workloads(cluster, out).chaos(seconds);
@@ -241,7 +278,23 @@ final class ClusterConsole {
     return cluster.readyVoters().stream().findFirst();
   }
 
-  private void request(String method, List<String> arguments, int expected, String example) {
+  /** Returns the server that the word after an {@code @} names. */
+  private String addressed(String word) {
+    if (word.equals("cut")) {
+      return cluster.cutOff().stream()
+          .findFirst()
+          .orElseThrow(() -> new UsageException("No server is cut off. Type cut first."));
+    }
+    String name = servers(List.of(word)).get(0);
+    if (cluster.url(name).isEmpty()) {
+      throw new UsageException(name + " does not run. Type status.");
+    }
+    return name;
+  }
+
+  private void request(String method, List<String> words, int expected, String example) {
+    boolean namesServer = words.size() == 2 && words.get(0).startsWith("@");
+    List<String> arguments = namesServer ? List.of(words.get(1).split("\\s+", 2)) : words;
     if (arguments.size() != expected) {
       throw new UsageException("Type the command like this: " + example);
     }
@@ -249,11 +302,19 @@ final class ClusterConsole {
     if (brokenRule.isPresent()) {
       throw new UsageException(brokenRule.get());
     }
-    String name = anyServer().orElse("");
+    String name =
+        namesServer
+            ? addressed(words.get(0).substring(1))
+            : anyServer().or(() -> cluster.cutOff().stream().findFirst()).orElse("");
     String url =
         cluster.url(name).orElseThrow(() -> new UsageException("No server runs. Type start."));
     String value = expected == 2 ? arguments.get(1) : "";
     Answer answer = HttpCalls.attempt(method, url + HttpApi.PATH + arguments.get(0), value);
+    if (answer.status() == 503 && cluster.cutOff().contains(name)) {
+      // The cut explains the timeout, so the advice to look for a mistake would mislead.
+      out.println(name + " answers: " + answer.text().replaceFirst(" Check that .*", ""));
+      return;
+    }
     out.println(
         answer.status() == HttpCalls.NO_ANSWER
             ? name + " did not answer: " + answer.text() + ". Type status."

@@ -181,7 +181,9 @@ final class HttpApi implements AutoCloseable {
     Answer late =
         new Answer(
             503,
-            "the command was not applied in time, but may still be applied later. Check that "
+            "the command was not applied in time, but may still be applied later. "
+                + (program.hasStore() ? Answer.RETRY : "")
+                + "Check that "
                 + (program.hasMembers()
                     ? "this server is a voter, that most voters run"
                     : "two servers run")

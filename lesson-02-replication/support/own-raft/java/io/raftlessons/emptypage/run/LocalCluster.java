@@ -57,6 +57,9 @@ final class LocalCluster implements AutoCloseable {
     /** Whether the server has reached its peers, or has stopped waiting for them. */
     boolean connected;
 
+    /** Whether the student has cut the server off from all others. */
+    boolean cutOff;
+
     /** The term in which the server leads; 0 if it does not lead. */
     int leaderTerm;
 
@@ -201,11 +204,23 @@ final class LocalCluster implements AutoCloseable {
         }
       }
       case "leads" -> {
+        if (server.leaderTerm != 0) {
+          out.println(server.name + " steps down as the leader of term " + server.leaderTerm);
+        }
         server.leaderTerm = Integer.parseInt(words[1]);
         if (server.leaderTerm != 0) {
           out.println(server.name + " is the leader of term " + server.leaderTerm);
         }
       }
+      case "cut" -> {
+        server.cutOff = true;
+        out.println(server.name + " is cut off from the other servers. Clients still reach it");
+      }
+      case "heal" -> {
+        server.cutOff = false;
+        out.println(server.name + " is connected again");
+      }
+      case "entry" -> out.println(server.name + line.substring(words[0].length()));
       case "connected" -> server.connected = true;
       case "roundtrip" -> noteRoundTrip(Long.parseLong(words[1]));
       case "voters" -> noteVoters(Integer.parseInt(words[1]), List.of(words[2].split(",")));
@@ -265,23 +280,47 @@ final class LocalCluster implements AutoCloseable {
     return List.copyOf(running.keySet());
   }
 
+  /** Returns the running servers that the student has cut off. */
+  synchronized List<String> cutOff() {
+    return running.values().stream().filter(each -> each.cutOff).map(each -> each.name).toList();
+  }
+
+  /** Returns the running servers that are not cut off. */
+  synchronized List<String> reachable() {
+    return running().stream().filter(name -> !cutOff().contains(name)).toList();
+  }
+
+  /** Returns the servers that consider themselves the leader. */
+  synchronized List<String> leaders() {
+    return running.values().stream()
+        .filter(each -> each.leaderTerm != 0)
+        .map(each -> each.name)
+        .toList();
+  }
+
   synchronized int failures() {
     return failures;
   }
 
-  /** Returns the voters that accept requests. */
+  /** Returns the voters that accept requests and are not cut off. */
   synchronized List<String> readyVoters() {
-    return data.voters().stream().filter(name -> url(name).isPresent()).toList();
+    return data.voters().stream()
+        .filter(reachable()::contains)
+        .filter(name -> url(name).isPresent())
+        .toList();
   }
 
   synchronized boolean hasMajority() {
-    return Servers.isMajority(running.keySet(), data.voters());
+    return Servers.isMajority(reachable(), data.voters());
   }
 
-  /** Throws a {@link UsageException} unless a majority of the voters runs. */
+  /** Throws a {@link UsageException} unless a majority of the voters runs and is connected. */
   void requireMajority() {
     if (!hasMajority()) {
-      throw new UsageException(NO_MAJORITY);
+      throw new UsageException(
+          Servers.isMajority(running(), data.voters())
+              ? "No majority is connected, so no command can be committed. Type heal."
+              : NO_MAJORITY);
     }
   }
 
@@ -340,7 +379,7 @@ final class LocalCluster implements AutoCloseable {
     if (server == null) {
       return name + (data.isLost(name) ? " has lost its directory" : " does not run");
     }
-    return "%s runs at %s as process %d%s%s"
+    return "%s runs at %s as process %d%s%s%s"
         .formatted(
             name,
             url(name).orElse("no address yet"),
@@ -348,6 +387,7 @@ final class LocalCluster implements AutoCloseable {
             server.snapshotIndex == 0
                 ? ""
                 : ", with a snapshot up to index " + server.snapshotIndex,
+            server.cutOff ? ", is cut off" : "",
             server.leaderTerm == 0 ? "" : ", and leads term " + server.leaderTerm);
   }
 

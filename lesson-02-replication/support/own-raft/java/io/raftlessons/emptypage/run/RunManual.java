@@ -30,11 +30,12 @@ final class RunManual {
   private static final String STORE_FAILURES =
       """
         422        The Idempotency-Key belongs to another request.
-        503        The request was not done within about 5 seconds. If the outcome is unknown, it may
-                   still be applied later. If it is not-done, this request is never applied.
+        503        The request was not confirmed in about 5 seconds. If the outcome is unknown, it may
+                   still be applied later. If it is not-done, this request is never applied, but an
+                   earlier one with its Idempotency-Key may be. Always retry with the same key.
       """;
   private static final String LATE =
-      "  503        The request was not done within 5 seconds. It may still be applied later.\n";
+      "  503        The request was not confirmed within 5 seconds. It may still be applied later.\n";
   private static final String LOG_FULL =
       "  507        The log has %d entries. Reads count too.\n"
           .formatted(KeyValueService.MAX_ENTRIES);
@@ -45,6 +46,8 @@ final class RunManual {
   private static final String DATA =
       """
 
+      A server that is cut off keeps its clock and its clients. '@cut' names it, as in 'get @cut color'.
+      The cut ends with heal, or when the server restarts.
       A tick takes 10 ms. If the servers answer each other slowly, it takes up to 50 ms.
       Each server saves to a text file below target/raft-run. ./mvnw clean deletes that directory.
       """;

@@ -36,16 +36,17 @@ import java.util.function.Consumer;
  * solution.
  *
  * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code connected}, {@code leads TERM},
- * {@code roundtrip MILLIS} and the reports of its {@link StoreServer} on its standard output. It
- * reads these lines from its standard input, and ends with that input, so it cannot outlive its
- * command:
+ * {@code roundtrip MILLIS}, {@code entry SENTENCE} and the reports of its {@link StoreServer} on
+ * its standard output. It reads these lines from its standard input, and ends with that input, so
+ * it cannot outlive its command:
  *
  * <ul>
  *   <li>{@code NAME ADDRESS} and {@code stopped NAME}: a server has started or stopped.
  *   <li>{@code add NAME} and {@code remove NAME}: a leader changes the voters.
  *   <li>{@code slowdown FACTOR}: the {@link TickPace} has changed.
- *   <li>{@code cut} and {@code heal}: between these lines, Raft gets no ticks, and the server
- *       exchanges only pings with its peers.
+ *   <li>{@code cut} and {@code heal}: between these lines, the server exchanges only pings with its
+ *       peers. The process confirms each of them by printing it.
+ *   <li>{@code freeze}: like {@code cut}, but unconfirmed, and Raft also gets no ticks.
  * </ul>
  */
 public final class ServerProcess {
@@ -81,7 +82,10 @@ public final class ServerProcess {
   /** The length of Raft's ticks, as a multiple of {@link #TICK_NANOS}. */
   private volatile int slowdown = 1;
 
-  private volatile boolean cutOff;
+  private boolean cutOff;
+
+  /** Whether Raft gets no ticks. A frozen server is also cut off. */
+  private boolean frozen;
 
   private ServerProcess(Program program, Class<?> raft, PrintStream reports) {
     this.program = program;
@@ -187,7 +191,7 @@ public final class ServerProcess {
           connected = true;
           reports.println("connected");
         }
-        if (connected && !cutOff && ticks % slowdown == 0) {
+        if (connected && !frozen && ticks % slowdown == 0) {
           server.tickRaft();
         }
         server.tickService();
@@ -202,6 +206,7 @@ public final class ServerProcess {
         reportedTerm = server.leaderTerm();
         reports.println("leads " + reportedTerm);
       }
+      server.minorityEntries().takeSentences().forEach(text -> reports.println("entry " + text));
       rounds.incrementAndGet();
     }
   }
@@ -215,7 +220,7 @@ public final class ServerProcess {
               inbox.offer(
                   server -> server.changeVoter(Servers.number(words[1]), words[0].equals("add")));
           case "slowdown" -> slowdown = Integer.parseInt(words[1]);
-          case "cut", "heal" -> cutOff = words[0].equals("cut");
+          case "cut", "freeze", "heal" -> inbox.put(server -> changeNetwork(words[0], server));
           case "stopped" -> inbox.put(server -> pings.stopped(words[1]));
           default -> {
             transport.addPeer(words[0], words[1]);
@@ -227,6 +232,15 @@ public final class ServerProcess {
       Runtime.getRuntime().halt(0);
     } catch (IOException | InterruptedException e) {
       stop("cannot read its input: " + e.getMessage());
+    }
+  }
+
+  private void changeNetwork(String command, StoreServer server) {
+    cutOff = !command.equals("heal");
+    frozen = command.equals("freeze");
+    server.minorityEntries().setCutOff(command.equals("cut"));
+    if (!frozen) {
+      reports.println(command);
     }
   }
 

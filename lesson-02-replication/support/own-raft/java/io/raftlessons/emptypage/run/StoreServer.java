@@ -76,6 +76,7 @@ final class StoreServer {
   private final Journal journal;
   private final RaftServer raft;
   private final Service service;
+  private final MinorityEntries minorityEntries = new MinorityEntries();
 
   /** The calls that wait until Raft or the service has returned, so that calls never overlap. */
   private final Queue<Runnable> calls = new ArrayDeque<>();
@@ -144,6 +145,10 @@ final class StoreServer {
 
   Journal journal() {
     return journal;
+  }
+
+  MinorityEntries minorityEntries() {
+    return minorityEntries;
   }
 
   void tickRaft() {
@@ -290,7 +295,11 @@ final class StoreServer {
 
     @Override
     public void propose(String command) {
-      ifLeader(() -> raft.propose(command));
+      ifLeader(
+          () -> {
+            minorityEntries.proposed(new Entry(term, command));
+            raft.propose(command);
+          });
     }
 
     @Override
@@ -371,6 +380,7 @@ final class StoreServer {
             "apply of entry " + index + ", but the next entry to apply is " + (lastApplied + 1));
       }
       lastApplied = index;
+      minorityEntries.applied(index, entry);
       reportVoters(Voters.in(Entries.command(entry)));
       String command = Entries.command(entry);
       if (program.hasStore() && command.startsWith(readPrefix)) {
@@ -384,6 +394,7 @@ final class StoreServer {
     public void restore(Snapshot snapshot) {
       lastApplied = snapshot.index();
       lastSnapshot = snapshot.index();
+      minorityEntries.restored();
       reportVoters(snapshot.voters());
       calls.add(() -> service.restore(snapshot.state()));
     }

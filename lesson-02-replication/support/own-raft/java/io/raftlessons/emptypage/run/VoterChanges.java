@@ -67,6 +67,9 @@ final class VoterChanges {
     if (!Servers.isMajority(cluster.running(), others)) {
       throw new UsageException("Without " + name + ", no majority would run. Type start first.");
     }
+    if (!Servers.isMajority(cluster.reachable(), others)) {
+      throw new UsageException("Without " + name + ", no majority is connected. Type heal first.");
+    }
     change("remove", name);
     if (cluster.running().contains(name)) {
       out.println(name + " keeps running, but is no voter. 'kill " + name + "' stops it.");

@@ -224,7 +224,7 @@ final class Workloads {
   private void cutOff(String leader, TestClient witness, ExecutorService threads)
       throws InterruptedException, RequestFailed {
     oldLeader = leader;
-    cluster.tell(leader, "cut");
+    cluster.tell(leader, "freeze");
     out.println(leader + " was cut off from the other servers, and its clock stands still");
     CountDownLatch written = new CountDownLatch(1);
     Future<?> calls =
@@ -242,7 +242,6 @@ final class Workloads {
     } finally {
       cluster.tell(leader, "heal");
     }
-    out.println(leader + " is connected again");
     await(List.of(calls));
   }
 

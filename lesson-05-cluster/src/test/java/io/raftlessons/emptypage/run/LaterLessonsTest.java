@@ -167,6 +167,22 @@ class LaterLessonsTest {
   }
 
   @Test
+  void refusedRetryOfAnAppliedWriteAdvisesTheSameKey() throws Exception {
+    OneThreadCluster cluster = start(5);
+    int last = cluster.follower();
+    append(cluster, last, "a", "order-17");
+    cluster.kill((last + 1) % 3);
+    cluster.kill((last + 2) % 3);
+    Request retry = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", "a");
+    CallOptions options = new CallOptions("order-17", OptionalInt.of(0));
+    assertThat(answer(cluster.request(last, retry, options)).text())
+        .contains("not done", "retry with the same key");
+
+    cluster.start((last + 1) % 3);
+    assertThat(append(cluster, last, "a", "order-17").text()).isEqualTo("a");
+  }
+
+  @Test
   void ourStoreReadsThroughTheLogOfARaftWithoutReadIndex() throws Exception {
     Program program = new Program(5, true);
     Implementation classes = new Program(4, true).implementation().withStore(PlainStore::new);
