@@ -43,7 +43,7 @@ class EditCarrierTest {
     for (int step = 1; step <= VariantCheck.STEPS; step++) {
       write(copy(step), SOLUTION);
       for (String name : VariantCheck.files(step)) {
-        write(Variant.fromRoot(Variant.DIRECTORY.resolve(name)), "");
+        write(Variant.fromRoot(Variant.directory(step).resolve(name)), "");
       }
     }
     write(copy(1), "class Door {\n}\n");

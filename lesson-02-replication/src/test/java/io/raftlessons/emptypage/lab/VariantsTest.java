@@ -1,6 +1,6 @@
 package io.raftlessons.emptypage.lab;
 
-import static io.raftlessons.emptypage.lab.LaterVariantsTest.GRADINGS;
+import static io.raftlessons.emptypage.lab.VariantsContract.GRADINGS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.compiler.MutantCompiler;
@@ -68,14 +68,14 @@ class VariantsTest {
   @MethodSource("right")
   void rightVariantPassesAllStages(Variant variant) {
     Implementation implementation = implementation(variant);
-    Goal.named("").forEach(goal -> LaterVariantsTest.assertPasses(implementation, goal, GRADINGS));
+    Goal.named("").forEach(goal -> VariantsContract.assertPasses(implementation, goal, GRADINGS));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"ELECTION", "REPLICATION", "CRASHES"})
   void rightDesignsThatShareNoCodeWithOursPass(Goal goal) {
-    LaterVariantsTest.assertPasses(Implementation.of(InboxRaft::new), goal, GRADINGS);
-    LaterVariantsTest.assertPasses(Implementation.of(WholeLogRaft::new), goal, GRADINGS);
+    VariantsContract.assertPasses(Implementation.of(InboxRaft::new), goal, GRADINGS);
+    VariantsContract.assertPasses(Implementation.of(WholeLogRaft::new), goal, GRADINGS);
   }
 
   @Test
@@ -101,7 +101,7 @@ class VariantsTest {
     Variant asking = new Variant(RaftLesson.FIGURE_2, "asking", 0, false, edits);
     Implementation implementation = asking.load(Variant.compile(List.of(asking)));
 
-    Goal.named("").forEach(goal -> LaterVariantsTest.assertPasses(implementation, goal, GRADINGS));
+    Goal.named("").forEach(goal -> VariantsContract.assertPasses(implementation, goal, GRADINGS));
   }
 
   /** In one of these walks, the winner saves a no-op, but is never seen as the leader. */

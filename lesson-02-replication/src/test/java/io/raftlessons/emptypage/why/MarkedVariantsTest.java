@@ -25,7 +25,7 @@ class MarkedVariantsTest {
   private final Experiments experiments;
 
   MarkedVariantsTest() throws IOException {
-    // The tests of the variants in the package lab find the stories of these variants.
+    // The subclasses of VariantsContract and VariantsTest find the stories of these variants.
     Set<Variant> checked = new HashSet<>(Variant.all());
     for (int step = 3; step <= 5; step++) {
       checked.addAll(Variant.of(Variant.lessonOf(step)));

@@ -61,8 +61,7 @@ public final class CarryCommand implements RaftSubcommand {
       out.println("All variants fit. Read 'git diff', format the sources, and run .ci/regenerate.");
     } else {
       out.printf(
-          "%nEdit these places, and run the command again. The variants are in%n%s.%n%n",
-          Variant.fromRoot(Variant.DIRECTORY));
+          "%nEdit these places, and run the command again. The variants are in%nsrc/test/resources/emptypage of each lesson.%n%n");
       problems.forEach(problem -> out.println("* " + problem));
     }
     return problems.isEmpty();

@@ -109,7 +109,7 @@ final class EditCarrier {
     String solution = Variant.fromRoot(Variant.solutionFiles(step).get(0));
     SolutionChange change = new SolutionChange(solution, base.read(solution), current(solution));
     for (String name : VariantCheck.files(step)) {
-      String path = Variant.fromRoot(Variant.DIRECTORY.resolve(name));
+      String path = Variant.fromRoot(Variant.directory(step).resolve(name));
       String committed = base.read(path);
       merge(path, committed, change.inVariants(committed));
     }

@@ -21,7 +21,7 @@ final class VariantCheck {
 
   private VariantCheck() {}
 
-  /** Returns the files below {@link Variant#DIRECTORY} that quote the solution of a step. */
+  /** Returns the files below {@link Variant#directory} that quote the solution of a step. */
   static List<String> files(int step) {
     return switch (step) {
       case 1 -> List.of(marks(step));
@@ -100,7 +100,8 @@ final class VariantCheck {
   }
 
   private static List<Variant> variantsOfMarks(int step) throws IOException {
-    return Stream.of(TextFile.readString(Variant.DIRECTORY.resolve(marks(step))).split("(?m)^== "))
+    return Stream.of(
+            TextFile.readString(Variant.directory(step).resolve(marks(step))).split("(?m)^== "))
         .skip(1)
         .map(block -> Variant.parse(Variant.lessonOf(step), block, Map.of()).inStep(step))
         .filter(variant -> !variant.edits().isEmpty())

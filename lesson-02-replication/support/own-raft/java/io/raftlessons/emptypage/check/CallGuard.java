@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the calls to the code of one server, and turns each failure into a {@link BrokenRule}. */
-final class CallGuard {
+public final class CallGuard {
   private static final int MAX_EFFECTS_PER_CALL = 2_000;
 
   private final Consumer<Runnable> guard;
@@ -19,12 +19,12 @@ final class CallGuard {
   }
 
   /** Creates the guard of a class that stories call by a name, such as "the ingress of s1". */
-  CallGuard(Implementation implementation, String name) {
+  public CallGuard(Implementation implementation, String name) {
     guard = implementation.guard();
     server = name;
   }
 
-  void call(Runnable call) {
+  public void call(Runnable call) {
     effects = 0;
     failure = null;
     try {
@@ -43,7 +43,7 @@ final class CallGuard {
   }
 
   /** Runs what the student's code asks for. Records a failure, because that code may catch it. */
-  void effect(Runnable effect) {
+  public void effect(Runnable effect) {
     if (failure != null) {
       throw asBrokenRule(failure);
     }

@@ -359,7 +359,7 @@ public enum Rule {
   }
 
   /** Returns the error that reports this rule, with what happened as a format and its values. */
-  BrokenRule broken(String format, Object... values) {
+  public BrokenRule broken(String format, Object... values) {
     return new BrokenRule(this, String.format(format, values));
   }
 }

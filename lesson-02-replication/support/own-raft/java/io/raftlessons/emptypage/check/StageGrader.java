@@ -7,7 +7,7 @@ public interface StageGrader {
   static StageGrader of(Implementation implementation, Goal goal) {
     return goal.hasRaft()
         ? new WalkGrader(implementation, goal)
-        : new TrialGrader(implementation, goal, 0);
+        : new TrialGrader(Trials.of(implementation, goal), goal, 0);
   }
 
   /**

@@ -78,7 +78,7 @@ public record Story(
    *
    * @param belowMoves the lines that follow the last move
    */
-  static Story ofTrial(
+  public static Story ofTrial(
       BrokenRule broken, List<String> legend, List<String> moves, List<String> belowMoves) {
     String seen = String.valueOf(broken.getMessage());
     return new Story(broken.rule(), seen, "", 0, 0, legend, moves, belowMoves, List.of());
@@ -165,7 +165,7 @@ public record Story(
             });
   }
 
-  static Story notRepeatable(Goal goal) {
+  public static Story notRepeatable(Goal goal) {
     return withoutMoves(
         Rule.REPEATABLE,
         "The same moves had two different results. "

@@ -39,10 +39,10 @@ final class TrialGrader implements StageGrader {
   private int failedCalls;
   private boolean isRepeatable = true;
 
-  TrialGrader(Implementation implementation, Goal goal, long firstNumber) {
+  TrialGrader(Trials trials, Goal goal, long firstNumber) {
     this.goal = goal;
     this.firstNumber = firstNumber;
-    trials = Trials.of(implementation, goal);
+    this.trials = trials;
   }
 
   @Override

@@ -1,13 +1,17 @@
 package io.raftlessons.emptypage.check;
 
 import java.util.Optional;
+import java.util.ServiceLoader;
 
 /**
  * The runs of a stage whose checker needs no Raft: those of the ingress, or those of the archive. A
  * run depends only on the solution and on its number. The score counts the numbers below {@link
  * Goal#walks}, and a deep search goes on with higher ones.
  */
-interface Trials {
+public interface Trials {
+  /** The number of calls that an endless loop counts as in a limit on the work of a search. */
+  int CALLS_PER_ENDLESS_LOOP = CreditTally.CALLS_PER_ENDLESS_LOOP;
+
   /** A run that has ended. */
   interface Trial {
     /** Returns the rule that the run has broken. A rule of speed never hides another rule. */
@@ -23,10 +27,30 @@ interface Trials {
     Story story();
   }
 
+  /** The checker of one stage. Lesson 5 registers its checkers with {@link ServiceLoader}. */
+  interface Provider {
+    Goal goal();
+
+    Trials trials(Implementation implementation);
+  }
+
+  /** Returns the checker of a stage; empty if lesson 5 is not on the class path. */
+  static Optional<Provider> provider(Goal goal) {
+    for (Provider provider : ServiceLoader.load(Provider.class)) {
+      if (provider.goal() == goal) {
+        return Optional.of(provider);
+      }
+    }
+    return Optional.empty();
+  }
+
   static Trials of(Implementation implementation, Goal goal) {
-    return goal == Goal.INGRESS
-        ? new IngressTrials(implementation)
-        : new ArchiveTrials(implementation);
+    return provider(goal)
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the checker of stage " + goal.number() + " is missing. Run it in lesson 5"))
+        .trials(implementation);
   }
 
   /** Returns how many runs have no faults. They have the lowest numbers, and demand the work. */

@@ -52,8 +52,8 @@ public record Variant(
 
   private static final Path LESSON = ROOT.resolve("lesson-02-replication");
 
-  /** The directory of the files that describe the variants. */
-  public static final Path DIRECTORY = LESSON.resolve("src/test/resources/emptypage");
+  /** The directory of lesson 2's variants, and of the files that concern all lessons. */
+  public static final Path DIRECTORY = directory(2);
 
   static final Path PLAIN_RAFT =
       LESSON.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
@@ -83,6 +83,11 @@ public record Variant(
   /** Returns the lesson that loads and checks the solution of a step from 1 to 5. */
   public static RaftLesson lessonOf(int step) {
     return RaftLesson.numbered(Math.max(step, RaftLesson.FIGURE_2.number()));
+  }
+
+  /** Returns the directory with the variants and the marks of a step from 1 to 5. */
+  public static Path directory(int step) {
+    return ROOT.resolve(lessonOf(step).directory() + "/src/test/resources/emptypage");
   }
 
   private static String packagePath(int step) {
@@ -127,7 +132,7 @@ public record Variant(
     others.forEach(other -> known.put(other.name(), other));
     List<Variant> variants = new ArrayList<>();
     for (String file : files) {
-      String text = TextFile.readString(DIRECTORY.resolve(file));
+      String text = TextFile.readString(directory(lesson.number()).resolve(file));
       for (String block : Stream.of(text.split("(?m)^== ", -1)).skip(1).toList()) {
         Variant variant = parse(lesson, block, known);
         known.put(variant.name(), variant);

@@ -6,6 +6,7 @@ import io.raftlessons.emptypage.check.HarmSearch;
 import io.raftlessons.emptypage.check.HarmStory;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.cost.Cost;
 import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
@@ -99,7 +100,12 @@ public final class Experiments {
   }
 
   private Story search(Mark rule) {
-    return Checker.check(implementation(rule), goal(rule))
+    Goal goal = goal(rule);
+    Verdict verdict =
+        goal.hasRaft()
+            ? Checker.check(implementation(rule), goal)
+            : Checker.check(implementation(rule), TrialCheckers.of(goal));
+    return verdict
         .story()
         .orElseThrow(() -> new IllegalStateException("the variant " + rule.id() + " has no story"));
   }

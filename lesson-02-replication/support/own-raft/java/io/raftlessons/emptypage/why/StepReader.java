@@ -64,7 +64,7 @@ final class StepReader {
     if (!earlier.isEmpty()) {
       inherit(earlier.get(earlier.size() - 1));
     }
-    String text = TextFile.readString(Variant.DIRECTORY.resolve(marksFile()));
+    String text = TextFile.readString(Variant.directory(number).resolve(marksFile()));
     Stream.of(text.split("(?m)^== ", -1)).skip(1).forEach(this::add);
     Comparator<Mark> order = Comparator.comparing(Mark::file).thenComparingInt(Mark::line);
     return new Step(number, List.copyOf(files), marks.values().stream().sorted(order).toList());

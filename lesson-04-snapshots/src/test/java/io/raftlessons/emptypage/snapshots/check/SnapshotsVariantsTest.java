@@ -1,0 +1,58 @@
+package io.raftlessons.emptypage.snapshots.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Rule;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.RaftVariantsContract;
+import io.raftlessons.emptypage.lesson3.PlainRaft;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests our solution and the checker of stage 5 with the variants of {@code snapshots.txt}. */
+@Tag("slow")
+class SnapshotsVariantsTest extends RaftVariantsContract {
+  SnapshotsVariantsTest() throws IOException {
+    super(RaftLesson.SNAPSHOTS);
+  }
+
+  @ParameterizedTest
+  @CsvSource("votersMissingInSnapshot, EXACT_SNAPSHOT, but the voters at index")
+  void storyEndsWithTheBrokenRule(String name, Rule rule, String seen) {
+    Story story = story(name);
+
+    assertThat(story.rule()).isEqualTo(rule);
+    assertThat(story.seen()).contains(seen);
+  }
+
+  @ParameterizedTest
+  @CsvSource("installClearsVote, VOTE_IS_KEPT")
+  void strictPlayOfAStoryStopsAtThePrecaution(String name, Rule precaution) {
+    Story story = story(name);
+
+    assertThat(playStrictly(load(name), story.script())).contains(precaution.sentence());
+  }
+
+  @Test
+  void secondDeliveryNamesTheMoveOfTheFirst() {
+    Implementation implementation = load("overtakenSnapshotRollsBack");
+
+    List<String> moves = Checker.check(implementation, goal).story().orElseThrow().moves();
+
+    String second = moves.stream().filter(move -> move.contains(" again)")).findAny().orElseThrow();
+    String[] parts = second.split(" \\(the message of move | again\\)", -1);
+    assertThat(moves.get(Integer.parseInt(parts[1]) - 1)).startsWith(parts[0]).isNotEqualTo(second);
+  }
+
+  @Test
+  void solutionOfTheLessonBeforeGetsAVerdictWithoutMoves() {
+    assertLacks(Implementation.of(PlainRaft::new), "SnapshotServer");
+  }
+}

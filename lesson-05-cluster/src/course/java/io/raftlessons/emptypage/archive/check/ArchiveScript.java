@@ -1,0 +1,51 @@
+package io.raftlessons.emptypage.archive.check;
+
+import io.raftlessons.emptypage.archive.Archive.Snapshot;
+import java.util.List;
+
+/**
+ * The snapshots that a run of the archive publishes, and the limits of its bucket.
+ *
+ * @param indexes the indexes in the order of their publication. No power of ten closely follows the
+ *     last one, so the names that new leaders add during a restore sort after the newest snapshot
+ * @param lengths the lengths of the states; the remainder of an index selects one
+ * @param pageSize the most names in a page of a list
+ * @param retries whether a failed publish is repeated with the same snapshot
+ */
+record ArchiveScript(
+    List<Integer> indexes, List<Integer> lengths, int maxLength, int pageSize, boolean retries) {
+  static final ArchiveScript SHORT =
+      new ArchiveScript(List.of(5, 9, 10), List.of(450, 400, 230), 200, 4, false);
+
+  static final ArchiveScript RETRYING =
+      new ArchiveScript(List.of(95, 99, 100), List.of(200, 30, 201), 200, 2, true);
+
+  static final ArchiveScript LARGE =
+      new ArchiveScript(
+          List.of(2_000_000_003, 2_000_000_007, 2_000_000_008),
+          List.of(1, 5_300, 500),
+          500,
+          6,
+          true);
+
+  /** Only a deep search uses this script, which finds names with too few leading zeros. */
+  static final ArchiveScript BILLION =
+      new ArchiveScript(
+          List.of(999_999_995, 999_999_999, 1_000_000_000), List.of(256, 600, 255), 256, 3, false);
+
+  /** The script of the runs that count objects. All of its states have the same length. */
+  static final ArchiveScript STEADY = new ArchiveScript(List.of(101), List.of(450), 200, 2, false);
+
+  private static final List<String> SEPARATORS = List.of(" ", "\n", ";", ",", ":", "|", "/", "\t");
+
+  /** Returns the snapshot with an index. Its state begins and ends with white space. */
+  Snapshot snapshot(int index) {
+    int length = lengths.get(index % lengths.size());
+    StringBuilder state = new StringBuilder();
+    for (int key = 0; state.length() < length; key++) {
+      state.append(SEPARATORS.get(key % SEPARATORS.size()));
+      state.append('k').append(key).append("=v").append(index);
+    }
+    return new Snapshot(index, state.substring(0, length - 1) + "\n");
+  }
+}
