@@ -37,7 +37,7 @@ class SubmittedStoreTest {
 
   /** Hands in a class of our solution, such as Raft or Store, as the student's class. */
   private Path submit(String student, RaftLesson lesson, String kind) throws IOException {
-    Path sources = Path.of("..", lesson.directory(), "src/main/java", lesson.packagePath());
+    Path sources = Path.of("..", lesson.solutionDirectory());
     String text = TextFile.readString(sources.resolve("Plain" + kind + ".java"));
     Path directory = root.resolve("in").resolve(student).resolve(lesson.directory());
     return Files.writeString(

@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.lab;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import java.io.IOException;
@@ -116,7 +117,6 @@ public record LessonStep(RaftLesson lesson) {
 
   /** Returns the path of a file of our solution. */
   public static Path ours(RaftLesson lesson, String name) {
-    Path sources = RaftFiles.module(lesson).directory().resolve("src/main/java");
-    return sources.resolve(lesson.packagePath()).resolve(name);
+    return Lesson.current().directory().resolveSibling(lesson.solutionDirectory()).resolve(name);
   }
 }

@@ -64,7 +64,8 @@ public final class RaftFiles {
     }
     // The compiler opens every jar that it sees, so it gets only those that a solution may use.
     try (MutantCompiler compiler =
-        new MutantCompiler(entry -> entry.matches(".*(classes|lesson-02|jspecify|slf4j-api).*"))) {
+        new MutantCompiler(
+            entry -> entry.matches(".*(classes|lesson-0[12]|jspecify|slf4j-api).*"))) {
       return compiler.compile(texts, DoesNotCompileException::new);
     } catch (DoesNotCompileException broken) {
       throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));

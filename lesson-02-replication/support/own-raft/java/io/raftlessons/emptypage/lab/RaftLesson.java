@@ -20,6 +20,9 @@ public enum RaftLesson {
   INGRESS(5, "lesson-05-cluster"),
   ARCHIVE(5, "lesson-05-cluster");
 
+  /** The module of lesson 1, whose Raft is graded as the first stage of lesson 2. */
+  public static final String FIRST_MODULE = "lesson-01-election";
+
   /** The points of a stage that an earlier lesson has introduced. */
   private static final int EARLIER_STAGE_POINTS = 10;
 
@@ -104,6 +107,14 @@ public enum RaftLesson {
   /** Returns the directory of the {@linkplain #packageName package} below a source root. */
   public String packagePath() {
     return packageName().replace('.', '/');
+  }
+
+  /**
+   * Returns the directory of our solution, relative to the repository. Lesson 2's solution shares
+   * the package of RaftServer, so that solution is in the module of lesson 1.
+   */
+  public String solutionDirectory() {
+    return (this == FIGURE_2 ? FIRST_MODULE : directory) + "/src/main/java/" + packagePath();
   }
 
   /** Returns the lesson whose solution this lesson starts from. Lesson 2 has none. */

@@ -56,7 +56,7 @@ public record Variant(
   public static final Path DIRECTORY = directory(2);
 
   static final Path PLAIN_RAFT =
-      LESSON.resolve("src/main/java/io/raftlessons/emptypage/PlainRaft.java");
+      ROOT.resolve(RaftLesson.FIGURE_2.solutionDirectory()).resolve("PlainRaft.java");
 
   /** Matches an edit in a file of variants. Its groups are the lines with "-" and with "+". */
   public static final Pattern EDIT = Pattern.compile("(?m)((?:^-.*\n)+)((?:^\\+.*\n)+)");
@@ -101,7 +101,7 @@ public record Variant(
 
   /** Returns the source files of our solution of a chapter, the main class first. */
   public static List<Path> solutionFiles(RaftLesson lesson, int step) {
-    Path directory = ROOT.resolve(lesson.directory() + "/src/main/java/" + packagePath(step));
+    Path directory = ROOT.resolve(lesson.solutionDirectory() + (step == 1 ? "/lesson1" : ""));
     return lesson.classes().stream()
         .map(type -> directory.resolve("Plain" + type + ".java"))
         .toList();

@@ -38,8 +38,8 @@ final class SolutionDiff {
   }
 
   private String withoutImports(RaftLesson lesson, String file) throws IOException {
-    Path sources = root.resolve(lesson.directory()).resolve("src/main/java");
-    String source = TextFile.readString(sources.resolve(lesson.packagePath() + "/" + file));
+    Path sources = root.resolve(lesson.solutionDirectory());
+    String source = TextFile.readString(sources.resolve(file));
     return source.substring(source.indexOf("/**"));
   }
 }

@@ -41,8 +41,7 @@ record Task(
     List<String> given,
     Map<String, Object> details) {
   private static final String STEP = "README, step ";
-  private static final String INTERFACES =
-      "lesson-02-replication/src/main/java/io/raftlessons/emptypage/";
+  private static final String INTERFACES = "/src/main/java/io/raftlessons/emptypage/";
 
   static Task of(Lesson lesson, Assignment exercise) throws IOException {
     List<Object> methods = new ArrayList<>();
@@ -113,8 +112,14 @@ record Task(
         goal.title().substring(0, 1).toUpperCase(Locale.ROOT) + goal.title().substring(1),
         goal == Goal.ELECTION ? Addresses.ELECTION_CHAPTER : Addresses.emptyPage(home),
         name + ":",
-        interfaces(home).stream().map(type -> INTERFACES + type + ".java").toList(),
+        interfaces(home).stream().map(Task::fileOf).toList(),
         details);
+  }
+
+  /** Returns the file of a given class. Lesson 1 has RaftServer, and lesson 2 the subpackages. */
+  private static String fileOf(String type) {
+    String module = type.contains("/") ? RaftLesson.FIGURE_2.directory() : RaftLesson.FIRST_MODULE;
+    return module + INTERFACES + type + ".java";
   }
 
   /** Returns the given classes of a lesson of "your own Raft", the newest first. */

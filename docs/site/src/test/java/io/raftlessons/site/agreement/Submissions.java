@@ -118,7 +118,7 @@ public final class Submissions {
 
   /** Returns our class, such as PlainRaft, under the name of the student's class. */
   public static String ours(RaftLesson lesson, String kind) throws IOException {
-    Path sources = Path.of("..", lesson.directory(), "src/main/java", lesson.packagePath());
+    Path sources = Path.of("..", lesson.solutionDirectory());
     return TextFile.readString(sources.resolve("Plain" + kind + ".java"))
         .replace("Plain" + kind, "My" + kind);
   }

@@ -21,10 +21,11 @@ import java.util.stream.Stream;
 record LabCommand(Path lesson, List<String> options, List<String> words) {
   private static final String LESSON = "lesson-0";
 
-  /** The command for the student's own Raft, and the directory that marks its lessons. */
+  /** The command for the student's own Raft. */
   private static final String RAFT = "raft";
 
-  private static final String EMPTY_PAGE = "src/main/java/io/raftlessons/emptypage";
+  /** The number of the first lesson that has the checker of the student's own Raft. */
+  private static final int CHECKER_LESSON = 2;
 
   /** Lists the scenarios whose names differ from those of their scripts. */
   private static final String SCENARIOS =
@@ -166,20 +167,21 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
   }
 
   /**
-   * Returns this lesson if it has the student's own Raft and the stage that the arguments name, or
-   * else the first lesson that has both. From stage 4 on, stage N begins in lesson N - 1, or else
-   * in the last lesson.
+   * Returns this lesson if it has the checker and the stage that the arguments name, or else the
+   * first lesson that has both. From stage 4 on, stage N begins in lesson N - 1, or else in the
+   * last lesson.
    */
   private Path ofRaft() throws IOException {
     String stage = word(words.indexOf(RAFT) + 1);
     List<Path> lessons = allLessons(lesson);
     int earliest =
-        stage.matches("[4-8]") ? Math.min(Integer.parseInt(stage) - 1, lessons.size()) : 0;
-    Path withRaft = withFile(EMPTY_PAGE);
+        stage.matches("[4-8]")
+            ? Math.min(Integer.parseInt(stage) - 1, lessons.size())
+            : CHECKER_LESSON;
     return lessons.stream()
-        .filter(each -> number(each).equals("" + earliest) && each.compareTo(withRaft) > 0)
+        .filter(each -> number(each).equals("" + earliest) && each.compareTo(lesson) > 0)
         .findFirst()
-        .orElse(withRaft);
+        .orElse(lesson);
   }
 
   private Path ofBug(String id) throws IOException {
