@@ -11,7 +11,7 @@ import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
 import org.junit.jupiter.api.Test;
 
-/** Prints the stories that chapters 2 to 6 show, and checks what they say about them. */
+/** Prints the stories that chapters 2 and 6 show, and checks what they say about them. */
 class ChapterStoryTest {
   @Test
   void candidateThatCountsAVoteOfAnEarlierTermLeadsWithoutAMajority() {

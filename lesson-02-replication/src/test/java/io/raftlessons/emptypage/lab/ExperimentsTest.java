@@ -35,6 +35,7 @@ class ExperimentsTest {
   @CsvSource({
     "1, election, 02-election",
     "2, replication, 05-commit",
+    "2, replication, 06-crashes",
     "3, membership, 08-membership",
     "4, snapshots, 09-snapshots",
     "5, cluster, 13-ingress",
@@ -55,7 +56,7 @@ class ExperimentsTest {
         Walkthrough.read().step(step).marks().stream()
             .filter(mark -> answers.containsKey(mark.id()))
             .toList();
-    assertThat(marks).as("the marks of %s", answers.keySet()).hasSize(3);
+    assertThat(marks).as("the marks of %s", answers.keySet()).isNotEmpty().hasSize(section.split("\\*Experiment \\d", -1).length - 1);
 
     Experiments experiments = Experiments.compile(marks);
     for (Mark mark : marks) {
