@@ -1,40 +1,56 @@
 package io.raftlessons.site.pages;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Gives the files of the repository their addresses in the site, and records the files that pages
  * link to. A path is relative to the repository, and an address is relative to the site.
  *
- * <p>The chapters of a lesson share one page. So the compiler stays loaded from one chapter to the
- * next, and Firefox, which gives each page on a disk its own storage, finds the student's work.
+ * <p>Texts with the same editor share one page, so the compiler stays loaded from one text to the
+ * next. A page with an editor must never change its address: Firefox gives each page on a disk its
+ * own storage, and would not find the student's work.
  */
 final class Addresses {
-  /** The path of the first chapter "Your own Raft", which describes stage 1. */
-  static final String ELECTION_CHAPTER = "lesson-01-election/chapters/1.9-your-own-raft.md";
+  /** The name of the page of each chapter that has an editor, by the chapter's path. */
+  private static final Map<String, String> EDITOR_PAGES =
+      Map.of(
+          Chapter.ELECTION.path(), "1.9-your-own-raft",
+          Chapter.LOG.path(), "2.9-your-own-raft",
+          Chapter.COMMIT.path(), "2.9-your-own-raft",
+          Chapter.CRASHES.path(), "2.9-your-own-raft",
+          Chapter.MEMBERSHIP.path(), "3.9-your-own-raft",
+          Chapter.SNAPSHOTS.path(), "4.9-your-own-raft",
+          Chapter.STORE.path(), "5.9-your-own-raft",
+          Chapter.INGRESS.path(), "5.7-ingress",
+          Chapter.ARCHIVE.path(), "5.8-archive");
 
-  /**
-   * The paths of the chapters with stages. Such a chapter has its own page, because its editor has
-   * other files and another grader than its lesson.
-   */
-  private static final List<String> WITH_STAGES =
-      Stream.concat(
-              Stream.of(ELECTION_CHAPTER), Stream.of(RaftLesson.values()).map(Addresses::emptyPage))
-          .toList();
+  /** The chapters that follow another chapter on their page: their ids, by their paths. */
+  private static final Map<String, String> CHAPTER_IDS =
+      Map.of(Chapter.COMMIT.path(), "commit", Chapter.CRASHES.path(), "crashes");
 
-  private static final Pattern LESSON_TEXT =
-      Pattern.compile("(lesson-[^/]+)/(?:README|chapters/([^/]+))\\.md");
+  /** The ids of the exercise texts whose first exercise has another number than their file. */
+  private static final Map<String, String> EXERCISE_IDS =
+      Map.of(
+          "2.2-commit", "2.3-commit",
+          "2.3-repair", "2.6-repair",
+          "2.4-reads", "2.7-reads",
+          "3.2-new-servers", "3.4-new-servers",
+          "3.3-transfer", "3.6-transfer",
+          "3.4-reads", "3.7-reads");
+
+  private static final Pattern EXERCISE_TEXT =
+      Pattern.compile("lesson-0(\\d)-[^/]+/exercises/(\\d[^/]*)\\.md");
 
   private final Path root;
   private final Set<String> linked = new TreeSet<>();
@@ -48,12 +64,15 @@ final class Addresses {
 
   /** Returns the address of the page or picture that shows a file. */
   static String of(String path) {
-    if (path.equals("README.md")) {
-      return "overview.html";
+    if (isOverview(path)) {
+      return path.replace("README.md", "overview.html");
+    }
+    if (EDITOR_PAGES.containsKey(path)) {
+      return path.replaceFirst("[^/]+$", EDITOR_PAGES.get(path) + ".html");
     }
     // Some web servers hide names that begin with a dot.
     String visible = path.replaceAll("(^|/)\\.", "$1dot-");
-    if (isInLessonPage(path)) {
+    if (isExerciseText(path)) {
       return path.substring(0, path.indexOf('/')) + "/index.html";
     }
     if (path.endsWith(".md")) {
@@ -66,13 +85,19 @@ final class Addresses {
     return path.matches(".*\\.(svg|png|gif|jpg|webp)");
   }
 
-  static boolean isInLessonPage(String path) {
-    return isLessonText(path) && !WITH_STAGES.contains(path);
+  /** Returns whether a file is the README of the repository or of a lesson. */
+  static boolean isOverview(String path) {
+    return path.matches("(lesson-[^/]+/)?README\\.md");
   }
 
-  /** Returns whether a file is the introduction or a chapter of a lesson. */
+  /** Returns whether a file is a text of the second pass. */
+  static boolean isExerciseText(String path) {
+    return path.matches("lesson-[^/]+/exercises/[^/]+\\.md");
+  }
+
+  /** Returns whether a file is the introduction, a chapter or an exercise text of a lesson. */
   static boolean isLessonText(String path) {
-    return LESSON_TEXT.matcher(path).matches();
+    return isExerciseText(path) || path.matches("lesson-[^/]+/(README|chapters/[^/]+)\\.md");
   }
 
   /** Returns the path of the chapter in which the student writes some classes from scratch. */
@@ -90,11 +115,14 @@ final class Addresses {
     return chapterName(path).map(name -> name + "--").orElse("");
   }
 
+  /** Returns the id of a text that follows another text on its page. */
   private static Optional<String> chapterName(String path) {
-    Matcher text = LESSON_TEXT.matcher(path);
-    return isInLessonPage(path) && text.matches()
-        ? Optional.ofNullable(text.group(2))
-        : Optional.empty();
+    Matcher text = EXERCISE_TEXT.matcher(path);
+    if (!text.matches()) {
+      return Optional.ofNullable(CHAPTER_IDS.get(path));
+    }
+    String name = text.group(1) + "." + text.group(2);
+    return Optional.of(EXERCISE_IDS.getOrDefault(name, name));
   }
 
   /** Returns the relative path from a page to the root of the site, such as {@code ../../}. */

@@ -47,11 +47,13 @@ final class CommandButtons {
     labels.put("./lab raft", "Run all stages");
     labels.put("./lab raft harm", "So what?");
     workbench.tasks().forEach(stage -> labels.put("./lab raft harm " + stage.id(), "So what?"));
-    // Chapter 1.9 also uses this command without a story, and the play then has new servers.
+    // Chapter 2 also uses this command without a story, and the play then has new servers.
     labels.put(
         "./lab play raft", workbench.isElection() ? "Play your servers" : "Play the last story");
     if (!workbench.origin().isEmpty()) {
-      labels.put("./lab raft start", "Start from your file");
+      boolean continuesFile = workbench.starters().containsKey(Workbench.MY_RAFT);
+      labels.put(
+          "./lab raft start", continuesFile ? "Continue in your file" : "Start from your file");
       labels.put("./lab raft start --reference", "Start from our solution");
       labels.put("./lab raft diff", "Show the difference");
     }

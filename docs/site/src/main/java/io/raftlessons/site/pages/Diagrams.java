@@ -51,7 +51,12 @@ final class Diagrams {
 
   /** Adds a page for each {@code ./lab trace NAME} in a text. */
   void addTracesNamedIn(Markdown text) throws IOException {
-    for (String name : scenarios("trace", text)) {
+    addTraces(scenarios("trace", text));
+  }
+
+  /** Adds the trace page of each named scenario, unless the site has that page. */
+  void addTraces(List<String> names) throws IOException {
+    for (String name : names) {
       Scenarios.Place place = Scenarios.find(name);
       for (LessonTraces lesson : TRACES) {
         if (lesson.lesson().equals(place.lesson()) && traced.add(name)) {

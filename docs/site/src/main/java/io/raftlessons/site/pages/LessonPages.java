@@ -1,5 +1,6 @@
 package io.raftlessons.site.pages;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,16 +8,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Writes the page of a lesson. Each chapter with stages has a page of its own. */
+/** Writes the pages of a lesson: its introduction, its chapters and its exercises. */
 final class LessonPages {
   private static final String LESSON_WITH_TOUR = "lesson-05-cluster/";
+
+  /** Matches a student's file, and each command that a page without an editor cannot run. */
+  private static final Pattern CLONE_STEP =
+      Pattern.compile("\\./lab(?! trace)|\\./mvnw|/cluster |src/exercise/");
+
   private static final String NEEDS_A_CLONE =
       """
-      <p class="note">This lesson starts real processes, so its exercises and commands need a clone
-      of the repository and a JDK (<a href="../docs/setup.html">setup</a>). You can read all
-      chapters here, and the last three have an editor.</p>
+      <p class="note">You can read this text here. Its tasks and commands need a clone
+      of the repository and a JDK (<a href="%sdocs/setup.html">setup</a>).</p>
       """;
   private static final String WITH_EDITOR =
       """
@@ -44,15 +50,19 @@ final class LessonPages {
     this.folder = folder;
   }
 
-  /** Returns the introduction of a lesson, and then its chapters. */
+  /** Returns the introduction of a lesson, then its chapters, then its exercise texts. */
   static List<Markdown> texts(Path root, Lesson lesson) throws IOException {
     List<Markdown> texts = new ArrayList<>();
     texts.add(new Markdown(root, lesson.name() + "/README.md"));
-    Path chapters = lesson.directory().resolve("chapters");
-    if (Files.isDirectory(chapters)) {
-      try (Stream<Path> files = Files.list(chapters)) {
-        for (Path file : files.filter(f -> f.toString().endsWith(".md")).sorted().toList()) {
-          texts.add(new Markdown(root, lesson.name() + "/chapters/" + file.getFileName()));
+    for (Chapter chapter : Chapter.ofLesson(Integer.parseInt(lesson.number()))) {
+      texts.add(new Markdown(root, chapter.path()));
+    }
+    String exercises = lesson.name() + "/exercises/";
+    texts.add(new Markdown(root, exercises + "README.md"));
+    try (Stream<Path> files = Files.list(root.resolve(exercises))) {
+      for (String name : files.map(file -> String.valueOf(file.getFileName())).sorted().toList()) {
+        if (name.matches("\\d.*\\.md")) {
+          texts.add(new Markdown(root, exercises + name));
         }
       }
     }
@@ -73,7 +83,9 @@ final class LessonPages {
           workbenches.stream().filter(w -> w.address().equals(address)).findFirst();
       Optional<Workbench> workbench = planned.filter(programs::canRun);
       String note =
-          workbench.isPresent() ? WITH_EDITOR : planned.isPresent() ? NOT_BUILT : NEEDS_A_CLONE;
+          workbench.isPresent()
+              ? WITH_EDITOR
+              : planned.isPresent() ? NOT_BUILT : cloneNote(address, shown);
       StringBuilder main = new StringBuilder(chapterLinks(address, lesson));
       for (Markdown text : shown) {
         workbench.ifPresent(found -> new Commands(found).rewrite(text));
@@ -99,15 +111,33 @@ final class LessonPages {
     }
   }
 
+  private static String cloneNote(String address, List<Markdown> shown) {
+    return shown.stream().anyMatch(LessonPages::needsClone)
+        ? NEEDS_A_CLONE.formatted(Addresses.up(address))
+        : "";
+  }
+
+  /** Returns whether a text without an editor has steps that need a clone. */
+  private static boolean needsClone(Markdown text) {
+    // An introduction only names the commands of its chapters, most of which have an editor.
+    return !Addresses.isOverview(text.path()) && CLONE_STEP.matcher(text.source()).find();
+  }
+
+  /** Returns the menu of a lesson. Only the page of the exercises lists all their texts. */
   private String chapterLinks(String address, List<Markdown> lesson) {
-    if (lesson.size() == 1) {
-      return "";
-    }
     StringBuilder links = new StringBuilder("<nav class=\"chapters\" aria-label=\"Chapters\">\n");
     for (Markdown text : lesson) {
-      links.append(
-          "<a href=\"%s\">%s</a>\n"
-              .formatted(addresses.href(address, text.path(), ""), Html.escape(text.shortTitle())));
+      boolean here = Addresses.of(text.path()).equals(address);
+      boolean opensExercises = text.path().endsWith("/exercises/README.md");
+      if (here && opensExercises) {
+        links.append("<hr>\n");
+      }
+      if (here || opensExercises || !Addresses.isExerciseText(text.path())) {
+        String label = opensExercises ? "Second pass: exercises" : text.shortTitle();
+        links.append(
+            "<a href=\"%s\">%s</a>\n"
+                .formatted(addresses.href(address, text.path(), ""), Html.escape(label)));
+      }
     }
     if (lesson.get(0).path().startsWith(LESSON_WITH_TOUR)) {
       links.append(
@@ -118,17 +148,16 @@ final class LessonPages {
   }
 
   /**
-   * Returns the links to the previous and the next text of the same track. The exercises end before
-   * the course does, and lead to the chapters that follow them.
+   * Returns the links to the previous and the next text of the same track. The introduction of a
+   * lesson leads into the chapters, but a chapter leads straight to the next chapter.
    */
   private String neighbours(String address, List<Markdown> course, Markdown text) {
-    boolean exercises = Addresses.isInLessonPage(text.path());
+    boolean exercises = Addresses.isExerciseText(text.path());
     List<Markdown> track =
-        new ArrayList<>(
-            course.stream()
-                .filter(each -> Addresses.isInLessonPage(each.path()) == exercises)
-                .toList());
-    track.addAll(course.subList(course.indexOf(track.get(track.size() - 1)) + 1, course.size()));
+        course.stream()
+            .filter(each -> Addresses.isExerciseText(each.path()) == exercises)
+            .filter(each -> each.equals(text) || !Addresses.isOverview(each.path()))
+            .toList();
     int index = track.indexOf(text);
     return "<nav class=\"neighbours\" aria-label=\"Previous and next\">%s%s</nav>\n"
         .formatted(

@@ -95,7 +95,10 @@ final class LinkedFiles {
     }
   }
 
-  /** Returns the text of a file. For a student's file, returns its starting text. */
+  /**
+   * Returns the text of a file. A student's file may hold a solution, so its starter or a note
+   * replaces it.
+   */
   private String source(String path) throws IOException {
     if (!path.contains(Workbench.SOURCES)) {
       return TextFile.readString(root.resolve(path));
@@ -103,9 +106,7 @@ final class LinkedFiles {
     return workbenches.stream()
         .flatMap(workbench -> workbench.starterAt(path).stream())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(path + " may contain a solution. Do not link to it"));
+        .orElse("// You write this file. Open it in your clone of the repository.");
   }
 
   /** Returns the lines of a file, with the anchors that GitHub gives them. */

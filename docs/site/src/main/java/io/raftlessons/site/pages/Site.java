@@ -7,10 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Writes the course as static files that work from a disk and from any web server. */
 public final class Site {
@@ -27,8 +24,6 @@ public final class Site {
           "docs/play.html",
           MANUAL_PAGE,
           "docs/play.svg");
-
-  private static final String FRONT_PAGE = "index.html";
 
   private Site() {}
 
@@ -59,27 +54,29 @@ public final class Site {
     }
     for (Workbench workbench : running) {
       programs.add(workbench);
-      // Chapter 1.9 uses the play of chapter 2.9.
+      // Chapter 2 uses the play of chapter 4.
       if (workbench.play().isPresent() && !workbench.isElection()) {
         diagrams.addPlay(workbench.name(), workbench.play().get());
       }
     }
 
-    folder.add(FRONT_PAGE, frontPage(layout, workbenches));
+    folder.add(FrontPage.ADDRESS, new FrontPage(addresses, workbenches).html(layout, texts));
     LessonPages pages = new LessonPages(addresses, layout, programs, diagrams, folder);
     for (List<Markdown> lesson : texts) {
       pages.add(lesson, texts.stream().flatMap(List::stream).toList(), workbenches);
     }
     new WhyPage(addresses, new StoryFiles(built), folder)
         .add(new Markdown(root, WhyPage.PATH), layout);
-    ALWAYS_LINKED.forEach(path -> addresses.href(FRONT_PAGE, path, ""));
-    Redirects.addTo(folder, addresses);
+    ALWAYS_LINKED.forEach(path -> addresses.href(FrontPage.ADDRESS, path, ""));
+    Redirects redirects = new Redirects(addresses);
+    ReleasedAddresses.keep(root, addresses, diagrams);
     LinkedFiles files = new LinkedFiles(root, workbenches, addresses, layout, diagrams, folder);
     for (Optional<String> path = addresses.nextLinked();
         path.isPresent();
         path = addresses.nextLinked()) {
       files.add(path.get());
     }
+    redirects.addTo(folder);
     SearchIndex.addTo(folder);
     JavadocPages.addTo(folder, root, lessons.subList(0, 4));
     Assets.addTo(folder);
@@ -106,16 +103,5 @@ public final class Site {
       workbenches.add(Workbench.ofEmptyPage(lessons.get(chapter.number() - 1), chapter));
     }
     return workbenches;
-  }
-
-  private static String frontPage(Layout layout, List<Workbench> workbenches) {
-    Map<String, String> tasks = new TreeMap<>();
-    for (Workbench workbench : workbenches) {
-      String name = workbench.name() + (workbench.isElection() ? "-lesson-1" : "");
-      String placeholder = name.toUpperCase(Locale.ROOT).replace('-', '_');
-      tasks.put(placeholder, workbench.taskLinks(FRONT_PAGE));
-    }
-    return layout.page(
-        FRONT_PAGE, "Learn Raft by writing it", "front", Html.filled("front.html", tasks));
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -26,6 +27,17 @@ final class SiteFolder {
     if (files.put(address, content) != null) {
       throw new IllegalStateException("two files of the site have the address " + address);
     }
+  }
+
+  /** Adds HTML at the end of the body of a page that has been added. */
+  void append(String address, String html) {
+    String page = new String(Objects.requireNonNull(files.get(address), address), UTF_8);
+    files.put(
+        address,
+        new StringBuilder(page)
+            .insert(page.lastIndexOf("</body>"), html)
+            .toString()
+            .getBytes(UTF_8));
   }
 
   /** Returns the HTML of each page that has been added, by its address. */

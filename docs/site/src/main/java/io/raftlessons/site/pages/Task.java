@@ -1,5 +1,6 @@
 package io.raftlessons.site.pages;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.Assignment;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -60,7 +62,7 @@ record Task(
         exercise.id(),
         name,
         exercise.title(),
-        lesson.name() + "/" + (isStep ? "README.md" : exercise.place()),
+        lesson.name() + "/" + (isStep ? "exercises/README.md" : exercise.place()),
         isStep ? "Step " + exercise.place().substring(STEP.length()) + ":" : name,
         givenFiles(lesson, exercise),
         Map.of("methods", methods, "hints", Hints.of(exercise), "minutes", exercise.minutes()));
@@ -110,7 +112,7 @@ record Task(
         String.valueOf(goal.number()),
         name,
         goal.title().substring(0, 1).toUpperCase(Locale.ROOT) + goal.title().substring(1),
-        goal == Goal.ELECTION ? Addresses.ELECTION_CHAPTER : Addresses.emptyPage(home),
+        Chapter.ofStage(goal.number()).path(),
         name + ":",
         interfaces(home).stream().map(Task::fileOf).toList(),
         details);
@@ -163,6 +165,20 @@ record Task(
     String elsewhere = isIn(page) ? "" : Addresses.up(page) + Addresses.of(text);
     data.put("place", elsewhere + "#" + anchor());
     data.put("given", given.stream().map(path -> addresses.href(page, path, "")).toList());
+    nextChapter()
+        .ifPresent(
+            next -> {
+              data.put("nextChapter", next.number());
+              data.put("nextAddress", addresses.href(page, next.path(), ""));
+            });
     return data;
+  }
+
+  /** Returns the chapter that follows a stage. An exercise has none. */
+  private Optional<Chapter> nextChapter() {
+    return Stream.of(Chapter.values())
+        .filter(chapter -> chapter.path().equals(text))
+        .findFirst()
+        .flatMap(Chapter::next);
   }
 }

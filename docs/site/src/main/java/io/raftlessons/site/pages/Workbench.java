@@ -2,6 +2,7 @@ package io.raftlessons.site.pages;
 
 import static java.util.stream.Collectors.joining;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Json;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
@@ -142,14 +143,14 @@ record Workbench(
   }
 
   /**
-   * Returns the workbench of chapter 1.9. It has only stage 1, and shares its file and its verdicts
-   * with the workbench of chapter 2.9.
+   * Returns the workbench of chapter 2. It has only stage 1, and shares its file and its verdicts
+   * with the workbench of chapters 4 to 6.
    */
   static Workbench ofElection(Lesson lesson2) throws IOException {
     Workbench whole = ofEmptyPage(lesson2, RaftLesson.FIGURE_2);
     return new Workbench(
         whole.name,
-        Addresses.of(Addresses.ELECTION_CHAPTER),
+        Addresses.of(Chapter.ELECTION.path()),
         whole.program,
         lesson2,
         whole.starters,
@@ -158,9 +159,9 @@ record Workbench(
         whole.play);
   }
 
-  /** Returns whether this is the workbench of chapter 1.9. */
+  /** Returns whether this is the workbench of chapter 2. */
   boolean isElection() {
-    return address.equals(Addresses.of(Addresses.ELECTION_CHAPTER));
+    return address.equals(Addresses.of(Chapter.ELECTION.path()));
   }
 
   /** Returns the starting text of a student's file, if this workbench has a file with this path. */
@@ -184,7 +185,9 @@ record Workbench(
       // The link to a chapter's first exercise opens the chapter at its top, because the student
       // needs to read the chapter first.
       boolean opensChapter =
-          task.equals(described.get(0)) && !Addresses.anchorPrefix(text.path()).isEmpty();
+          task.equals(described.get(0))
+              && Addresses.isExerciseText(text.path())
+              && !Addresses.anchorPrefix(text.path()).isEmpty();
       text.insertBefore(
           opensChapter ? text.heading("").orElseThrow() : section,
           "<div id=\"%s\"></div>".formatted(task.anchor()));
@@ -206,9 +209,13 @@ record Workbench(
    */
   String taskLinks(String page) {
     boolean here = page.equals(address());
-    String target = here ? "" : Addresses.up(page) + address();
-    return tasks.stream()
-        .filter(task -> here || task.isIn(address()))
+    return taskLinks(page, tasks.stream().filter(task -> here || task.isIn(address())).toList());
+  }
+
+  /** Returns the links to some tasks of this workbench. */
+  String taskLinks(String page, List<Task> linked) {
+    String target = page.equals(address()) ? "" : Addresses.up(page) + address();
+    return linked.stream()
         .map(
             task ->
                 "<a class=\"chip\"%s href=\"%s#%s\" title=\"%s\" data-bench=\"%s\" data-task=\"%s\">%s</a>"
@@ -265,10 +272,7 @@ record Workbench(
     if (!origin.isEmpty()) {
       data.put("origin", new TreeMap<>(origin));
     }
-    if (isElection()) {
-      data.put(
-          "nextChapter", addresses.href(address, Addresses.emptyPage(RaftLesson.FIGURE_2), ""));
-    }
+    data.put("isElection", isElection());
     return Html.filled(
         "workbench.html",
         Map.of(

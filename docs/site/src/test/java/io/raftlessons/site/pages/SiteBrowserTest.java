@@ -18,6 +18,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
 import io.raftlessons.browser.Chromium;
 import io.raftlessons.browser.Controls;
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
@@ -50,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SiteBrowserTest {
   private static final String LESSON = "lesson-01-election/index.html";
-  private static final String ELECTION = Addresses.of(Addresses.ELECTION_CHAPTER);
+  private static final String ELECTION = Addresses.of(Chapter.ELECTION.path());
   private static final String EMPTY_PAGE = emptyPage(RaftLesson.FIGURE_2);
 
   /** Ten times what the slowest test takes on an idle machine, because .ci/run keeps it busy. */
@@ -258,7 +259,8 @@ class SiteBrowserTest {
   void emptyPageHasHintsAndSaysWhatToWriteForPatternsAndRandomNumbers() {
     String starter = Html.resource("starters/MyRaft.txt");
     open(page, ELECTION);
-    click("MyRaft");
+    page.locator("article button.place").first().click();
+    assertThat(page.locator("#editor textarea")).isFocused();
     click("Hints");
     click("Show the first hint");
     assertThat(page.locator("#panel-hints")).containsText("Which replies may a candidate count?");
@@ -274,10 +276,9 @@ class SiteBrowserTest {
   void emptyPageTellsAStoryAndPassesAStage() throws IOException {
     String right = plainRaft();
     open(page, EMPTY_PAGE);
-    click("MyRaft");
-    assertThat(page.locator("#editor textarea")).isFocused();
     write(replaced(right, "votedFor == NOBODY || votedFor == from", "true"));
-    click("Run stage 1");
+    click("Stage 1");
+    click("Run Stage 1");
     click("Open it in the diagram");
     assertThat(diagram().locator("#alarm")).not().isEmpty();
     click("Back to the code");
@@ -331,18 +332,84 @@ class SiteBrowserTest {
   }
 
   @Test
-  void electionOfChapter1ContinuesInChapter2WithItsVerdict() throws IOException {
+  void electionOfLesson1ContinuesInLesson2WithItsVerdict() throws IOException {
     open(page, ELECTION);
-    assertThat(page.locator(".neighbours a")).containsText("2.9 Your own Raft");
     write(ElectionStep.oursAsMyRaft() + "// my work");
     page.keyboard().press("Control+Shift+Enter");
     assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
-    click("Next: chapter 2.9");
+    assertVerdictLeadsToChapterAfter(Chapter.ELECTION);
+    open(page, EMPTY_PAGE);
+    click("Continue in your file");
     assertThat(page.locator("#run")).hasText("Run Stage 2");
     assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasText("Stage 1");
     assertThat(page.locator("#start")).isHidden();
     click("Start from our solution");
     assertThat(editorText()).endsWith("// my work");
+  }
+
+  @Test
+  void nextLeadsFromTheFrontPageThroughAllChaptersAndPreviousLeadsBack() {
+    open(page, "index.html");
+    click("Start your own Raft");
+    for (Chapter chapter : Chapter.values()) {
+      assertShows(chapter);
+      chapter.next().ifPresent(next -> page.click("a[rel=next]:visible"));
+    }
+    assertThat(page.locator("a[rel=next]")).hasCount(0);
+    page.click("a[rel=prev]");
+    assertShows(Chapter.ARCHIVE);
+  }
+
+  @Test
+  void verdictOfStage2LeadsToTheChapterOnCrashesWithTheSameFile() throws IOException {
+    open(page, EMPTY_PAGE);
+    write(plainRaft());
+    page.click("a[rel=next]:visible");
+    click("Run Stage 2");
+    assertVerdictLeadsToChapterAfter(Chapter.COMMIT);
+    assertThat(page.locator("#run")).hasText("Run Stage 3");
+    assertThat(editorText()).isEqualTo(plainRaft());
+  }
+
+  @Test
+  void releasedAnchorsLeadToSectionsAndLinesThatHaveMoved() {
+    open(
+        page, "lesson-02-replication/chapters/2.9-your-own-raft.html#stage-3-crashes-lose-nothing");
+    assertShows(Chapter.CRASHES);
+    assertThat(page.locator("h3:target")).isInViewport();
+    assertThat(page.locator("#run")).hasText("Run Stage 3");
+    open(page, "lesson-04-snapshots/index.html#4.6-build-a-service");
+    assertShows(Chapter.LIBRARY);
+    open(
+        page,
+        "lesson-02-replication/src/main/java/io/raftlessons/emptypage/RaftServer.java.html#L1");
+    assertThat(page.locator(":target")).hasText("package io.raftlessons.emptypage;");
+  }
+
+  @Test
+  void fileFromLesson1OfACloneIsGradedAfterItsUpload() throws IOException {
+    String text =
+        replaced(
+            plainRaft(),
+            "package io.raftlessons.emptypage;",
+            "package io.raftlessons.emptypage.lesson1; import io.raftlessons.emptypage.RaftServer;");
+    open(page, ELECTION);
+    page.click("#open-files");
+    upload("MyRaft.java", text.getBytes(UTF_8), "is in the editor");
+    page.click("#close-files");
+    click("Run Stage 1");
+    assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
+  }
+
+  private void assertVerdictLeadsToChapterAfter(Chapter chapter) {
+    Chapter next = chapter.next().orElseThrow();
+    click("Next: chapter " + next.number());
+    assertShows(next);
+  }
+
+  private void assertShows(Chapter chapter) {
+    assertThat(page.locator("h1:visible"))
+        .hasText(Pattern.compile("^" + chapter.number() + "\\. "));
   }
 
   @Test
@@ -419,7 +486,7 @@ class SiteBrowserTest {
   @Test
   void archiveGoesFromItsEmptyClassThroughAStoryToAScoreOfItsOwnAndADownload() throws IOException {
     open(page, "index.html");
-    click("5.8 An archive");
+    click("Stage 8");
     page.waitForSelector("#workbench[data-checked]");
     assertThat(editorText()).contains(StartingFiles.emptyMethod(RaftLesson.ARCHIVE));
     assertThat(page.locator(":is(#play, #run-all, #start):visible")).hasCount(0);
@@ -435,7 +502,7 @@ class SiteBrowserTest {
     write(ours);
     click("Run Stage 8");
     assertThat(verdict()).hasText("Your own archive: 50 of 50 points");
-    assertThat(page.locator("#panel-result a")).hasText("Next: chapter 5.9");
+    assertThat(page.locator("#panel-result a")).hasText("Next: chapter 15");
     click("Compare with our solution");
     assertThat(page.locator("#panel-solution")).containsText("class PlainArchive");
 
@@ -495,7 +562,7 @@ class SiteBrowserTest {
   @Test
   void paneGrowsWithAStoryAndBackClosesItsDiagram() throws IOException {
     open(page, "index.html");
-    click("Start your own Raft");
+    click("Stage 1");
     double height = page.locator("#panel").boundingBox().height;
     write(replaced(plainRaft(), "votedFor == NOBODY || votedFor == from", "true"));
     click("Run stage 1");
@@ -536,7 +603,8 @@ class SiteBrowserTest {
     assertThat(page.locator(".score.old")).hasText("100 of 100 points");
 
     open(page, EMPTY_PAGE);
-    click("Run stage 1");
+    click("Stage 1");
+    click("Run Stage 1");
     assertThat(page.locator(".chip[data-state=failed]:not(.old)")).hasText("Stage 1");
     assertThat(page.locator(".score")).isEmpty();
     click("Run all stages");
@@ -553,10 +621,14 @@ class SiteBrowserTest {
 
   @Test
   void everyButtonOfATextHasAnActionAndPlayReplacesTheRunOfAClone() {
-    for (String address : List.of(LESSON, ELECTION, EMPTY_PAGE, emptyPage(RaftLesson.STORE))) {
+    for (String address : List.of(LESSON, ELECTION)) {
       openAndAssertEveryButtonHasAnAction(address);
-      page.click("h2:text-is('Two-minute run') + .commands button");
+      page.locator("[data-command='./lab play']:visible").first().click();
       assertThat(diagram().locator("#cards")).not().isEmpty();
+    }
+    for (Chapter chapter :
+        List.of(Chapter.LOG, Chapter.MEMBERSHIP, Chapter.SNAPSHOTS, Chapter.STORE)) {
+      openAndAssertEveryButtonHasAnAction(Addresses.of(chapter.path()));
     }
     openAndAssertEveryButtonHasAnAction(emptyPage(RaftLesson.INGRESS));
     openAndAssertEveryButtonHasAnAction(emptyPage(RaftLesson.ARCHIVE));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.why.Walkthrough;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
+import org.jsoup.Jsoup;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,10 +189,49 @@ class SiteTest {
   }
 
   @Test
+  void everyReleasedAddressAndAnchorIsInTheSite() {
+    List<String> lost = new ArrayList<>();
+    ReleasedAddresses.anchors()
+        .forEach(
+            (address, anchors) -> {
+              if (!Files.exists(site().resolve(address))) {
+                lost.add(address);
+              }
+              List<String> present = found(ANCHOR, PAGES.getOrDefault(address, ""));
+              anchors.stream()
+                  .filter(anchor -> !present.contains(anchor))
+                  .forEach(anchor -> lost.add(address + "#" + anchor));
+            });
+    assertThat(lost).as("addresses that need a line in redirects.txt").isEmpty();
+  }
+
+  @Test
+  void everyEditorStaysOnAReleasedPageWhereFirefoxHasStoredItsFiles() throws IOException {
+    assertThat(Site.workbenches(Lesson.all()).stream().map(Workbench::address))
+        .isSubsetOf(ReleasedAddresses.anchors().keySet());
+  }
+
+  @Test
+  void frontPageListsAllChaptersInOrder() {
+    assertThat(
+            Jsoup.parse(String.valueOf(PAGES.get("index.html")))
+                .select(".own-raft p:not(.chips) a")
+                .eachText())
+        .map(title -> Integer.valueOf(title.replaceFirst("\\..*", "")))
+        .isEqualTo(Stream.of(Chapter.values()).map(Chapter::number).toList());
+  }
+
+  @Test
+  void chapterWithoutAnEditorSaysSoIfItNeedsAClone() {
+    assertThat(PAGES.get(Addresses.of(Chapter.FINALE.path()))).contains("commands need a clone");
+    assertThat(PAGES.get("lesson-01-election/overview.html")).doesNotContain("class=\"note\"");
+  }
+
+  @Test
   void pagesOfLessonsHaveEachAnchorOnce() {
     PAGES.forEach(
         (address, html) -> {
-          if (address.matches("lesson-[^/]*/(index|chapters/.*)\\.html")) {
+          if (address.matches("lesson-[^/]*/(index|overview|chapters/.*)\\.html")) {
             assertThat(found(ANCHOR, html)).as(address).isNotEmpty().doesNotHaveDuplicates();
           }
         });

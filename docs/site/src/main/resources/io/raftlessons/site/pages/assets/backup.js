@@ -10,6 +10,9 @@ class Backup {
   /** The entry of the zip file that holds the verdicts, by workbench. */
   static PROGRESS = 'progress.json';
 
+  /** A line that MyRaft contains until the student has begun to write it. */
+  static UNWRITTEN = 'public void tick() {}';
+
   /** The browser's answer to the request for persistent storage, or undefined before the request. */
   #persistent;
 
@@ -50,12 +53,16 @@ class Backup {
     const read = async entry => entry && decode(await entry.read(FilesDialog.MAX_FILE_BYTES));
     // Safari unpacks a download. If the student packs the folder again, the paths have another beginning.
     const verdicts = JSON.parse(await read(entries.find(({path}) => baseName(path) === Backup.PROGRESS)) ?? '{}');
-    const found = [];
+    const candidates = [];
     for (const entry of entries.filter(({path}) => this.courseFiles.some(({name}) => baseName(name) === baseName(path)))) {
-      const text = await read(entry);
-      const file = this.fileFor(entry.path, text);
-      if (!found.some(({name}) => name === file.name)) found.push({...file, text});
+      const original = await read(entry);
+      const text = inSharedPackage(original);
+      // As in a clone, the MyRaft of lesson 1 counts until the student has written that of lesson 2.
+      const rank = text.includes(Backup.UNWRITTEN) ? 0 : text === original ? 2 : 1;
+      candidates.push({...this.fileFor(entry.path, text), text, rank});
     }
+    const best = name => candidates.filter(file => file.name === name).sort((a, b) => b.rank - a.rank)[0];
+    const found = candidates.filter(file => file === best(file.name));
     if (!found.length) return 'The zip file contains no file of this course, so your code is unchanged.';
 
     const changed = found.filter(({name, text}) => text !== store.get(`file:${name}`));
@@ -130,6 +137,9 @@ class Backup {
     $('backup').hidden = await this.#persistent;
   }
 }
+
+/** Moves a file of a clone's lesson 1 into the package of lesson 2, because the site has one MyRaft for both lessons. */
+const inSharedPackage = text => text.replace(/\b(io\.raftlessons\.emptypage)\.lesson1\b/g, '$1');
 
 /** Returns the names of some files as a list for a sentence. @param {{name: string}[]} files */
 const namesOf = files => files.map(({name}) => baseName(name.replace(/lesson(\d)\/(.*)/, '$2 of lesson $1'))).join(', ');

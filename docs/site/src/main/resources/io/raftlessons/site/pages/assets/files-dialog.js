@@ -71,7 +71,7 @@ class FilesDialog {
         return `${upload.name} has more than ${maxBytes / 1000} kB. Choose ${namesOf(this.files)} or ${Backup.ZIP_NAME}.`;
       }
       const bytes = new Uint8Array(await upload.arrayBuffer());
-      return isZip ? await this.backup.upload(bytes) : this.#uploadJava(upload, decode(bytes));
+      return isZip ? await this.backup.upload(bytes) : this.#uploadJava(upload, inSharedPackage(decode(bytes)));
     } catch (failure) {
       return `${upload.name} cannot be read, so your code is unchanged: ${failure.message}`;
     }

@@ -92,7 +92,7 @@ class Results {
     const complete = result.passed && result.points === result.max;
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The grader's note on the next exercise or stage would repeat or contradict the buttons.
-    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|\.\/lab raft)|^\.\/lab raft diff/.test(note)));
+    const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|chapter|\.\/lab raft)|^\.\/lab raft diff/.test(note)));
     // Every other exercise may add a warning. Warnings and hints must not push the first failure out of view.
     const comesLast = note => note.startsWith('warning:') || note.includes('./lab hint raft');
     const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));

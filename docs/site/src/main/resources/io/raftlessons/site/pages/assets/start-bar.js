@@ -4,7 +4,7 @@
 /**
  * @typedef {object} Origin the lesson before, from which the files of this lesson start
  * @property {number} lesson its number
- * @property {string} file the name of the student's file in that lesson. Chapter 2.9 continues in this same file.
+ * @property {string} file the name of the student's file in that lesson. Lesson 2 continues in this same file.
  * @property {string} ours our solution of that lesson
  * @property {string} unwritten a line that a file contains until the student has begun to write a Raft
  */
@@ -38,7 +38,7 @@ class StartBar {
   /** Fills the empty files, and leaves all others as they are. @param {boolean} mine whether to copy the student's file */
   async start(mine) {
     const {bench, origin} = this;
-    if (this.#continuesFile) return this.#replaceUnwritten();
+    if (this.#continuesFile) return mine ? this.#continue() : this.#replaceUnwritten();
     const source = mine ? this.#mine() : origin.ours;
     if (!this.emptyFiles.length) return bench.notify(StartBar.STARTED);
     if (!source) return bench.notify(this.#advice());
@@ -59,6 +59,11 @@ class StartBar {
   /** Whether the editor has the file of the lesson before, so that no copy is needed. */
   get #continuesFile() {
     return this.bench.files[0].name === this.origin.file;
+  }
+
+  #continue() {
+    this.bench.notify(this.#mine() ? 'On this site, lessons 1 and 2 share one file, so the editor already has your Raft.' : this.#advice());
+    this.bench.edit(this.bench.files[0]);
   }
 
   /** Puts our solution into the file of the lesson before, unless the student has written a Raft there. */

@@ -9,6 +9,8 @@
  * @property {string} title
  * @property {string} anchor the id of the task's place in the text
  * @property {string} place the address of the task's description, which an earlier lesson may contain
+ * @property {number} [nextChapter] the number of the chapter that follows a stage
+ * @property {string} [nextAddress] the address of that chapter
  * @property {string} article the id of the task's chapter
  * @property {number} [minutes]
  * @property {string[]} hints

@@ -21,12 +21,12 @@ class Workbench {
 
   /**
    * @param {{name: string, program: string, lesson: number, sources: string, files: object[], courseFiles: CourseFile[], tasks: Task[],
-   *     scenarios: object, hasServers: boolean, origin?: Origin, nextChapter?: string}} data The verdicts are stored under the name. Several workbenches can
-   *     share a program. Only chapter 1.9 has `nextChapter`, the address of the page with the other stages of its file.
+   *     scenarios: object, hasServers: boolean, origin?: Origin, isElection: boolean}} data The verdicts are stored under the name. Several workbenches can
+   *     share a program. `isElection` marks chapter 2, whose file has further stages in lesson 2.
    *     The ingress and the archive have no servers, and therefore no play.
    */
-  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, hasServers, origin, nextChapter}) {
-    Object.assign(this, {name, program, tasks, scenarios, hasServers, nextChapter});
+  constructor({name, program, lesson, sources, files, courseFiles, tasks, scenarios, hasServers, origin, isElection}) {
+    Object.assign(this, {name, program, tasks, scenarios, hasServers, isElection});
     this.files = files.map(file => new WorkFile(file, notice => this.notify(notice)));
     this.compiler = new Compiler(program);
     this.completion = new Completion(program);
@@ -62,8 +62,8 @@ class Workbench {
 
   /** Does what `./lab ARGS` does. @param {string} args */
   run(args) {
-    // The grader's "all stages" would include those of the next chapter.
-    if (this.nextChapter) args = this.selected.id;
+    // The grader's "all stages" would include those of lesson 2.
+    if (this.isElection) args = this.selected.id;
     // Only a run of all tasks records a score.
     else if (this.tasks.length === 1) args = '';
     const task = this.task(args.split(' ')[0]);
@@ -184,31 +184,33 @@ class Workbench {
 
   /** Returns the controls with which the student goes on after a run has passed. @param {Task} [task] undefined if all tasks ran */
   #nextSteps(task) {
+    if (this.program === 'raft') return this.#stepsAfterStage(task);
     const next = task && this.tasks[this.tasks.indexOf(task) + 1];
-    const [own] = this.tasks;
-    if (this.nextChapter) {
-      return [
-        button('Play your servers', () => this.play(undefined, true), 'primary'),
-        el('a', {className: 'button', href: this.nextChapter}, 'Next: chapter 2.9'),
-      ];
-    }
-    if (own.solution) {
-      const {href, lastChild} = document.querySelector('a[rel=next]');
-      return [
-        button('Compare with our solution', () => this.solution(own.id), 'primary'),
-        el('a', {className: 'button', href}, `Next: chapter ${/[\d.]+/.exec(lastChild.textContent)}`),
-      ];
-    }
-    if (own.difference) {
-      return [
-        task === own && button('Next: run all stages', () => this.run(''), 'primary'),
-        (task ?? own) === own && button('Compare with our solution', () => this.solution(own.id)),
-      ].filter(Boolean);
-    }
     return !next ? [] : [
       el('a', {className: 'button primary to-text', href: `#${next.anchor}`}, `Next: ${next.label} ${next.title}`),
       task.methods.length > 0 && button('Compare with our solution', () => panel.show('solution')),
     ].filter(Boolean);
+  }
+
+  /** @param {Task} [task] undefined if all stages ran */
+  #stepsAfterStage(task) {
+    const last = this.#tasksOfPage.at(-1);
+    const stage = task ?? last;
+    // A stage of an earlier lesson completes no chapter of this page.
+    if (!this.#tasksOfPage.includes(stage)) return [];
+    // Only a run of all stages records a score.
+    const lacksScore = task === last && this.tasks.length > 1;
+    return [
+      lacksScore && button('Next: run all stages', () => this.run(''), 'primary'),
+      this.isElection && button('Play your servers', () => this.play(undefined, true)),
+      (stage.solution ?? stage.difference) && button('Compare with our solution', () => this.solution(stage.id)),
+      el('a', {className: `button to-text${lacksScore ? '' : ' primary'}`, href: stage.nextAddress}, `${lacksScore ? 'Then' : 'Next'}: chapter ${stage.nextChapter}`),
+    ].filter(Boolean);
+  }
+
+  /** The tasks that the texts of this page describe. @returns {Task[]} */
+  get #tasksOfPage() {
+    return this.tasks.filter(task => task.place.startsWith('#'));
   }
 
   /** Shows a sentence above the editor until the student closes it. */
@@ -299,8 +301,8 @@ class Workbench {
     // After a reload, the address may name a task that the student has left by a button.
     const named = this.selected || cameByLink() ? this.tasks.find(task => `#${task.anchor}` === location.hash) : undefined;
     const article = $(location.hash.slice(1))?.closest('article') ?? shownArticle();
-    const ofChapter = this.tasks.filter(task => task.article === article.id && task.place.startsWith('#'));
-    const candidates = ofChapter.length ? ofChapter : this.tasks;
+    const ofChapter = this.#tasksOfPage.filter(task => task.article === article.id);
+    const candidates = ofChapter.length ? ofChapter : this.#tasksOfPage;
     const last = store.get('last-task');
     const resumed = this.selected ?? (last?.program === this.name ? this.task(last.id) : undefined);
     const unsolved = candidates.find(task => progress.of(this.name).tasks[task.id] !== 'passed');
@@ -333,8 +335,9 @@ class Workbench {
     for (const event of ['focusin', 'click']) $('editor').addEventListener(event, () => panel.shrink());
     for (const write of all('[data-write]')) write.onclick = () => this.write(write.dataset.write);
     // A link to the student's file opens the editor, because the linked page is read-only.
+    // The site has one MyRaft for lessons 1 and 2.
     for (const link of all('article a[href$=".java.html"]')) {
-      const file = this.files.find(({name}) => link.pathname.endsWith(`/${name}.html`));
+      const file = this.files.find(({name}) => link.pathname.replace('/lesson1/', '/').endsWith(`/${name}.html`));
       if (file) link.replaceWith(button(link.textContent, () => this.edit(file), 'place'));
     }
     $('run').onclick = () => this.run(this.selected.id);
