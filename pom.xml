@@ -47,9 +47,10 @@
     <!--
       JUnit tags. Tests with the tag "slow" run in .ci/run, and if -Dtest names them. The tag
       "alias" starts a command of ./lab. The tests of dishonest submissions have the tag "zoo", and
-      run in the profile of that name.
+      run in the profile of that name. Tests with the tag "own-raft" fail until the student has
+      written a Raft, so they run only if -Dtest names them.
     -->
-    <groups>!(slow | alias | zoo)</groups>
+    <groups>!(slow | alias | zoo | own-raft)</groups>
     <!-- The name of the active alias of ./lab, or empty. -->
     <lab.alias/>
     <!--
@@ -853,6 +854,19 @@
       <properties>
         <groups>!(alias | zoo)</groups>
         <test.quiet>false</test.quiet>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Each lesson has an OwnRaftTest. Only those of the lessons that -pl names must run. -->
+      <id>own-raft-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+          <value>OwnRaftTest</value>
+        </property>
+      </activation>
+      <properties>
+        <raft.selected>${selected.modules}</raft.selected>
       </properties>
     </profile>
     <profile>

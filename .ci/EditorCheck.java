@@ -60,6 +60,8 @@ final class EditorCheck {
   private static final String ELECTION = "io/raftlessons/election/";
   private static final String TEST =
       "io.raftlessons.election.VotingTest$Section52Voting#secondCandidateOfATermGetsNoVote";
+  private static final String OWN_RAFT_TEST =
+      "io.raftlessons.ownraft.lesson1.OwnRaftTest#stage1ElectsOneLeaderPerTerm";
   private static final int ERROR = 1;
   private static final int WARNING = 2;
 
@@ -118,9 +120,10 @@ final class EditorCheck {
       return;
     }
     checkGradingDuringRebuilds(first);
-    for (Path lesson : lessons.subList(1, lessons.size())) {
+    for (Path lesson : lessons) {
       checkEditing(myRaft(lesson), "outside.", "send", "Saved");
     }
+    checkOwnRaftTest(first);
     checkDiagnostics();
   }
 
@@ -196,20 +199,38 @@ final class EditorCheck {
     return Map.of("textDocument", document, "position", Map.of("line", line, "character", column));
   }
 
-  private void checkTestFromEditor(Path election, Path lesson) throws Exception {
+  /** Returns the command that runs a test method on the editor's class path. */
+  private String[] testCommand(Path lesson, String method) throws Exception {
     JsonNode paths =
         server.command(
             "java.project.getClasspaths", lesson.toUri().toString(), "{\"scope\":\"test\"}");
     List<String> entries = paths.path("classpaths").valueStream().map(JsonNode::asString).toList();
-    String[] test = {
+    return new String[] {
       Path.of(System.getProperty("java.home"), "bin", "java").toString(),
       "-ea",
       "-Draft.impl=mine",
       "-cp",
       String.join(File.pathSeparator, entries),
       Files.writeString(work.resolve("TestRunner.java"), TEST_RUNNER).toString(),
-      TEST
+      method
     };
+  }
+
+  private void checkOwnRaftTest(Path lesson) throws Exception {
+    String[] test = testCommand(lesson, OWN_RAFT_TEST);
+    String output = finish(begin(lesson, test), 1);
+    require(output.contains("Broken rule"), "the starter failed without a story:\n" + output);
+    Path mine = myRaft(lesson);
+    String starter = Files.readString(mine);
+    Path ours = lesson.resolve("src/main/java/io/raftlessons/emptypage/lesson1/PlainRaft.java");
+    save(mine, Files.readString(ours).replace("PlainRaft", "MyRaft"));
+    finish(begin(lesson, test), 0);
+    save(mine, starter);
+    passed("OwnRaftTest tells the story of the starter, and passes with our election");
+  }
+
+  private void checkTestFromEditor(Path election, Path lesson) throws Exception {
+    String[] test = testCommand(lesson, TEST);
     String starter = Files.readString(election);
     String solution =
         Files.readString(lesson.resolve("src/main/java/" + ELECTION + "ReferenceElection.java"))
@@ -245,6 +266,8 @@ final class EditorCheck {
       for (Path file : list(directory, ".*\\.java")) {
         server.fileChanged(file, LanguageServer.CREATED);
       }
+    } else if (Files.exists(directory.resolve("lesson1"))) {
+      directory = directory.resolve("lesson1");
     }
     return directory.resolve("MyRaft.java");
   }

@@ -27,6 +27,25 @@ public final class OwnRaftFiles {
 
   private static final String PACKAGE = "io.raftlessons.emptypage";
 
+  /** The code of the starters of lessons 1 and 2 from the name of the class on. */
+  private static final String STARTER =
+      """
+      MyRaft implements RaftServer {
+        private final int me;
+        private final int servers;
+        private final Outside outside;
+        public MyRaft(int me, int servers, Saved saved, Outside outside) {
+          this.me = me;
+          this.servers = servers;
+          this.outside = outside;
+        }
+        @Override public void tick() {}
+        @Override public void receive(int from, Message message) {}
+        @Override public boolean isLeader() { return false; }
+        @Override public void propose(String command) {}
+      }
+      """;
+
   private final String lesson;
   private final String packageName;
 
@@ -34,6 +53,27 @@ public final class OwnRaftFiles {
   public OwnRaftFiles(String lesson) {
     this.lesson = lesson;
     packageName = PACKAGE + (lesson.equals("2") ? "" : ".lesson" + lesson);
+  }
+
+  /**
+   * Returns whether the student has changed the class in MyRaft.java of lesson 1 or 2. Comments,
+   * imports and layout are ignored. Lesson 1's file counts until lesson 2's file is changed.
+   */
+  public static boolean isChanged(SourceFile myRaft) {
+    List<String> tokens = new JavaTokens(myRaft.text()).until("");
+    return !tokens
+        .subList(tokens.indexOf("class") + 1, tokens.size())
+        .equals(new JavaTokens(STARTER).until(""));
+  }
+
+  /** Returns the rule of the lesson whose MyRaft.java counts among the files of a submission. */
+  public OwnRaftFiles countingIn(List<SourceFile> all) throws IOException {
+    OwnRaftFiles first = new OwnRaftFiles("1");
+    return lesson.equals("2") && !hasChangedRaft(all) && first.hasChangedRaft(all) ? first : this;
+  }
+
+  private boolean hasChangedRaft(List<SourceFile> all) throws IOException {
+    return main(MY_RAFT, all).filter(OwnRaftFiles::isChanged).isPresent();
   }
 
   /** Returns whether a file declares the package of the own Raft of any lesson. */

@@ -4,6 +4,7 @@ import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ final class SavedFiles {
   /** Remembers the present state of all files. */
   SavedFiles(Lesson lesson) throws IOException {
     this.lesson = lesson;
-    exercises = times(lesson.exerciseFiles());
+    exercises = times(exerciseFiles());
     others = times(lesson.javaFiles());
   }
 
@@ -38,7 +39,7 @@ final class SavedFiles {
         if (!times(lesson.javaFiles()).equals(others)) {
           return false;
         }
-        Map<Path, Long> now = times(lesson.exerciseFiles());
+        Map<Path, Long> now = times(exerciseFiles());
         if (!now.equals(exercises)) {
           exercises = now;
           return true;
@@ -48,6 +49,17 @@ final class SavedFiles {
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+  }
+
+  /** Includes the earlier lessons, because lesson 2 also grades the Raft of lesson 1. */
+  private List<Path> exerciseFiles() throws IOException {
+    List<Path> files = new ArrayList<>(lesson.exerciseFiles());
+    for (Lesson other : Lesson.in(lesson.directory().resolveSibling(""))) {
+      if (other.name().compareTo(lesson.name()) < 0) {
+        files.addAll(other.exerciseFiles());
+      }
+    }
+    return files;
   }
 
   private static Map<Path, Long> times(List<Path> files) {

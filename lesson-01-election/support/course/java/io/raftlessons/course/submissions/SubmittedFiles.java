@@ -79,7 +79,8 @@ final class SubmittedFiles {
    * @throws RefusedFilesException if there are two versions of a file
    */
   Map<String, String> ownRaft() throws IOException {
-    return byPath(solution(OwnRaftFiles.MY_RAFT));
+    OwnRaftFiles rule = ownRaft.countingIn(javaFiles);
+    return byPath(rule, solution(rule, OwnRaftFiles.MY_RAFT));
   }
 
   /** Returns the names of the main files that need no Raft, whether or not they are submitted. */
@@ -93,14 +94,22 @@ final class SubmittedFiles {
    * @throws RefusedFilesException if there are two versions of a file
    */
   List<SourceFile> solution(String mainFile) throws IOException {
-    Optional<SourceFile> main = ownRaft.main(mainFile, javaFiles);
-    return main.isPresent() ? ownRaft.usedBy(main.get(), javaFiles) : List.of();
+    return solution(ownRaft, mainFile);
+  }
+
+  private List<SourceFile> solution(OwnRaftFiles rule, String mainFile) throws IOException {
+    Optional<SourceFile> main = rule.main(mainFile, javaFiles);
+    return main.isPresent() ? rule.usedBy(main.get(), javaFiles) : List.of();
   }
 
   /** Returns the texts of a {@link #solution} by their paths below a source root. */
   Map<String, String> byPath(List<SourceFile> solution) {
+    return byPath(ownRaft, solution);
+  }
+
+  private static Map<String, String> byPath(OwnRaftFiles rule, List<SourceFile> solution) {
     Map<String, String> texts = new TreeMap<>();
-    solution.forEach(file -> texts.put(ownRaft.packagePath() + "/" + file.name(), file.text()));
+    solution.forEach(file -> texts.put(rule.packagePath() + "/" + file.name(), file.text()));
     return texts;
   }
 

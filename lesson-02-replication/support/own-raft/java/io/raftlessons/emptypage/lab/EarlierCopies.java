@@ -17,7 +17,7 @@ record EarlierCopies(RaftLesson lesson, ProgressLine progress) {
     for (int number = ofRule.lesson(); number < lesson.number(); number++) {
       RaftLesson earlier = RaftLesson.numbered(number);
       try {
-        if (RaftFiles.isWritten(earlier)) {
+        if (RaftFiles.isWritten(earlier) && !RaftFiles.isInLesson1(earlier)) {
           failure(earlier, ofRule)
               .ifPresent(found -> progress.println(sentence(earlier, found, failed)));
         }

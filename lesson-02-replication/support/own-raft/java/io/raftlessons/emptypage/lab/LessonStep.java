@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The step from the lesson before to a lesson from 3 to 5: {@code ./lab raft start} and {@code
@@ -40,11 +39,7 @@ public record LessonStep(RaftLesson lesson) {
                   .formatted(previous.directory())
               + "  ./lab raft start --reference");
     }
-    Map<String, String> before = new TreeMap<>();
-    for (Path file : RaftFiles.files(previous)) {
-      before.put(String.valueOf(file.getFileName()), TextFile.read(file).text());
-    }
-    return start("your Raft", before);
+    return start("your Raft", RaftFiles.texts(previous));
   }
 
   /** Copies our solution of the lesson before. */
@@ -79,7 +74,7 @@ public record LessonStep(RaftLesson lesson) {
     return lines;
   }
 
-  private List<String> startedAlready() throws IOException {
+  List<String> startedAlready() throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(RaftFiles.shown(RaftFiles.mainFile(lesson)) + " exists already, and stays as it is.");
     lines.addAll(writeMissing(StartingFiles.of(lesson, Map.of()))); // the empty store
@@ -97,7 +92,8 @@ public record LessonStep(RaftLesson lesson) {
     return lines;
   }
 
-  private List<String> writeMissing(Map<String, String> files) throws IOException {
+  /** Creates each file that does not exist in the lesson's directory. */
+  List<String> writeMissing(Map<String, String> files) throws IOException {
     Path directory = Files.createDirectories(RaftFiles.directory(lesson));
     List<String> lines = new ArrayList<>();
     for (Map.Entry<String, String> file : files.entrySet()) {

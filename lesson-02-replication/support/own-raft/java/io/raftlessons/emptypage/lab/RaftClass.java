@@ -28,7 +28,7 @@ public final class RaftClass extends ClassLoader {
 
   /** Loads the student's classes of a lesson. */
   public RaftClass(RaftLesson lesson, Map<String, byte[]> classes) {
-    this(lesson, SolutionRules.mainClass(lesson), SolutionRules.storeClass(lesson), classes);
+    this(lesson, mainName(lesson, classes), SolutionRules.storeClass(lesson), classes);
   }
 
   /** Loads a solution of lesson 2 with another name. */
@@ -47,6 +47,13 @@ public final class RaftClass extends ClassLoader {
     this.mainName = mainName;
     this.storeName = storeName;
     this.classes = classes;
+  }
+
+  private static String mainName(RaftLesson lesson, Map<String, byte[]> classes) {
+    String ofLesson1 = RaftLesson.FIRST_PACKAGE + ".MyRaft";
+    return lesson == RaftLesson.FIGURE_2 && classes.containsKey(ofLesson1)
+        ? ofLesson1
+        : SolutionRules.mainClass(lesson);
   }
 
   /**
@@ -98,7 +105,9 @@ public final class RaftClass extends ClassLoader {
     boolean hasInterface = SolutionRules.mainInterface(lesson).isAssignableFrom(type);
     Optional<Constructor<?>> found = constructor(type, SolutionRules.constructors(lesson));
     if (!hasInterface || found.isEmpty()) {
-      throw SolutionRules.incomplete(lesson, hasInterface, found.isPresent());
+      throw lesson == RaftLesson.FIGURE_2
+          ? SolutionRules.missingConstructor(mainName)
+          : SolutionRules.incomplete(lesson, hasInterface, found.isPresent());
     }
     Constructor<?> main = found.get();
     if (lesson == RaftLesson.INGRESS) {

@@ -34,12 +34,14 @@ public final class RaftCommand implements LessonCommand {
           "io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store|Ingress|Archive)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
-      Usage: ./lab raft [1|2|3|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
+      Usage: ./lab raft [1|2|3|start|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft         grades MyRaft in three stages, and tells the first failure
         ./lab raft 1       grades one stage: 1 elections (chapter 2), 2 replication, 3 crashes
+        ./lab raft start   copies your Raft from lesson 1 to lesson 2. Lesson 1's MyRaft counts until
+                           you do that, or change lesson 2's MyRaft yourself
         ./lab raft start --reference
-                           replaces a MyRaft that you have not written by our solution of stage 1
+                           copies our solution of lesson 1 instead
         ./lab hint raft 1  prints the next of three hints for a stage
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
@@ -101,12 +103,18 @@ public final class RaftCommand implements LessonCommand {
   private final StoryFile lastStory;
 
   public RaftCommand() {
-    this(RaftFiles.currentLesson(), Path.of("target", "stories", "raft.script"));
+    this(RaftFiles.currentLesson(), lastStoryOf(RaftFiles.currentLesson()));
   }
 
   RaftCommand(RaftLesson lesson, Path lastStory) {
     this.lesson = lesson;
     this.lastStory = new StoryFile(lastStory.toString());
+  }
+
+  /** Returns a file in the lesson's own module, also for a test that runs in lesson 1. */
+  private static Path lastStoryOf(RaftLesson lesson) {
+    return RaftFiles.shown(
+        RaftFiles.module(lesson).directory().resolve("target/stories/raft.script"));
   }
 
   @Override
@@ -123,7 +131,11 @@ public final class RaftCommand implements LessonCommand {
     }
     if (first.equals("run")) {
       return new RunCommand(lesson.number(), args.subList(1, args.size()))
-          .run(() -> WrittenClasses.compile(lesson));
+          .run(
+              () -> {
+                ElectionStep.countingFile(lesson).forEach(out::println);
+                return WrittenClasses.compile(lesson);
+              });
     }
     if (args.equals(List.of("costs")) || args.equals(List.of("tuned"))) {
       Tuning tuning = new Tuning(lesson);
@@ -230,21 +242,19 @@ public final class RaftCommand implements LessonCommand {
   }
 
   private List<String> startOrCompare(List<String> args) throws IOException {
-    if (lesson == RaftLesson.FIGURE_2) {
-      if (args.equals(List.of("start", "--reference"))) {
-        return ElectionStep.startFromOurs();
-      }
+    boolean isLesson2 = lesson == RaftLesson.FIGURE_2;
+    if (isLesson2 && args.get(0).equals("diff")) {
       throw new UsageException(
-          "./lab raft %s works in lessons 3 to 5. In chapters 2 to 6, write your Raft in %s"
-              .formatted(args.get(0), RaftFiles.shown(RaftFiles.mainFile(lesson))));
+          "./lab raft diff works in lessons 3 to 5. Our solutions of lessons 1 and 2 are in "
+              + lesson.solutionDirectory());
     }
     if (args.size() == 2 && args.get(0).equals("diff")) {
       return new LessonStep(partOf(goals(args.subList(1, 2)).get(0))).diff();
     }
     LessonStep step = new LessonStep(lesson);
     return switch (String.join(" ", args)) {
-      case "start" -> step.startFromMine();
-      case "start --reference" -> step.startFromOurs();
+      case "start" -> isLesson2 ? ElectionStep.startFromMine() : step.startFromMine();
+      case "start --reference" -> isLesson2 ? ElectionStep.startFromOurs() : step.startFromOurs();
       case "diff" -> step.diff();
       default ->
           throw new UsageException(
@@ -256,6 +266,9 @@ public final class RaftCommand implements LessonCommand {
       throws IOException, InterruptedException {
     RaftLesson part = partOf(goals.get(0));
     Map<String, byte[]> classes = compile(part, out);
+    if (RaftFiles.isInLesson1(part) && !goals.contains(Goal.ELECTION)) {
+      out.println("This stage belongs to lesson 2. ./lab raft start copies your file there.");
+    }
     ProgressLine progress = ProgressLine.onTerminal(out);
     LoadedSolution solution;
     try {
@@ -296,6 +309,7 @@ public final class RaftCommand implements LessonCommand {
     Map<String, byte[]> classes = RaftFiles.compile(part);
     classes.values().forEach(RaftCommand::refuseOurSolution);
     UnrepeatableCalls.in(part, classes.values()).forEach(out::println);
+    ElectionStep.countingFile(part).forEach(out::println);
     return classes;
   }
 
@@ -369,6 +383,7 @@ public final class RaftCommand implements LessonCommand {
           "there is no story in %s. ./lab raft saves one when a stage fails%s"
               .formatted(story.name(), lesson.hasStore() ? ", except in the stages 7 and 8" : ""));
     }
+    ElectionStep.countingFile(lesson).forEach(out::println);
     return new StoryReplay(storyPlay(story.name(), goal.get()), out).run(story.lines());
   }
 
@@ -411,6 +426,7 @@ public final class RaftCommand implements LessonCommand {
     Goal played =
         goal.orElse(lesson == RaftLesson.FIGURE_2 ? Goal.REPLICATION : lesson.goals().get(0));
     StoryPlay play = storyPlay(name, played);
+    ElectionStep.countingFile(lesson).forEach(System.out::println);
     System.setProperty("raft.impl", "mine"); // the page says whose servers it shows
     return Optional.of(PlayCommand.start(play, goal.isPresent() ? story.name() : "", port));
   }

@@ -11,6 +11,7 @@ import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Finds and compiles the student's files of "your own Raft". */
+/**
+ * Finds and compiles the student's files of "your own Raft". Lessons 1 and 2 share one score:
+ * lesson 1's MyRaft counts until the student changes that of lesson 2.
+ */
 public final class RaftFiles {
   private RaftFiles() {}
 
@@ -56,17 +61,26 @@ public final class RaftFiles {
 
   /** Compiles a file of a lesson, and the files that it uses. */
   static Map<String, byte[]> compile(RaftLesson lesson, Path main) throws IOException {
+    return compile(lesson, main, UnaryOperator.identity());
+  }
+
+  /** Compiles after an edit of the texts, which are given by the names of their files. */
+  static Map<String, byte[]> compile(
+      RaftLesson lesson, Path main, UnaryOperator<Map<String, String>> edit) throws IOException {
     List<Path> files = new ArrayList<>();
     Map<String, String> texts = new TreeMap<>();
     for (SourceFile file : used(lesson, main)) {
       files.add(Path.of(file.path()));
-      texts.put(lesson.packagePath() + "/" + file.name(), file.text());
+      texts.put(file.name(), file.text());
     }
+    String directory = rule(lesson).packagePath();
+    Map<String, String> byPath = new TreeMap<>();
+    edit.apply(texts).forEach((name, text) -> byPath.put(directory + "/" + name, text));
     // The compiler opens every jar that it sees, so it gets only those that a solution may use.
     try (MutantCompiler compiler =
         new MutantCompiler(
             entry -> entry.matches(".*(classes|lesson-0[12]|jspecify|slf4j-api).*"))) {
-      return compiler.compile(texts, DoesNotCompileException::new);
+      return compiler.compile(byPath, DoesNotCompileException::new);
     } catch (DoesNotCompileException broken) {
       throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
     }
@@ -83,8 +97,45 @@ public final class RaftFiles {
         && !read(mainFile(lesson)).text().contains(StartingFiles.emptyMethod(lesson));
   }
 
+  /** Returns the file of the main class that counts. */
   static Path mainFile(RaftLesson lesson) {
+    return isInLesson1(lesson) ? fileOfLesson1() : ownFile(lesson);
+  }
+
+  /** Returns the file of the main class in the lesson's own directory. */
+  static Path ownFile(RaftLesson lesson) {
     return directory(lesson).resolve(lesson.mainClass() + ".java");
+  }
+
+  /** Returns whether lesson 1's files count in place of those of a lesson. */
+  static boolean isInLesson1(RaftLesson lesson) {
+    return lesson == RaftLesson.FIGURE_2
+        && Files.isRegularFile(fileOfLesson1())
+        && !isChanged(ownFile(lesson));
+  }
+
+  /** Returns whether MyRaft.java of lesson 1 or 2 exists and differs from its starter. */
+  static boolean isChanged(Path myRaft) {
+    try {
+      return Files.isRegularFile(myRaft) && OwnRaftFiles.isChanged(read(myRaft));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static Path fileOfLesson1() {
+    return rootOfLesson1()
+        .resolve(new OwnRaftFiles("1").packagePath())
+        .resolve(OwnRaftFiles.MY_RAFT);
+  }
+
+  private static Path rootOfLesson1() {
+    return StudentImplementation.root(
+        new Lesson(Lesson.current().directory().resolveSibling(RaftLesson.FIRST_MODULE)));
+  }
+
+  private static OwnRaftFiles rule(RaftLesson lesson) {
+    return new OwnRaftFiles(isInLesson1(lesson) ? "1" : Integer.toString(lesson.number()));
   }
 
   /** Returns a path for a message: relative to the working directory if the file is below it. */
@@ -101,7 +152,7 @@ public final class RaftFiles {
   /** Returns a file of a lesson, and the files that it uses. */
   private static List<SourceFile> used(RaftLesson lesson, Path main) throws IOException {
     List<SourceFile> sources = new ArrayList<>();
-    Path root = StudentImplementation.root(module(lesson));
+    Path root = isInLesson1(lesson) ? rootOfLesson1() : StudentImplementation.root(module(lesson));
     try (Stream<Path> all = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
       for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
         if (SourceFile.nameOf(file.toString()).isPresent()) {
@@ -109,10 +160,9 @@ public final class RaftFiles {
         }
       }
     }
-    OwnRaftFiles rule = new OwnRaftFiles(Integer.toString(lesson.number()));
     SourceFile first = read(main);
     try {
-      return rule.usedBy(first, sources);
+      return rule(lesson).usedBy(first, sources);
     } catch (RefusedFilesException twoVersions) {
       throw new UsageException(String.valueOf(twoVersions.getMessage()));
     }
@@ -122,10 +172,19 @@ public final class RaftFiles {
     return new SourceFile(file.toString(), TextFile.readString(file));
   }
 
+  /** Returns the texts of the {@link #files} by their names, with the package of the lesson. */
+  static Map<String, String> texts(RaftLesson lesson) throws IOException {
+    Map<String, String> texts = new TreeMap<>();
+    for (Path file : files(lesson)) {
+      texts.put(String.valueOf(file.getFileName()), TextFile.read(file).text());
+    }
+    return isInLesson1(lesson) ? StartingFiles.of(lesson, texts) : texts;
+  }
+
   /** Returns the graded files and the other classes beside MyRaft, in a lesson that is started. */
-  static List<Path> files(RaftLesson lesson) throws IOException {
+  private static List<Path> files(RaftLesson lesson) throws IOException {
     Stream<Path> used = used(lesson, mainFile(lesson)).stream().map(file -> Path.of(file.path()));
-    try (Stream<Path> all = Files.list(directory(lesson))) {
+    try (Stream<Path> all = Files.list(mainFile(lesson).resolveSibling(""))) {
       Stream<Path> beside =
           all.filter(file -> String.valueOf(file.getFileName()).matches("\\w+(?<!Test)\\.java"));
       return Stream.concat(beside, used).distinct().sorted().toList();

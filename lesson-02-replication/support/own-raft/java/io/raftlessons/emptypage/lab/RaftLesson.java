@@ -23,6 +23,9 @@ public enum RaftLesson {
   /** The module of lesson 1, whose Raft is graded as the first stage of lesson 2. */
   public static final String FIRST_MODULE = "lesson-01-election";
 
+  /** The package of the student's classes in lesson 1. */
+  public static final String FIRST_PACKAGE = "io.raftlessons.emptypage.lesson1";
+
   /** The points of a stage that an earlier lesson has introduced. */
   private static final int EARLIER_STAGE_POINTS = 10;
 

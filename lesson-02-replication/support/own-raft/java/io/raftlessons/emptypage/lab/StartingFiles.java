@@ -126,7 +126,7 @@ public final class StartingFiles {
   }
 
   /**
-   * Returns the first files of a lesson from 3 to 5, by names such as {@code MyRaft.java}.
+   * Returns the first files of a lesson from 2 to 5, by names such as {@code MyRaft.java}.
    *
    * @param before the texts of the lesson before by their names: MyRaft.java with its helpers, or
    *     PlainRaft.java. The ingress and the archive start empty, and use none of these texts
@@ -162,7 +162,9 @@ public final class StartingFiles {
 
   /** Changes the package of a file, and each full name of one of the student's classes. */
   private static String moved(RaftLesson lesson, String text, List<String> texts) {
-    String old = lesson.previous().packageName().replace(".", "\\.");
+    String before =
+        lesson == RaftLesson.FIGURE_2 ? RaftLesson.FIRST_PACKAGE : lesson.previous().packageName();
+    String old = before.replace(".", "\\.");
     Matcher name = Pattern.compile(old + "(?:\\s*;|\\.(\\w+))").matcher(text);
     StringBuilder moved = new StringBuilder();
     int copied = 0;
@@ -170,7 +172,7 @@ public final class StartingFiles {
       String type = name.group(1);
       if (type == null || declares(texts, type)) {
         moved.append(text, copied, name.start()).append(lesson.packageName());
-        copied = name.start() + lesson.previous().packageName().length();
+        copied = name.start() + before.length();
       }
     }
     return moved.append(text.substring(copied)).toString();
@@ -182,7 +184,7 @@ public final class StartingFiles {
     if (lesson == RaftLesson.MEMBERS && text.contains("RaftServer")) {
       types.add(BASE + "RaftServer");
     }
-    if (name.equals("MyRaft.java")) {
+    if (name.equals("MyRaft.java") && lesson != RaftLesson.FIGURE_2) {
       if (lesson == RaftLesson.MEMBERS) {
         types.add(BASE + "members.MemberServer");
         types.add(BASE + "members.Voters");

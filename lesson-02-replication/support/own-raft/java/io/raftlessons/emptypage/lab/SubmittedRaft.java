@@ -69,6 +69,9 @@ public final class SubmittedRaft implements SeparateExercise {
     if (refusal.isPresent()) {
       throw new UsageException((refusal.get() + ". " + String.join(" ", report)).strip());
     }
+    if (lesson == RaftLesson.FIGURE_2) {
+      report.add("Your file: MyRaft.java of lesson " + (RaftFiles.isInLesson1(lesson) ? 1 : 2));
+    }
     Grading grading = new Grading(lesson, lesson.goals(), report::add);
     grading.grade(new LoadedSolution(new RaftClass(lesson, classes), (goal, walks) -> {}));
     return new SeparateScore(key, grading.points(), report, "", grading.costs().byId());

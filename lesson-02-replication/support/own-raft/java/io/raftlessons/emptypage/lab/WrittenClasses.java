@@ -18,6 +18,11 @@ final class WrittenClasses {
 
   /** Returns the class files by name. In lesson 5, leaves out each class that is not written. */
   static Map<String, byte[]> compile(RaftLesson lesson) throws IOException {
+    if (RaftFiles.isInLesson1(lesson)) {
+      // The servers look for MyRaft in the package of lesson 2. The line numbers stay.
+      return RaftFiles.compile(
+          lesson, RaftFiles.mainFile(lesson), texts -> StartingFiles.of(lesson, texts));
+    }
     if (!lesson.hasStore()) {
       return RaftFiles.compile(lesson);
     }

@@ -294,7 +294,7 @@ class LaterLessonsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 5, no stage '5'", "3, start --mine, no command", "2, start, lessons 3 to 5"})
+  @CsvSource({"3, 5, no stage '5'", "3, start --mine, no command", "2, diff, lessons 3 to 5"})
   void wrongArgumentIsRefused(int lesson, String args, String message) {
     assertThatThrownBy(() -> lab(lesson, args.split(" ")))
         .isInstanceOf(UsageException.class)

@@ -126,7 +126,10 @@ final class JvmGrader implements AutoCloseable {
     ByteArrayOutputStream report = new ByteArrayOutputStream();
     try {
       boolean passed = new RaftCommand().run(arguments, new PrintStream(report, true, UTF_8));
-      return Map.of("passed", passed, "report", report.toString(UTF_8).lines().toList());
+      // The browser has no paths: it grades the file that its editor shows.
+      List<String> lines =
+          report.toString(UTF_8).lines().filter(line -> !line.startsWith("Your file: ")).toList();
+      return Map.of("passed", passed, "report", lines);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -124,6 +124,8 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
               "bug has no option '" + option + "'. Its options are --all and --diff");
         }
         return ofBug(word(1));
+      case "grade", "gradescope":
+        return options.contains("-Dgrade.track=own_raft") ? ofRaft() : lesson;
       case "zoo", "matrix":
         return ofBug(word(1));
       case "trace":

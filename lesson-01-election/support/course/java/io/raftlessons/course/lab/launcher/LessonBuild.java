@@ -168,6 +168,14 @@ record LessonBuild(Path lesson) {
     Files.write(file, all.map(LessonBuild::quoted).toList(), Maven.NATIVE);
   }
 
+  /** Returns the class path of the last build, with absolute paths. */
+  List<Path> classPath() throws IOException {
+    List<String> options = Files.readAllLines(lesson.resolve(Bootstrap.OPTIONS), Maven.NATIVE);
+    String line = options.get(options.indexOf(quoted("-cp")) + 1);
+    String unquoted = line.substring(1, line.length() - 1).replaceAll("\\\\(.)", "$1");
+    return Stream.of(unquoted.split(File.pathSeparator)).map(lesson::resolve).toList();
+  }
+
   /** Quotes an option for an argument file of the command {@code java}. */
   private static String quoted(String option) {
     return '"' + option.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';

@@ -45,6 +45,7 @@ class LabCommandTest {
     "zoo --quick R08, 2",
     "matrix R08, 2",
     "raft 1, 2",
+    "gradescope --track own_raft, 2",
     "raft 4, 3",
     "raft 9, 2",
     "hint raft 5, 4",

@@ -1,0 +1,62 @@
+package io.raftlessons.ownraft.lesson5;
+
+import io.raftlessons.course.lab.OwnRaft;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests your classes in a simulated cluster, as {@code ./lab raft} does. Save your files, then
+ * press Run or Debug. The message of a failure tells step by step what has happened.
+ *
+ * <p>Before the first run, {@code ./lab raft start} copies your Raft from lesson 4.
+ */
+@Tag(OwnRaft.TAG)
+class OwnRaftTest {
+  /** Messages are lost and delayed. The servers must elect a leader, and never two in one term. */
+  @Test
+  void stage1ElectsOneLeaderPerTerm() throws Exception {
+    OwnRaft.assertPassesStage(1);
+  }
+
+  /** Leaders change. All servers must apply the same commands in the same order. */
+  @Test
+  void stage2ReplicatesCommands() throws Exception {
+    OwnRaft.assertPassesStage(2);
+  }
+
+  /** Servers crash, and restart with only what they have saved. */
+  @Test
+  void stage3LosesNothingInCrashes() throws Exception {
+    OwnRaft.assertPassesStage(3);
+  }
+
+  /** Servers join and leave while commands arrive. */
+  @Test
+  void stage4ChangesTheVotersSafely() throws Exception {
+    OwnRaft.assertPassesStage(4);
+  }
+
+  /** Logs must stay short, and a follower that is far behind needs a snapshot. */
+  @Test
+  void stage5ShortensTheLogWithSnapshots() throws Exception {
+    OwnRaft.assertPassesStage(5);
+  }
+
+  /** Clients retry. MyStore must apply each write once, and return no stale value. */
+  @Test
+  void stage6StoreIsLinearizable() throws Exception {
+    OwnRaft.assertPassesStage(6);
+  }
+
+  /** MyIngress must find the leader and retry safely. The first run creates the empty class. */
+  @Test
+  void stage7IngressTakesCallsToTheLeader() throws Exception {
+    OwnRaft.assertPassesStage(7);
+  }
+
+  /** Uploads fail, and MyArchive must still restore. The first run creates the empty class. */
+  @Test
+  void stage8ArchiveRestoresWholeSnapshots() throws Exception {
+    OwnRaft.assertPassesStage(8);
+  }
+}
