@@ -81,6 +81,11 @@ public enum Chapter {
     return directory() + "/" + file();
   }
 
+  /** Returns the number and the path for a message. */
+  public String inWords() {
+    return "chapter " + number() + ", in " + path();
+  }
+
   /** Returns the following chapter, which is empty after the finale. */
   public Optional<Chapter> next() {
     int next = ordinal() + 1;

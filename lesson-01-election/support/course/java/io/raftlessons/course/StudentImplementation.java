@@ -68,6 +68,11 @@ public final class StudentImplementation {
             || tried.contains(exercise.toString());
   }
 
+  /** Returns whether the student's files are those in the lessons, and not in another root. */
+  public static boolean isInClone() {
+    return System.getProperty("raft.exercises") == null;
+  }
+
   /** Returns the source root that contains the student's files. */
   public static Path root(Lesson lesson) {
     String root = System.getProperty("raft.exercises");

@@ -232,8 +232,7 @@ class PlayPageBrowserTest {
       click("#shortcut");
     }
     assertThat(page.locator("#onward .next")).hasText("Next: When is a command safe?");
-    assertThat(page.locator("#onward a"))
-        .hasAttribute("href", "../lesson-01-election/README.md#your-turn");
+    assertThat(page.locator("#onward a")).hasAttribute("href", "../lesson-01-election/README.md");
     click("#onward >> text=Find the bug");
     page.click("#solve");
     awaitStep(0, 2);

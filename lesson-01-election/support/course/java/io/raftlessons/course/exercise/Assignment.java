@@ -111,10 +111,10 @@ public record Assignment(
     return assignment;
   }
 
-  /** Returns the chapter, if the exercise has an own one, or the step in the lesson's README. */
+  /** Returns the chapter, if the exercise has an own one, or its step in exercises/README.md. */
   private static String place(Fields fields) {
     return fields.has("chapter")
-        ? fields.take("chapter")
+        ? MovedChapters.currentPath(fields.take("chapter"))
         : "README, step " + number(fields, "step");
   }
 
@@ -151,7 +151,8 @@ public record Assignment(
 
   /** Returns the rules, the place and the time in one line. */
   String summary() {
-    return String.format("%s. %s; about %d minutes.", rules, place, minutes);
+    String page = place.startsWith("README") ? "exercises/" + place : place;
+    return String.format("%s. %s; about %d minutes.", rules, page, minutes);
   }
 
   /** Returns whether these lines of a source file contain a method of the solution. */

@@ -69,8 +69,18 @@ public final class GradeLesson {
       Path directory = Path.of("target/score").toAbsolutePath();
       ScoreFiles.write(directory, report.score().get(), report.lines());
     }
-    report.lines().forEach(out::println);
+    withProgress(report).forEach(out::println);
     return report.passed();
+  }
+
+  private static List<String> withProgress(GradeReport report) throws IOException {
+    if (report.score().isEmpty() || !StudentImplementation.isInClone()) {
+      return report.lines();
+    }
+    Lesson lesson = Lesson.current();
+    List<String> exercises = Assignment.of(lesson).stream().map(Assignment::id).toList();
+    boolean hasBegun = !report.passed() || !StudentCode.allOpen().containsAll(exercises);
+    return new CourseProgress(lesson).addTo(report.lines(), hasBegun);
   }
 
   /** Grades the lesson like {@link #run}, but prints nothing and writes no score. */

@@ -352,9 +352,9 @@ class RaftCommandTest {
   }
 
   @Test
-  void passedStageNamesTheNextOne() throws IOException {
+  void passedStageNamesTheNextChapter() throws IOException {
     write();
-    assertThat(lab("1").lines()).last().asString().contains("Next: stage 2", "./lab raft 2");
+    assertThat(lab("1").lines()).last().asString().contains("Next: chapter");
   }
 
   @Test

@@ -1,13 +1,18 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Verdict;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Tells the student what to do after a grading. This class also runs in a browser. */
 public final class NextStep {
+  private static final String GRADE_ALL = "./lab raft grades all stages together.";
+  private static final String RUN = "./lab raft run starts your cluster.";
+
   private NextStep() {}
 
   /** Returns the lines that follow the score. */
@@ -15,7 +20,7 @@ public final class NextStep {
     List<String> lines = new ArrayList<>();
     Grading.told(verdicts).ifPresent(verdict -> lines.addAll(hints(verdict, verdicts)));
     if (verdicts.stream().allMatch(Verdict::passed)) {
-      lines.add(afterSuccess(lesson, verdicts));
+      lines.addAll(afterSuccess(lesson, verdicts));
     }
     return lines;
   }
@@ -29,38 +34,37 @@ public final class NextStep {
     if (ofRule == stage || hasPassed) {
       return List.of("For a hint: ./lab hint raft " + stage.number());
     }
+    if (verdicts.stream().anyMatch(each -> each.goal() == ofRule)) {
+      return List.of(
+          "Stage %d finds a mistake too, so begin there. For a hint: ./lab hint raft %d"
+              .formatted(ofRule.number(), ofRule.number()));
+    }
     return List.of(
-        "The broken rule belongs to stage %d. For a hint: ./lab hint raft %d"
-            .formatted(ofRule.number(), ofRule.number()),
-        "If ./lab raft %d passes, the mistake is in your code for a later stage: ./lab hint raft %d"
-            .formatted(ofRule.number(), stage.number()));
+        "For a hint: ./lab hint raft " + stage.number(),
+        "Stage %d checks this rule too. If ./lab raft %d also fails, begin with ./lab hint raft %d"
+            .formatted(ofRule.number(), ofRule.number(), ofRule.number()));
   }
 
-  private static String afterSuccess(RaftLesson lesson, List<Verdict> verdicts) {
+  private static List<String> afterSuccess(RaftLesson lesson, List<Verdict> verdicts) {
+    Goal passed = Collections.max(verdicts.stream().map(Verdict::goal).toList());
+    if (RaftLesson.of(passed) != lesson) {
+      return List.of("Next: " + GRADE_ALL);
+    }
+    List<String> lines = new ArrayList<>();
     if (!lesson.hasRaft()) {
-      return "./lab raft diff %d shows our solution. Next: chapter %s."
-          .formatted(lesson.goals().get(0).number(), lesson == RaftLesson.INGRESS ? "5.8" : "5.9");
+      lines.add("./lab raft diff " + passed.number() + " shows our solution.");
+    } else if (verdicts.size() == lesson.goals().size()) {
+      lines.add(
+          "All stages have passed. "
+              + (lesson == RaftLesson.FIGURE_2 ? "" : "./lab raft diff shows our solution. ")
+              + RUN);
+    } else {
+      lines.add(passed == Collections.max(lesson.goals()) ? GRADE_ALL : RUN);
     }
-    if (verdicts.size() == lesson.goals().size()) {
-      return "All stages have passed. "
-          + (lesson == RaftLesson.FIGURE_2 ? "" : "./lab raft diff shows our solution. ")
-          + "./lab raft run starts your cluster."
-          + (lesson.hasStore()
-              ? ""
-              : " Your Raft continues in chapter " + (lesson.number() + 1) + ".9.");
-    }
-    Goal passed = verdicts.get(verdicts.size() - 1).goal();
-    if (lesson == RaftLesson.FIGURE_2 && passed == Goal.ELECTION) {
-      return "Next: stage 2 in chapter 4, with ./lab raft 2. But first let ./lab raft run start your servers.";
-    }
-    return lesson.goals().stream()
-        .filter(goal -> goal.number() == passed.number() + 1)
-        .findFirst()
-        .map(
-            next ->
-                "Next: stage %d, %s. ./lab raft %d grades it."
-                    .formatted(next.number(), next.title(), next.number()))
-        .orElse("Next: ./lab raft grades all stages together.");
+    Chapter.ofStage(passed.number())
+        .next()
+        .ifPresent(next -> lines.add("Next: " + next.inWords() + "."));
+    return lines;
   }
 
   /** Returns the stage that introduces the rule which a verdict reports as broken. */

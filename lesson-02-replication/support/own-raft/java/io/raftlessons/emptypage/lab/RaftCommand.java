@@ -7,6 +7,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.grading.StageResults;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayCommand;
@@ -269,6 +270,9 @@ public final class RaftCommand implements LessonCommand {
     if (RaftFiles.isInLesson1(part) && !goals.contains(Goal.ELECTION)) {
       out.println("This stage belongs to lesson 2. ./lab raft start copies your file there.");
     }
+    // The student may save a file during the grading, so the fingerprint is taken first.
+    StageResults results = new StageResults(RaftFiles.module(part));
+    String fingerprint = results.fingerprint(goals.get(0).number());
     ProgressLine progress = ProgressLine.onTerminal(out);
     LoadedSolution solution;
     try {
@@ -293,6 +297,13 @@ public final class RaftCommand implements LessonCommand {
       return false;
     }
     grading.grade(solution);
+    for (Verdict verdict : grading.verdicts()) {
+      boolean passed = verdict.passed() && refusal.isEmpty();
+      results.save(
+          verdict.goal().number(),
+          new StageResults.Result(
+              passed, grading.points(verdict), part.points(verdict.goal()), fingerprint));
+    }
     if (grading.told().isPresent()) {
       followUp(grading.told().orElseThrow(), progress);
     }

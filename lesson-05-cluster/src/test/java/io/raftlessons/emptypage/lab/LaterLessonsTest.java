@@ -91,7 +91,7 @@ class LaterLessonsTest {
 
   @ParameterizedTest
   @Tag("slow")
-  @CsvSource({"7, Ingress, 5.7", "8, Archive, 5.8"})
+  @CsvSource({"7, Ingress, 13-ingress", "8, Archive, 14-archive"})
   void stageWithoutRaftStartsEmptyAndHasItsOwnScore(String stage, String kind, String chapter)
       throws IOException {
     String score = "Your own " + kind.toLowerCase(Locale.ROOT) + ": ";
@@ -192,7 +192,7 @@ class LaterLessonsTest {
   @Test
   void startKeepsEveryFileThatExists() throws IOException {
     Path store = Files.writeString(file(5, "MyStore.java"), "my store");
-    assertThat(lab(5, "start", "--reference")).containsSubsequence("created", "kept", "5.9");
+    assertThat(lab(5, "start", "--reference")).containsSubsequence("created", "kept", "12-store");
     assertThat(store).hasContent("my store");
 
     Path raft = Files.writeString(file(5, "MyRaft.java"), "my work");
@@ -273,7 +273,7 @@ class LaterLessonsTest {
           file(lesson, "MyRaft.java"), solution(lesson, "Raft").replace(oneVote, "true"));
     }
     assertThat(lab(4, "5"))
-        .contains("For a hint: ./lab hint raft 1", "Your copy in lesson 3")
+        .contains("./lab hint raft 1", "Your copy in lesson 3")
         .doesNotContain("Your copy in lesson 2");
   }
 

@@ -285,7 +285,9 @@ class CheckersTest {
   @Test
   void missingAndMisplacedSectionsAreReported() {
     List<String> lines = List.of("## Rules", "## What breaks today");
-    assertThat(new Chapter(new Page(Path.of("README.md"), lines), Chapter.Kind.CHAPTER).problems())
+    assertThat(
+            new PageTemplate(new Page(Path.of("README.md"), lines), PageTemplate.Kind.EXERCISES)
+                .problems())
         .contains("README.md: no section \"Rules\" at its place")
         .contains("README.md: no section \"Your turn\" at its place")
         .doesNotContain("README.md: no section \"What breaks today\" at its place");
@@ -301,7 +303,7 @@ class CheckersTest {
 
   private static String chapterProblems(String text) {
     Page page = new Page(Path.of("README.md"), text.lines().toList());
-    return new Chapter(page, Chapter.Kind.CHAPTER).problems().toString();
+    return new PageTemplate(page, PageTemplate.Kind.EXERCISES).problems().toString();
   }
 
   @Test
@@ -327,7 +329,7 @@ class CheckersTest {
 
   private static List<String> readmeProblems(String text) {
     Page page = new Page(Path.of("README.md"), text.lines().toList());
-    return new Chapter(page, Chapter.Kind.OVERVIEW).problems();
+    return new PageTemplate(page, PageTemplate.Kind.OVERVIEW).problems();
   }
 
   @Test

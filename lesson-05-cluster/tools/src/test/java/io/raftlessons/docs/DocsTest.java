@@ -2,6 +2,7 @@ package io.raftlessons.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.script.ScriptSuite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,24 +73,29 @@ class DocsTest {
     Glossary glossary = glossary();
     List<String> problems = new ArrayList<>();
     for (Page page : Page.all(root)) {
-      Optional<Chapter.Kind> kind = kind(page);
+      Optional<PageTemplate.Kind> kind = kind(page);
       if (kind.isPresent()) {
-        problems.addAll(new Chapter(page, kind.get()).problems());
+        problems.addAll(new PageTemplate(page, kind.get()).problems());
         problems.addAll(glossary.missing(page));
       }
     }
     assertThat(problems).isEmpty();
   }
 
-  private static Optional<Chapter.Kind> kind(Page page) {
+  private static Optional<PageTemplate.Kind> kind(Page page) {
     String path = page.path().toString().replace('\\', '/');
-    if (path.equals("lesson-01-election/README.md")) {
-      return Optional.of(Chapter.Kind.LESSON_1);
-    } else if (path.matches("lesson-[^/]+/chapters/.*")) {
-      return Optional.of(Chapter.Kind.CHAPTER);
+    for (Chapter chapter : Chapter.values()) {
+      if (chapter.path().equals(path)) {
+        return Optional.of(
+            chapter.hasStage() ? PageTemplate.Kind.STAGE : PageTemplate.Kind.CHAPTER);
+      }
+    }
+    // Lesson 1 has all of its exercises on one page.
+    if (path.matches("lesson-01-election/exercises/README.md|lesson-[^/]+/exercises/\\d.*")) {
+      return Optional.of(PageTemplate.Kind.EXERCISES);
     }
     return path.matches("lesson-[^/]+/README.md")
-        ? Optional.of(Chapter.Kind.OVERVIEW)
+        ? Optional.of(PageTemplate.Kind.OVERVIEW)
         : Optional.empty();
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -141,7 +142,7 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         if (first.equals(RAFT) || (name().equals("debug") && word(1).equals(RAFT))) {
           return ofRaft();
         }
-        return first.matches("[1-9]\\..*") ? ofExercise(first) : lesson;
+        return first.matches("[1-9]\\..*|\\d+") ? ofExercise(first) : lesson;
     }
   }
 
@@ -164,8 +165,13 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         return each;
       }
     }
-    throw new LaunchException(
-        "there is no exercise '" + id + "'. The exercises are " + String.join(" ", known));
+    String advice =
+        ChapterAdvice.about(id, allLessons(lesson))
+            .orElse(
+                "The exercises are "
+                    + String.join(" ", known)
+                    + ". ./lab raft grades your own Raft");
+    throw new LaunchException("there is no exercise '" + id + "'. " + advice);
   }
 
   /**
@@ -176,6 +182,10 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
   private Path ofRaft() throws IOException {
     String stage = word(words.indexOf(RAFT) + 1);
     List<Path> lessons = allLessons(lesson);
+    Optional<String> advice = ChapterAdvice.about(stage, lessons);
+    if (advice.isPresent() && !stage.matches("[1-8]")) {
+      throw new LaunchException("there is no stage '" + stage + "'. " + advice.get());
+    }
     int earliest =
         stage.matches("[4-8]")
             ? Math.min(Integer.parseInt(stage) - 1, lessons.size())

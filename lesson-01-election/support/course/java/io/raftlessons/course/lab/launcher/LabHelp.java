@@ -13,7 +13,8 @@ final class LabHelp {
       """
       Usage: ./lab [COMMAND]
 
-        ./lab                  grades all exercises of this lesson
+        ./lab raft             grades your own Raft, ingress and archive. ./lab raft --help says more
+        ./lab                  grades all exercises of this lesson, and shows your progress and next step
         ./lab #.3              says which method to write in exercise #.3, and then grades it
         ./lab start #.3        puts this method into your file. start --all adds those of all exercises
         ./lab solution #.3     prints the reference's method when yours passes, or with --now
@@ -31,7 +32,6 @@ final class LabHelp {
         ./lab play figure8     plays a scenario, and you continue it. A number plays random steps
         ./lab play my.script   plays a script file in the lesson's directory or in your working directory
         ./lab play --mine      plays with your servers, and --bug E10 with servers that have this bug
-        ./lab raft             grades your own Raft, ingress and archive. ./lab raft --help says more
         ./lab reference VotingTest
                                runs a test on the reference
         ./lab help             prints this text. ./lab COMMAND --help explains one command

@@ -30,11 +30,17 @@ class AssignmentTest {
     List<Assignment> two = parse(ONE + "\n" + ONE.replace("1.1", "1.2").replace("First", "Second"));
     assertThat(two).extracting(Assignment::title).containsExactly("First", "Second");
     assertThat(Assignment.find(two, "1.2").summary())
-        .isEqualTo("RV-2. README, step 4; about 20 minutes.");
+        .isEqualTo("RV-2. exercises/README, step 4; about 20 minutes.");
     assertThat(parse(ONE.replace("step: 4", "chapter: chapters/5.1-x.md")).get(0).summary())
         .isEqualTo("RV-2. chapters/5.1-x.md; about 20 minutes.");
     assertThatThrownBy(() -> Assignment.find(two, "1.3"))
         .hasMessage("there is no exercise 1.3. The exercises are [1.1, 1.2]");
+  }
+
+  @Test
+  void pathOfAReleasedChapterLeadsToItsCurrentPage() {
+    assertThat(parse(ONE.replace("step: 4", "chapter: chapters/2.3-commit.md")).get(0).place())
+        .isEqualTo("exercises/2-commit.md");
   }
 
   @Test

@@ -20,7 +20,7 @@ class HintsTest {
     assertThat(hints.next(vote("1.3")))
         .isEqualToNormalizingNewlines(
             """
-            Exercise 1.3: Vote. RV-2. README, step 4; about 20 minutes.
+            Exercise 1.3: Vote. RV-2. exercises/README, step 4; about 20 minutes.
             Hint 1 of 3:
               think
             To see the next hint, repeat this command.

@@ -47,7 +47,7 @@ class LabCommandTest {
     "raft 1, 2",
     "gradescope --track own_raft, 2",
     "raft 4, 3",
-    "raft 9, 2",
+    "raft 99, 2",
     "hint raft 5, 4",
     "watch raft 6, 5",
     "raft 7, 5",
@@ -113,6 +113,22 @@ class LabCommandTest {
     Path here = Path.of("").toAbsolutePath().resolveSibling(lesson);
     assertThat(LabCommand.typed(here, List.of(typed.split(" "))).resolve(here.toFile()).words())
         .containsExactly(run.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1.9, 02-election.md, ./lab raft 1",
+    "watch 2.9, 04-log.md, ./lab raft 2",
+    "hint 5.7, 13-ingress.md, ./lab raft 7",
+    "5.9, 12-store.md, ./lab raft 6",
+    "4.6, 11-library.md, no graded stage",
+    "6, 06-crashes.md, ./lab raft 3",
+    "raft 14, 14-archive.md, ./lab raft 8",
+  })
+  void numberOfAChapterLeadsToItsFileAndItsCommand(String arguments, String file, String command) {
+    assertThatThrownBy(() -> parse(arguments))
+        .hasMessageContaining(file)
+        .hasMessageEndingWith(command);
   }
 
   @Test

@@ -6,25 +6,17 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Checks the sections of a page of a lesson. */
-final class Chapter {
+final class PageTemplate {
   enum Kind {
-    /** The README of lesson 1, which has all of its exercises. */
-    LESSON_1,
-    /** A chapter: one question, and usually one exercise. */
+    /** A chapter of the recommended course in which no stage passes. */
     CHAPTER,
-    /** The README of lessons 2 to 5, which lists the chapters. */
+    /** A chapter of the recommended course that ends with a stage. */
+    STAGE,
+    /** A page of the second pass: one question, and its exercises. */
+    EXERCISES,
+    /** The README of a lesson, which lists the chapters. */
     OVERVIEW
   }
-
-  /** How the headings of a chapter begin, in their order. */
-  private static final List<String> SECTIONS =
-      List.of(
-          "What breaks today",
-          "Two-minute run",
-          "The idea in one picture",
-          "Rules",
-          "Your turn",
-          "What production does");
 
   private static final String LIST_ITEM = "[*-] .*";
   private static final String READING_HEADING = "## Read the code";
@@ -37,7 +29,7 @@ final class Chapter {
   private final Page page;
   private final Kind kind;
 
-  Chapter(Page page, Kind kind) {
+  PageTemplate(Page page, Kind kind) {
     this.page = page;
     this.kind = kind;
   }
@@ -49,13 +41,30 @@ final class Chapter {
       sections(problems);
       goalsAndQuestions(problems);
     }
-    if (kind != Kind.CHAPTER && !endsWithReadingList()) {
+    if (kind == Kind.OVERVIEW && !endsWithReadingList()) {
       problems.add(
           String.format(
               "%s: the last section must be \"%s\", and begin with a numbered list of %d links to Java files",
               page.path(), READING_HEADING, READING_LINKS));
     }
     return problems;
+  }
+
+  /** Returns how the required headings begin, in their order. */
+  private List<String> requiredSections() {
+    return switch (kind) {
+      case CHAPTER -> List.of("Questions", "Next");
+      case STAGE -> List.of("Rules", "Your turn", "Break it", "Questions", "Next");
+      case EXERCISES ->
+          List.of(
+              "What breaks today",
+              "Two-minute run",
+              "The idea in one picture",
+              "Rules",
+              "Your turn",
+              "What production does");
+      case OVERVIEW -> List.of();
+    };
   }
 
   private void sections(List<String> problems) {
@@ -66,7 +75,7 @@ final class Chapter {
             .map(line -> line.substring(3).strip().toLowerCase(Locale.ROOT))
             .toList();
     int next = 0;
-    for (String section : SECTIONS) {
+    for (String section : requiredSections()) {
       int at = next;
       while (at < headings.size()
           && !headings.get(at).startsWith(section.toLowerCase(Locale.ROOT))) {

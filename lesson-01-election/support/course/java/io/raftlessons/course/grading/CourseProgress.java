@@ -1,0 +1,145 @@
+package io.raftlessons.course.grading;
+
+import io.raftlessons.course.Chapter;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.exercise.OwnRaftFiles;
+import io.raftlessons.course.exercise.SourceFile;
+import io.raftlessons.course.grading.StageResults.Result;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Adds the student's own Raft to the report of plain {@code ./lab}, and chooses the next step. */
+final class CourseProgress {
+  /** The chapters that have a stage, in the order of the stages. */
+  private static final List<Chapter> STAGED =
+      Stream.of(Chapter.values()).filter(Chapter::hasStage).toList();
+
+  private final Lesson lesson;
+  private final int number;
+  private final StageResults results;
+
+  CourseProgress(Lesson lesson) {
+    this.lesson = lesson;
+    number = Integer.parseInt(lesson.number());
+    results = new StageResults(lesson);
+  }
+
+  /**
+   * Returns the report on the exercises with the stages, and with the next step of each track that
+   * the student has begun. A new student is on the recommended track.
+   *
+   * @param hasBegunExercises whether the student has begun an exercise of this lesson
+   */
+  List<String> addTo(List<String> report, boolean hasBegunExercises) throws IOException {
+    List<Integer> stages = stages();
+    List<String> lines = new ArrayList<>(report);
+    if (!hasAnyResult() && (hasBegunExercises || hasBegunEarlierExercises())) {
+      lines.add(
+          1,
+          "  Your own Raft has no result yet. ./lab raft %d grades it.".formatted(stages.get(0)));
+      return lines;
+    }
+    if (!hasBegunExercises) {
+      lines.removeIf(line -> line.startsWith("Next: "));
+      lines.add(
+          "  This score is for the exercises, the second pass. They begin with ./lab "
+              + number
+              + ".1");
+    }
+    lines.add("Your own Raft, as ./lab raft last graded it:");
+    for (int stage : stages) {
+      lines.add("  Stage " + stage + ": " + state(stage));
+    }
+    lines.add((hasBegunExercises ? "Next for your own Raft: " : "Next: ") + nextStep(stages));
+    return lines;
+  }
+
+  /** Returns the stages of this lesson, and the earlier stages that its Raft has failed. */
+  private List<Integer> stages() throws IOException {
+    List<Integer> stages = new ArrayList<>();
+    for (Chapter chapter : STAGED) {
+      boolean hasFailed = results.last(chapter.stage()).filter(last -> !last.passed()).isPresent();
+      if (chapter.lesson() == number || (chapter.lesson() < number && hasFailed)) {
+        stages.add(chapter.stage());
+      }
+    }
+    return stages;
+  }
+
+  private String state(int stage) throws IOException {
+    Optional<Result> last = results.last(stage);
+    if (last.isEmpty()) {
+      return "no result yet";
+    }
+    Result result = last.get();
+    return "%s, %d of %d points"
+            .formatted(result.passed() ? "passed" : "failed", result.points(), result.max())
+        + (isStale(stage) ? ", but your files have changed" : "");
+  }
+
+  private String nextStep(List<Integer> stages) throws IOException {
+    for (int stage : stages) {
+      Optional<Result> last = results.last(stage);
+      if (last.isEmpty()) {
+        return "%s. ./lab raft %d grades your code."
+            .formatted(firstChapter(stage).inWords(), stage);
+      }
+      if (!last.get().passed()) {
+        return "./lab raft %d says what stage %d lacks. See %s."
+            .formatted(stage, stage, firstChapter(stage).inWords());
+      }
+    }
+    String next = Chapter.ofStage(stages.get(stages.size() - 1)).next().orElseThrow().inWords();
+    for (int stage : stages) {
+      if (isStale(stage)) {
+        return "./lab raft %d grades your changes. Then read %s.".formatted(stage, next);
+      }
+    }
+    return next + ".";
+  }
+
+  /** Returns the chapter in which a lesson begins to work towards a stage. */
+  private static Chapter firstChapter(int stage) {
+    return Chapter.ofLesson(Chapter.ofStage(stage).lesson()).stream()
+        .filter(chapter -> stage == 1 || chapter.number() > Chapter.ofStage(stage - 1).number())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private boolean isStale(int stage) throws IOException {
+    return !results
+        .last(stage)
+        .map(Result::fingerprint)
+        .equals(Optional.of(results.fingerprint(stage)));
+  }
+
+  private boolean hasAnyResult() throws IOException {
+    for (Chapter chapter : STAGED) {
+      if (new StageResults(StageResults.sibling(lesson, chapter))
+          .last(chapter.stage())
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Looks for a method that {@code ./lab start} has pasted, because compiling takes seconds. */
+  private boolean hasBegunEarlierExercises() throws IOException {
+    for (int earlier = 1; earlier < number; earlier++) {
+      for (Path path :
+          StageResults.sibling(lesson, Chapter.ofLesson(earlier).get(0)).exerciseFiles()) {
+        SourceFile file = new SourceFile(path.toString(), TextFile.readString(path));
+        if (OwnRaftFiles.isInPackageOfExercises(file) && file.text().contains("@Override")) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}

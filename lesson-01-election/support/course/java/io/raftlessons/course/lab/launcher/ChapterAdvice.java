@@ -1,0 +1,64 @@
+package io.raftlessons.course.lab.launcher;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Names the right command for a student who has typed the number of a chapter. The launcher runs
+ * before the course is compiled, so this class reads the chapters' files.
+ */
+final class ChapterAdvice {
+  /** The numbers of chapters, by the numbers that handouts for version 0.9 use. */
+  private static final Map<String, String> RENUMBERED =
+      Map.of(
+          "1.9", "2", "2.9", "4", "3.9", "8", "4.9", "9", "4.6", "11", "5.9", "12", "5.7", "13",
+          "5.8", "14");
+
+  private static final Pattern STAGE = Pattern.compile("(?m)^### Stage (\\d):");
+
+  private ChapterAdvice() {}
+
+  /** Returns the file and the command of a chapter; empty if no chapter has the typed number. */
+  static Optional<String> about(String typed, List<Path> lessons) throws IOException {
+    String number = RENUMBERED.getOrDefault(typed, typed);
+    for (Path lesson : lessons) {
+      List<File> chapters = chaptersFrom(number, lesson);
+      if (!chapters.isEmpty()) {
+        return Optional.of(
+            "If you mean chapter %s, read %s/chapters/%s. %s"
+                .formatted(
+                    number, lesson.getFileName(), chapters.get(0).getName(), command(chapters)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the chapter with a number and the rest of its lesson; empty in other lessons. */
+  private static List<File> chaptersFrom(String number, Path lesson) {
+    File[] files = lesson.resolve("chapters").toFile().listFiles(File::isFile);
+    String name = "0?" + Pattern.quote(number) + "-.*\\.md";
+    return files == null
+        ? List.of()
+        : Stream.of(files).sorted().dropWhile(file -> !file.getName().matches(name)).toList();
+  }
+
+  private static String command(List<File> chapters) throws IOException {
+    for (File chapter : chapters) {
+      Matcher stage =
+          STAGE.matcher(Files.readString(chapter.toPath(), StandardCharsets.ISO_8859_1));
+      if (stage.find()) {
+        return "Grade your code with ./lab raft " + stage.group(1);
+      }
+    }
+    return "That chapter has no graded stage";
+  }
+}
