@@ -75,7 +75,7 @@ public final class Notes implements StateMachine {
     }
   }
 
-  /** Returns the text of a note, or the log index of a change. */
+  /** Returns the text of a note, the log index of a change, or the id of the next leader. */
   private CompletableFuture<?> call(Raft raft, String method, String path, String body) {
     int slash = path.lastIndexOf('/') + 1;
     String name = path.substring(slash);
@@ -87,6 +87,7 @@ public final class Notes implements StateMachine {
           raft.addVoter(name, Address.parse(body).toString(), 0, LIMIT)
               .thenApply(ChangeResult::index);
       case "DELETE /members/" -> raft.removeServer(name, 0, LIMIT).thenApply(ChangeResult::index);
+      case "PUT /leader/" -> raft.leadershipTransferToServer(name).thenApply(done -> name);
       case "POST /snapshots/" -> raft.snapshot().thenApply(SnapshotMeta::getIndex);
       default -> throw new IllegalArgumentException("unknown request: " + method + " " + path);
     };

@@ -103,6 +103,7 @@ class EmbeddingTest {
     call(ports.get("s2"), "DELETE", "/members/s1", "");
     start("s4", "Notes", "s4", "" + ports.get("s4"));
     call(ports.get("s2"), "PUT", "/members/s4", "127.0.0.1:" + ports.get("s4"));
+    transferLeadership(ports.get("s2"), "s4");
 
     for (Process process : processes.values()) {
       process.destroy();
@@ -118,6 +119,19 @@ class EmbeddingTest {
       assertThat(call(ports.get(id), "GET", "/notes/b", "")).isEqualTo("in the log\n");
       assertThat(call(ports.get(id), "GET", "/notes/c", "")).isEqualTo("without s1\n");
     }
+  }
+
+  /** Repeats a transfer until the target refuses it because it is the leader. */
+  private void transferLeadership(int port, String target) {
+    URI uri = URI.create("http://127.0.0.1:" + (port + 1000) + "/leader/" + target);
+    HttpRequest request =
+        HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.noBody()).build();
+    await()
+        .atMost(LONGEST_OUTAGE)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> client.send(request, HttpResponse.BodyHandlers.ofString()).body(),
+            answer -> answer.contains(target + " leads already"));
   }
 
   private void compile(String source) {
