@@ -4,7 +4,7 @@ import io.raftlessons.emptypage.store.Store.Request;
 import java.util.Optional;
 
 /** The HTTP status and the text with which the store answers a request. */
-record Answer(int status, String text) {
+public record Answer(int status, String text) {
   private static final String CHECK = "Check that most voters run, and that ./lab raft passes";
 
   /** The advice after an unknown outcome. Any other retry could apply a write twice. */
@@ -12,55 +12,42 @@ record Answer(int status, String text) {
       "Retry a write only with the same Idempotency-Key, or the same client and number. ";
 
   static final Answer OK = new Answer(200, "ok");
-  static final Answer NOT_DONE =
+  public static final Answer NOT_DONE =
       new Answer(
           503,
           "not done: this call was not applied, and never will be. If it has an"
               + " Idempotency-Key, retry with the same key: another call with that key may have been"
               + " applied. "
               + CHECK);
-  static final Answer UNKNOWN =
+  public static final Answer UNKNOWN =
       new Answer(
           503,
           "unknown: the command was not confirmed in time, but may still be applied. "
               + RETRY
               + CHECK);
-  static final Answer NO_OUTCOME =
+  public static final Answer NO_OUTCOME =
       new Answer(
           503,
           "unknown: MyIngress has reported no outcome within the timeout, and the command may still"
               + " be applied. "
               + RETRY
               + "Run ./lab raft 7");
-  static final Answer KEY_IN_USE =
+  public static final Answer KEY_IN_USE =
       new Answer(422, "this Idempotency-Key belongs to another request. Use a new key");
-  static final Answer NO_SESSION =
-      new Answer(
-          507,
-          "the store is full, and has no room for another session. Check with ./lab raft 7 that the"
-              + " ingress reuses its sessions. To begin with an empty store, quit and run the"
-              + " command again with --fresh");
-  static final Answer TOO_MANY_SESSIONS =
-      new Answer(
-          507,
-          "the ingress of this server has opened "
-              + IngressDriver.MAX_SESSIONS
-              + " sessions, which is its limit. Restart this server, and check with ./lab raft 7"
-              + " that the ingress reuses its sessions");
 
   static Answer noValue(String key) {
     return new Answer(404, key + " has no value");
   }
 
   /** Returns the answer to a request after which the key has a value. */
-  static Answer done(Request request, String value) {
+  public static Answer done(Request request, String value) {
     if (request.method().equals("PUT")) {
       return OK;
     }
     return value.isEmpty() ? noValue(request.key()) : new Answer(200, value);
   }
 
-  static Answer outdated(Request request) {
+  public static Answer outdated(Request request) {
     return new Answer(
         409,
         "client %d has already used a higher number than %d. "

@@ -11,10 +11,10 @@ import java.util.TreeMap;
  * @param lostAnswers the number of the store's answers that the node drops, as a network could. If
  *     it is present, the call has the shortest timeout
  */
-record CallOptions(String idempotencyKey, OptionalInt lostAnswers) {
+public record CallOptions(String idempotencyKey, OptionalInt lostAnswers) {
   static final String KEY_HEADER = "Idempotency-Key";
   static final String LOSS_HEADER = "Lose-Answers";
-  static final CallOptions NONE = new CallOptions("", OptionalInt.empty());
+  public static final CallOptions NONE = new CallOptions("", OptionalInt.empty());
 
   Map<String, String> headers() {
     Map<String, String> headers = new TreeMap<>();

@@ -53,13 +53,13 @@ final class ClusterConsole {
   private final VoterChanges changes;
 
   /** Empty before lesson 5. */
-  private final Optional<Backup> backup;
+  private final Optional<Finale.Uploads> backup;
 
   ClusterConsole(
       Program program,
       ClusterData data,
       LocalCluster cluster,
-      Optional<Backup> backup,
+      Optional<Finale.Uploads> backup,
       PrintStream out) {
     this.program = program;
     this.data = data;
@@ -271,7 +271,7 @@ final class ClusterConsole {
     }
     cluster.start(data.wanted());
     cluster.requireMajority();
-    return new Workloads(cluster, out).chaos(seconds);
+    return Finale.load().chaos(cluster, out, seconds);
   }
 
   private Optional<String> anyServer() {

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * <p>From lesson 3 on, a server that has lost its journal never starts again. It has forgotten its
  * vote and its log, so it could help to elect a second leader, or one without a committed entry.
  */
-final class ClusterData {
+public final class ClusterData {
   private static final String FILE = "cluster-1.txt";
 
   /** A file that only the directories of version 0.8 have. No server reads it. */
@@ -41,7 +41,7 @@ final class ClusterData {
   /** The servers that have ever had a journal in this cluster. */
   private final Set<String> used = new TreeSet<>(Servers.FIRST);
 
-  ClusterData(Program program, Path directory) {
+  public ClusterData(Program program, Path directory) {
     this.program = program;
     this.directory = directory;
   }
@@ -80,11 +80,11 @@ final class ClusterData {
     TextFiles.replace(new RealDisk(directory), FILE, text);
   }
 
-  synchronized List<String> voters() {
+  public synchronized List<String> voters() {
     return voters;
   }
 
-  synchronized List<String> wanted() {
+  public synchronized List<String> wanted() {
     return List.copyOf(wanted);
   }
 
@@ -121,7 +121,7 @@ final class ClusterData {
   }
 
   /** Returns true if no server has a journal. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return withJournal(program.serverNames()).isEmpty();
   }
 
@@ -131,7 +131,7 @@ final class ClusterData {
   }
 
   /** Begins a new cluster, whose voters all have this snapshot. No server may have a journal. */
-  synchronized void create(Snapshot snapshot) throws IOException {
+  public synchronized void create(Snapshot snapshot) throws IOException {
     delete();
     voters = Servers.names(snapshot.voters());
     votersIndex = snapshot.index();
@@ -149,7 +149,7 @@ final class ClusterData {
   }
 
   /** Deletes the files of all servers, and the directories that this leaves empty. */
-  synchronized void delete() throws IOException {
+  public synchronized void delete() throws IOException {
     for (String name : program.serverNames()) {
       Path own = directory.resolve(name);
       for (String file : List.of(Journal.FILE, CLIENTS_FILE)) {

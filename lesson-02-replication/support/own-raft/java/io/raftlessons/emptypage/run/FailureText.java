@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Explains why a server stops, with the lines of the student's class. */
-final class FailureText {
+public final class FailureText {
   private static final int MAX_LINES = 5;
   private static final String ADVICE =
       "\nRun ./lab raft to find the mistake. If an earlier version of your class saved the data,"
@@ -41,7 +41,7 @@ final class FailureText {
   }
 
   /** Returns the frames in a package, or the first frames if there are none. */
-  static String lines(StackTraceElement[] stack, String packageName) {
+  public static String lines(StackTraceElement[] stack, String packageName) {
     String own = packageName.replace(".", "\\.") + "\\.[^.]+";
     List<StackTraceElement> frames =
         Stream.of(stack).filter(frame -> frame.getClassName().matches(own)).toList();

@@ -22,13 +22,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Turns HTTP requests for {@code /kv/KEY} into requests to the store, and waits for answers. */
-final class HttpApi implements AutoCloseable {
+public final class HttpApi implements AutoCloseable {
   static final String HOST = "127.0.0.1";
-  static final String PATH = "/kv/";
-  static final String SNAPSHOT_PATH = "/snapshot";
+  public static final String PATH = "/kv/";
+  public static final String SNAPSHOT_PATH = "/snapshot";
 
   /** The client of a request that names none. */
-  static final int NO_CLIENT = 0;
+  public static final int NO_CLIENT = 0;
 
   static final int MAX_VALUE_BYTES = 1024;
 

@@ -11,20 +11,20 @@ import java.net.URI;
 import java.util.Map;
 
 /** Sends HTTP requests to the servers. */
-final class HttpCalls {
+public final class HttpCalls {
   /** The status of an attempt that has no answer. */
-  static final int NO_ANSWER = 0;
+  public static final int NO_ANSWER = 0;
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
   private HttpCalls() {}
 
   /** Sends a request. If that fails, returns {@link #NO_ANSWER} with the reason. */
-  static Answer attempt(String method, String url, String body) {
+  public static Answer attempt(String method, String url, String body) {
     return attempt(method, url, body, CallOptions.NONE);
   }
 
-  static Answer attempt(String method, String url, String body, CallOptions options) {
+  public static Answer attempt(String method, String url, String body, CallOptions options) {
     try {
       return call(method, url, body.getBytes(UTF_8), options.headers());
     } catch (IOException e) {

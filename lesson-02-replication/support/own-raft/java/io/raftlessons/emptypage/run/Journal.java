@@ -33,14 +33,14 @@ import java.util.zip.CRC32C;
  *
  * <pre>snapshot=200 term=2 voters=s0,s1,s2 state=STATE CHECKSUM</pre>
  */
-final class Journal implements Closeable {
+public final class Journal implements Closeable {
   /** The name of the file. The number is the version of the format. */
   static final String FILE = "journal-1.txt";
 
   private static final int CHECKSUM_LENGTH = 8;
 
   /** The snapshot of a new server. */
-  static final Snapshot NO_SNAPSHOT = new Snapshot(0, 0, Servers.numbers(Servers.FIRST), "");
+  public static final Snapshot NO_SNAPSHOT = new Snapshot(0, 0, Servers.numbers(Servers.FIRST), "");
 
   private static final String SNAPSHOT = "snapshot=";
 
@@ -122,7 +122,7 @@ final class Journal implements Closeable {
   }
 
   /** Returns the newest saved configuration, committed or not. */
-  Set<Integer> voters() {
+  public Set<Integer> voters() {
     Set<Integer> voters = snapshot.voters();
     for (Entry entry : saved.log()) {
       Set<Integer> next = Voters.in(Entries.command(entry));
@@ -176,7 +176,7 @@ final class Journal implements Closeable {
   }
 
   /** Returns the line of a snapshot, which is also its format in S3. */
-  static String format(Snapshot snapshot) {
+  public static String format(Snapshot snapshot) {
     String text =
         "%s%s term=%s voters=%s state=%s "
             .formatted(
@@ -188,7 +188,7 @@ final class Journal implements Closeable {
     return text + checksum(text);
   }
 
-  static Snapshot parseSnapshot(String line) throws IOException {
+  public static Snapshot parseSnapshot(String line) throws IOException {
     if (!line.startsWith(SNAPSHOT) || !isIntact(line)) {
       throw new IOException("the snapshot is damaged");
     }

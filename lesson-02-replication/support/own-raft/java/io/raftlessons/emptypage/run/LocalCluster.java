@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Starts and kills the {@link ServerProcess}es, and prints their reports. Thread-safe. */
-final class LocalCluster implements AutoCloseable {
+public final class LocalCluster implements AutoCloseable {
   static final String NO_MAJORITY =
       "No majority runs, so no leader can be elected and no command can be committed. Type start.";
 
@@ -88,7 +88,7 @@ final class LocalCluster implements AutoCloseable {
   /**
    * @param firstPort the HTTP port of s0, which those of the others follow; 0 for any free ports
    */
-  LocalCluster(
+  public LocalCluster(
       Program program, String classPath, ClusterData data, int firstPort, PrintStream out) {
     this.program = program;
     this.classPath = classPath;
@@ -103,7 +103,7 @@ final class LocalCluster implements AutoCloseable {
    *
    * @throws UsageException if a port is in use
    */
-  synchronized void start(List<String> names) throws IOException, InterruptedException {
+  public synchronized void start(List<String> names) throws IOException, InterruptedException {
     List<String> stopped = names.stream().filter(name -> !running.containsKey(name)).toList();
     requireFreePorts(stopped);
     for (String name : closed ? List.<String>of() : stopped) {
@@ -133,7 +133,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Throws a {@link UsageException} if the HTTP port of one of these servers is in use. */
-  void requireFreePorts(List<String> names) throws IOException {
+  public void requireFreePorts(List<String> names) throws IOException {
     for (String name : names) {
       requireFree(httpPort(name));
     }
@@ -267,7 +267,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Kills a server like a crash, and waits for its end. Returns false if it does not run. */
-  synchronized boolean kill(String name) {
+  public synchronized boolean kill(String name) {
     Server server = running.remove(name);
     if (server != null) {
       server.process.destroyForcibly().onExit().join();
@@ -276,7 +276,7 @@ final class LocalCluster implements AutoCloseable {
     return server != null;
   }
 
-  synchronized List<String> running() {
+  public synchronized List<String> running() {
     return List.copyOf(running.keySet());
   }
 
@@ -303,7 +303,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns the voters that accept requests and are not cut off. */
-  synchronized List<String> readyVoters() {
+  public synchronized List<String> readyVoters() {
     return data.voters().stream()
         .filter(reachable()::contains)
         .filter(name -> url(name).isPresent())
@@ -315,7 +315,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Throws a {@link UsageException} unless a majority of the voters runs and is connected. */
-  void requireMajority() {
+  public void requireMajority() {
     if (!hasMajority()) {
       throw new UsageException(
           Servers.isMajority(running(), data.voters())
@@ -325,7 +325,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns the server with the newest snapshot, if that snapshot goes beyond an index. */
-  synchronized Optional<String> withSnapshotAfter(int index) {
+  public synchronized Optional<String> withSnapshotAfter(int index) {
     return running.values().stream()
         .filter(server -> server.snapshotIndex > index)
         .max(comparingInt(server -> server.snapshotIndex))
@@ -333,7 +333,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Sends a line to the input of a server, if the server runs. */
-  synchronized void tell(String name, String line) {
+  public synchronized void tell(String name, String line) {
     Server server = running.get(name);
     if (server != null) {
       server.input.println(line);
@@ -341,7 +341,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Reads a key through a server. Returns true if the cluster has answered. */
-  boolean read(String name) {
+  public boolean read(String name) {
     return url(name)
         .map(url -> HttpCalls.attempt("GET", url + HttpApi.PATH + "color", "").status())
         .filter(status -> status == 200 || status == 404)
@@ -349,12 +349,12 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Waits until each running server has reached its peers. */
-  synchronized void awaitConnections() throws InterruptedException {
+  public synchronized void awaitConnections() throws InterruptedException {
     await(START_TIMEOUT, () -> running.values().stream().allMatch(server -> server.connected));
   }
 
   /** Returns the leader with the highest term. Waits for one while a majority runs. */
-  synchronized Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
+  public synchronized Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
     await(timeout, () -> leader().isPresent() || !hasMajority());
     return leader();
   }
@@ -367,7 +367,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns the URL of a server; empty unless the server is ready. */
-  synchronized Optional<String> url(String name) {
+  public synchronized Optional<String> url(String name) {
     return Optional.ofNullable(running.get(name))
         .filter(server -> server.httpPort != 0)
         .map(server -> "http://" + HttpApi.HOST + ":" + server.httpPort);
@@ -396,7 +396,7 @@ final class LocalCluster implements AutoCloseable {
   }
 
   /** Waits until a report makes a condition true. Returns false after the timeout. */
-  synchronized boolean await(Duration timeout, BooleanSupplier condition)
+  public synchronized boolean await(Duration timeout, BooleanSupplier condition)
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean() && deadline - System.nanoTime() > 0) {

@@ -30,11 +30,11 @@ import java.util.stream.IntStream;
  * @param mine the kinds of classes, such as "Raft", for which the student's class runs. Our
  *     solution runs for the other kinds
  */
-record Program(int lesson, List<String> mine) {
+public record Program(int lesson, List<String> mine) {
   private static final List<String> KINDS = List.of("Raft", "Store", "Ingress", "Archive");
 
   /** Creates a program with only our classes, or with only the student's. */
-  Program(int lesson, boolean reference) {
+  public Program(int lesson, boolean reference) {
     this(lesson, reference ? List.of() : KINDS);
   }
 
@@ -119,7 +119,7 @@ record Program(int lesson, List<String> mine) {
         raft.raft(), Optional.of(store), Optional.of(ingress()), Optional.empty(), raft.guard());
   }
 
-  Ingress.Factory ingress() {
+  public Ingress.Factory ingress() {
     List<Class<?>> arguments = List.of(int.class, int.class, IngressOutside.class);
     try {
       return constructor(load("Ingress"), Ingress.Factory.class, arguments);
@@ -130,7 +130,7 @@ record Program(int lesson, List<String> mine) {
 
   /** Loads the archive into this process. Prefers the given class files to the class path. */
   @SuppressWarnings("unchecked") // a class literal has no type arguments
-  Function<Bucket, Archive> archive(Map<String, byte[]> classes) {
+  public Function<Bucket, Archive> archive(Map<String, byte[]> classes) {
     ClassLoader loader =
         new ClassLoader(Program.class.getClassLoader()) {
           @Override
@@ -152,7 +152,7 @@ record Program(int lesson, List<String> mine) {
     }
   }
 
-  String simpleName(String kind) {
+  public String simpleName(String kind) {
     return (isMine(kind) ? "My" : "Plain") + kind;
   }
 

@@ -146,8 +146,9 @@ public final class RunCommand {
           return runServers(data, cluster, Optional.empty(), in, out);
         }
         try (SnapshotBucket bucket = startBucket(directory);
-            Backup backup = new Backup(archive(bucket, program, classes), data, cluster, out)) {
-          backup.start();
+            Finale.Uploads backup =
+                Finale.load()
+                    .startUploads(emptyIfFresh(bucket), program, classes, data, cluster, out)) {
           out.println(backup.describe());
           return runServers(data, cluster, Optional.of(backup), in, out);
         }
@@ -155,17 +156,12 @@ public final class RunCommand {
     }
   }
 
-  /** Empties the bucket if the student has asked for it, and opens the program's archive. */
-  private ArchiveFolders archive(
-      SnapshotBucket bucket, Program program, Map<String, byte[]> classes) throws IOException {
+  /** Empties the bucket if the student has asked for it, and returns the bucket. */
+  private SnapshotBucket emptyIfFresh(SnapshotBucket bucket) throws IOException {
     for (String object : fresh ? bucket.list("", "") : List.<String>of()) {
       bucket.delete(object);
     }
-    return new ArchiveFolders(
-        bucket,
-        program.simpleName("Archive"),
-        program.archive(classes),
-        new Program(lesson, true).archive(Map.of()));
+    return bucket;
   }
 
   /** Starts S3 beside the directory of the servers, so that the student can delete all of that. */
@@ -179,7 +175,7 @@ public final class RunCommand {
   private boolean runServers(
       ClusterData data,
       LocalCluster cluster,
-      Optional<Backup> backup,
+      Optional<Finale.Uploads> backup,
       BufferedReader in,
       PrintStream out)
       throws IOException, InterruptedException {

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Converts between the names of servers, such as s0, and the numbers that Raft uses. */
-final class Servers {
+public final class Servers {
   /** The first voters of every cluster. */
   static final List<String> FIRST = List.of("s0", "s1", "s2");
 
@@ -17,7 +17,7 @@ final class Servers {
     return "s" + number;
   }
 
-  static int number(String name) {
+  public static int number(String name) {
     return Integer.parseInt(name.substring(1));
   }
 

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** The state machine of one server, and its waiting clients. One thread calls all methods. */
-interface Service {
+public interface Service {
   /** The size of the state above which writes are refused, because a snapshot is one message. */
   int MAX_STATE_CHARS = 1_000_000;
 

@@ -6,7 +6,6 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
-import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
@@ -117,15 +116,7 @@ final class StoreServer {
     }
     raft = classes.raft().start(me, Servers.FIRST.size(), journal.saved(), snapshot, outside);
     if (classes.store().isPresent()) {
-      RealHost host = new RealHost();
-      Ingress.Factory ours = new Program(program.lesson(), true).ingress();
-      Ingress.Factory ingress = classes.ingress().orElse(ours);
-      service =
-          new StoreService(
-              host,
-              classes.store().get(),
-              new IngressDriver(host, environment.random(), ingress),
-              new IngressDriver(host, environment.random(), ours));
+      service = Finale.load().service(classes, new RealHost(), environment.random());
     } else {
       service =
           new KeyValueService(new RealHost(), program.hasSnapshots(), () -> newId(environment));

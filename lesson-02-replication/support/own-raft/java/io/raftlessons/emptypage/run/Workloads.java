@@ -1,61 +1,30 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.run.TestClient.RequestFailed;
-import io.raftlessons.replication.history.Operation;
-import io.raftlessons.replication.history.Operation.Kind;
-import io.raftlessons.replication.history.Operation.Status;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-/** Runs the commands {@code fill} and {@code chaos}, in which several clients call at once. */
-final class Workloads {
+/** Lets several clients call at once, for the commands {@code fill} and {@code chaos}. */
+public final class Workloads {
   static final int CHAOS_SECONDS = 20;
 
-  private static final int CLIENTS = 5;
+  public static final int CLIENTS = 5;
 
-  /** The clients of chaos that name their sessions. The other clients call through the ingress. */
-  private static final int NAMED_CLIENTS = 2;
-
-  /** The pause between a caller's writes with a key. The store keeps a session for each key. */
-  private static final long KEY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** The pause after a call that is not done, so that a killed server gets few calls. */
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int PAUSE_MILLIS = 50;
 
-  /** A test client repeats one of this many writes. */
-  private static final int LOST_ANSWERS = 5;
-
-  private static final int UP_MILLIS = 1_500;
-  private static final int DOWN_MILLIS = 1_000;
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
-
-  /** The time for a write while the leader is cut off. With two voters, the write must wait. */
-  private static final int SUCCESSOR_SECONDS = 5;
-
-  private static final String ADVICE =
-      """
-      Run ./lab raft, which tells a short story if it finds the mistake. If it passes, search on with
-      ./lab raft --deep. If that passes too, follow the lines above through your code, and look for
-      a limit that only a long run reaches, such as == on an Integer above 127.
-      After a change, start with ./lab raft run --fresh, because the saved data may be wrong.""";
-
-  private interface Writer {
+  /** The work of one client. */
+  public interface Writer {
     void run(int client) throws RequestFailed, InterruptedException;
   }
 
@@ -65,11 +34,8 @@ final class Workloads {
   /** The number of servers that had stopped by themselves before the command began. */
   private final int failuresBefore;
 
-  /** The leader that was cut off last; "" before the first one. */
-  private volatile String oldLeader = "";
-
   /** Prepares one command. */
-  Workloads(LocalCluster cluster, PrintStream out) {
+  public Workloads(LocalCluster cluster, PrintStream out) {
     failuresBefore = cluster.failures();
     this.cluster = cluster;
     this.out = out;
@@ -84,7 +50,7 @@ final class Workloads {
           for (int i = next.incrementAndGet(); i <= count; i = next.incrementAndGet()) {
             String path = HttpApi.PATH + "key" + i;
             String value = "value" + i;
-            Answer answer = TestClient.untilAnswered(() -> send("PUT", path, value), () -> {});
+            Answer answer = untilAnswered(() -> send("PUT", path, value), () -> {});
             if (answer.status() != 200) {
               throw new RequestFailed("A write failed: " + answer.text());
             }
@@ -105,197 +71,12 @@ final class Workloads {
     }
   }
 
-  /** Causes faults while clients append and read. Returns true if all answers are linearizable. */
-  boolean chaos(int seconds) throws IOException, InterruptedException {
-    out.printf(
-        "Clients append and read for %d seconds, while servers are killed or cut off.%n", seconds);
-    int firstId = ThreadLocalRandom.current().nextInt(1_000_000, 500_000_000);
-    ChaosHistory history = new ChaosHistory("chaos" + firstId + "part", System::nanoTime);
-    List<TestClient> clients = new ArrayList<>();
-    for (int i = 0; i <= NAMED_CLIENTS; i++) {
-      clients.add(new TestClient((char) ('a' + i), firstId + i, this::send, history));
-    }
-    TestClient witness =
-        new TestClient('w', firstId + clients.size(), this::sendAsWitness, history);
-    clients.add(witness);
-    AtomicBoolean ended = new AtomicBoolean();
-    Writer writer =
-        number -> {
-          if (number >= NAMED_CLIENTS) {
-            callIngress(new Caller((char) ('k' + number), history), history, ended);
-            return;
-          }
-          TestClient client = clients.get(number);
-          while (!ended.get() && !history.isFull()) {
-            Operation write = client.write();
-            if (client.writes() % LOST_ANSWERS == 0) {
-              client.repeat(write);
-            }
-            client.read(write.key());
-          }
-        };
-    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS + 1);
-    try {
-      // This client retries only at the end, when its session has to come from a snapshot.
-      TestClient late = clients.get(NAMED_CLIENTS);
-      Operation early = late.write();
-      // Faults seldom last for a whole timeout, so two calls meet these cases on purpose.
-      Caller unlucky = new Caller('u', history);
-      unlucky.write(anyNode(), OptionalInt.of(Caller.ALL_ANSWERS));
-      List<Future<?>> writers = start(threads, writer);
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-      int faults = 0;
-      do { // a writer ends early if a request has failed, or if a server has stopped by itself
-        causeFault(faults++, witness, threads);
-      } while (System.nanoTime() - end < 0 && writers.stream().noneMatch(Future::isDone));
-      ended.set(true);
-      await(writers);
-      List<String> all = cluster.readyVoters();
-      String leader = cluster.awaitLeader(ELECTION_TIMEOUT).orElse("");
-      List<String> last = all.stream().filter(name -> !name.equals(leader)).limit(1).toList();
-      all.stream().filter(name -> !last.contains(name)).forEach(cluster::kill);
-      unlucky.write(anyOf(last), OptionalInt.of(0));
-      last.forEach(cluster::kill);
-      out.println("All servers were killed");
-      cluster.start(all);
-      late.repeat(early);
-      for (String key : history.keys()) {
-        late.read(key);
-      }
-      return judge(history, clients, faults + 1);
-    } catch (RequestFailed e) {
-      return failed(e.getMessage());
-    } finally {
-      ended.set(true);
-      threads.shutdownNow();
-    }
-  }
-
-  /** Sends calls to random nodes. Some calls lose an answer, and some are repeated with a key. */
-  private void callIngress(Caller caller, ChaosHistory history, AtomicBoolean ended)
-      throws RequestFailed, InterruptedException {
-    long nextKey = 0;
-    while (!ended.get() && !history.isFull()) {
-      if (history.now() >= nextKey) {
-        List<String> nodes = new ArrayList<>(cluster.readyVoters());
-        Collections.shuffle(nodes);
-        if (!nodes.isEmpty()) {
-          caller.writeWithKey(nodes.stream().limit(2).map(name -> anyOf(List.of(name))).toList());
-        }
-        caller.write(anyNode(), OptionalInt.of(1));
-        nextKey = history.now() + KEY_PAUSE_NANOS;
-      }
-      Operation write = caller.write(anyNode(), OptionalInt.empty());
-      if (write.status() != Status.OK) {
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-      }
-      caller.read(anyNode(), write.key());
-    }
-  }
-
-  /** Kills the leader, cuts the leader off, or kills a follower, in turn. */
-  private void causeFault(int round, TestClient witness, ExecutorService threads)
-      throws IOException, InterruptedException, RequestFailed {
-    cluster.awaitConnections(); // or the next fault would leave no majority
-    TimeUnit.MILLISECONDS.sleep(UP_MILLIS);
-    String leader =
-        cluster
-            .awaitLeader(ELECTION_TIMEOUT)
-            .orElseThrow(() -> new RequestFailed("No leader was elected."));
-    if (round % 3 == 1) {
-      cutOff(leader, witness, threads);
-      return;
-    }
-    String victim =
-        cluster.readyVoters().stream()
-            .filter(name -> round % 3 == 2 && !name.equals(leader))
-            .findFirst()
-            .orElse(leader);
-    cluster.kill(victim);
-    out.println(victim + " was killed");
-    TimeUnit.MILLISECONDS.sleep(DOWN_MILLIS);
-    cluster.start(List.of(victim));
-  }
-
-  /**
-   * Lets a leader miss its successor. The witness writes through the successor and then reads at
-   * the old leader, which must not answer from its stale state.
-   */
-  private void cutOff(String leader, TestClient witness, ExecutorService threads)
-      throws InterruptedException, RequestFailed {
-    oldLeader = leader;
-    cluster.tell(leader, "freeze");
-    out.println(leader + " was cut off from the other servers, and its clock stands still");
-    CountDownLatch written = new CountDownLatch(1);
-    Future<?> calls =
-        threads.submit(
-            () -> {
-              Operation write = witness.write();
-              written.countDown();
-              witness.read(write.key());
-              return write;
-            });
-    try {
-      if (written.await(SUCCESSOR_SECONDS, TimeUnit.SECONDS)) {
-        TimeUnit.MILLISECONDS.sleep(DOWN_MILLIS);
-      }
-    } finally {
-      cluster.tell(leader, "heal");
-    }
-    await(List.of(calls));
-  }
-
-  private boolean judge(ChaosHistory history, List<TestClient> clients, int faults) {
-    out.printf(
-        "Confirmed writes: %d. Reads: %d. Retries: %d. Faults: %d.%n",
-        history.count(Kind.APPEND),
-        history.count(Kind.GET),
-        clients.stream().mapToInt(TestClient::retries).sum(),
-        faults);
-    out.printf(
-        "Calls through the ingress: %d done, %d not done, %d unknown.%n",
-        history.outcomes(Status.OK),
-        history.outcomes(Status.FAIL),
-        history.outcomes(Status.UNKNOWN));
-    Optional<String> contradiction = history.check();
-    if (contradiction.isPresent()) {
-      return failed(contradiction.get());
-    }
-    if (history.outcomes(Status.OK) == 0) {
-      return failed("No call through the ingress was done. Run ./lab raft 7.");
-    }
-    out.println("PASSED: every confirmed write is there exactly once, and no read was stale.");
-    out.println("No write that was \"not done\" is there, and no \"unknown\" one is there twice.");
-    return true;
-  }
-
-  private boolean failed(String reason) {
-    out.println("FAILED: " + reason + "\n" + ADVICE);
-    return false;
-  }
-
-  private Answer send(String method, String path, String body) {
-    return anyNode().send(method, path, body, CallOptions.NONE);
-  }
-
-  private Caller.Node anyNode() {
-    return anyOf(cluster.readyVoters());
-  }
-
-  private Caller.Node anyOf(List<String> voters) {
-    return (method, path, body, options) -> sendToAny(voters, method, path, body, options);
-  }
-
-  /** Sends a read to the old leader, and a write to another voter. */
-  private Answer sendAsWitness(String method, String path, String body) {
-    boolean reads = method.equals("GET");
-    List<String> voters =
-        cluster.readyVoters().stream().filter(name -> name.equals(oldLeader) == reads).toList();
-    return sendToAny(voters, method, path, body, CallOptions.NONE);
+  public Answer send(String method, String path, String body) {
+    return sendToAny(cluster.readyVoters(), method, path, body, CallOptions.NONE);
   }
 
   /** Sends a request to a random one of the voters. Fails if the solution has crashed a server. */
-  private Answer sendToAny(
+  public Answer sendToAny(
       List<String> voters, String method, String path, String body, CallOptions options) {
     if (cluster.failures() != failuresBefore) {
       return new Answer(500, "a server has stopped by itself. Its message is above.");
@@ -308,7 +89,24 @@ final class Workloads {
         .orElse(new Answer(HttpCalls.NO_ANSWER, "no server runs"));
   }
 
-  private static List<Future<?>> start(ExecutorService threads, Writer writer) {
+  /** Repeats an attempt while its outcome is unknown. */
+  public static Answer untilAnswered(Supplier<Answer> attempt, Runnable beforeRetry)
+      throws RequestFailed, InterruptedException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    Answer answer = attempt.get();
+    while (answer.status() == HttpCalls.NO_ANSWER || answer.status() == 503) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new RequestFailed(
+            "A request had no answer for " + PATIENCE.toSeconds() + " seconds: " + answer.text());
+      }
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      beforeRetry.run();
+      answer = attempt.get();
+    }
+    return answer;
+  }
+
+  public static List<Future<?>> start(ExecutorService threads, Writer writer) {
     List<Future<?>> writers = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       int client = i;
@@ -322,7 +120,7 @@ final class Workloads {
     return writers;
   }
 
-  private static void await(List<Future<?>> writers) throws RequestFailed, InterruptedException {
+  public static void await(List<Future<?>> writers) throws RequestFailed, InterruptedException {
     for (Future<?> writer : writers) {
       try {
         writer.get();

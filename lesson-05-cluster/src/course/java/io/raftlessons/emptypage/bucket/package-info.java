@@ -1,4 +1,4 @@
-/** The S3 part of {@code ./lab raft run}. The rest of that command is in lesson 2. */
+/** The S3 server and client of {@code ./lab raft run}. */
 @NullMarked
 package io.raftlessons.emptypage.bucket;
 

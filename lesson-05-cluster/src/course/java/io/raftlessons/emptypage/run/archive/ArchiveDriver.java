@@ -1,8 +1,10 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.archive;
 
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.archive.Bucket;
 import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.run.FailureText;
+import io.raftlessons.emptypage.run.SnapshotBucket;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

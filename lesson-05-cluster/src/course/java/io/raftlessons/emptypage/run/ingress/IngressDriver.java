@@ -1,10 +1,14 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.ingress;
 
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.ingress.Ingress.Attempt;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.members.MemberServer;
-import io.raftlessons.emptypage.run.Forwarded.Reply;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.CallOptions;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.Service;
+import io.raftlessons.emptypage.run.ingress.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.wire.ForwardReply;
 import java.util.ArrayList;
@@ -19,7 +23,7 @@ import java.util.random.RandomGenerator;
  * Connects an {@link Ingress} to its HTTP callers and to the servers. The ingress sees all servers
  * that can exist, and an attempt for a server that does not run is refused without being sent.
  */
-final class IngressDriver {
+public final class IngressDriver {
   /** The timeout of a call in ticks of 10 ms. With longer ticks, a call gets fewer of them. */
   private static final int TIMEOUT = 500;
 
@@ -33,6 +37,20 @@ final class IngressDriver {
 
   /** The client id of each session above the limit. Attempts with this id are never sent. */
   private static final int OVER_LIMIT = SessionTable.FIRST_ID + MAX_SESSIONS;
+
+  private static final Answer NO_SESSION =
+      new Answer(
+          507,
+          "the store is full, and has no room for another session. Check with ./lab raft 7 that the"
+              + " ingress reuses its sessions. To begin with an empty store, quit and run the"
+              + " command again with --fresh");
+  private static final Answer TOO_MANY_SESSIONS =
+      new Answer(
+          507,
+          "the ingress of this server has opened "
+              + MAX_SESSIONS
+              + " sessions, which is its limit. Restart this server, and check with ./lab raft 7"
+              + " that the ingress reuses its sessions");
 
   /** A call whose outcome the ingress has not reported. */
   private static final class OpenCall {
@@ -72,7 +90,7 @@ final class IngressDriver {
   private final Map<String, Integer> clientsOfKeys = new HashMap<>();
   private int lastCall;
 
-  IngressDriver(Service.Host host, RandomGenerator random, Ingress.Factory constructor) {
+  public IngressDriver(Service.Host host, RandomGenerator random, Ingress.Factory constructor) {
     this.host = host;
     this.random = random;
     start = random.nextLong();
@@ -137,7 +155,7 @@ final class IngressDriver {
       }
       case NO_SESSION -> {
         refusals.put(id, Ingress.NOBODY);
-        finish(attempt.call(), Answer.NO_SESSION);
+        finish(attempt.call(), NO_SESSION);
       }
     }
   }
@@ -201,7 +219,7 @@ final class IngressDriver {
         server = host.leaderTerm() == 0 ? server : host.me();
       } else if (request.client() == OVER_LIMIT) {
         refusals.put(id, Ingress.NOBODY);
-        finish(attempt.call(), Answer.TOO_MANY_SESSIONS);
+        finish(attempt.call(), TOO_MANY_SESSIONS);
         return;
       }
       if (!host.send(server, forwarded.wrap())) {

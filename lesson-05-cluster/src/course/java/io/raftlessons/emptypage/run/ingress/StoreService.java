@@ -1,8 +1,12 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.ingress;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.ingress.Ingress;
-import io.raftlessons.emptypage.run.Forwarded.Reply;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.CallOptions;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.Service;
+import io.raftlessons.emptypage.run.ingress.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
@@ -23,7 +27,7 @@ import java.util.function.Function;
  *
  * <p>This class remembers no answers. A retry reaches the store again, which must recognize it.
  */
-final class StoreService implements Service {
+public final class StoreService implements Service {
   /** Marks the store's commands, so that none looks like a no-op or a configuration. */
   private static final String PREFIX = "store ";
 
@@ -77,7 +81,7 @@ final class StoreService implements Service {
   /** Whether the state has changed after {@link #size} was measured. */
   private boolean changed;
 
-  StoreService(
+  public StoreService(
       Host host,
       Function<StoreOutside, Store> constructor,
       IngressDriver ingress,

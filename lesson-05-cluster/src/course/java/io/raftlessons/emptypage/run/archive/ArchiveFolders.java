@@ -1,7 +1,9 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.archive;
 
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.emptypage.run.Journal;
+import io.raftlessons.emptypage.run.SnapshotBucket;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       archive has confirmed one.
  * </ul>
  */
-final class ArchiveFolders {
+public final class ArchiveFolders {
   private static final String ARCHIVE = "archive-";
   private static final String CONFIRMED = "confirmed-";
   private static final String WHOLE = "snapshot-";
@@ -51,7 +53,7 @@ final class ArchiveFolders {
    * @param name the simple name of the class that the constructor creates
    * @param ours the constructor of our archive, which reads the folders that it has written
    */
-  ArchiveFolders(
+  public ArchiveFolders(
       SnapshotBucket bucket,
       String name,
       Function<Bucket, Archive> constructor,

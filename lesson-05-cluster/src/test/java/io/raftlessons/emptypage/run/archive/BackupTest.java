@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +10,10 @@ import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.archive.Bucket;
 import io.raftlessons.emptypage.bucket.S3Bucket;
 import io.raftlessons.emptypage.lesson5.PlainArchive;
+import io.raftlessons.emptypage.run.ClusterData;
+import io.raftlessons.emptypage.run.LocalCluster;
+import io.raftlessons.emptypage.run.Program;
+import io.raftlessons.emptypage.run.SnapshotBucket;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -86,7 +90,7 @@ class BackupTest {
 
   @Test
   void eachSnapshotIsReadByTheArchiveThatHasWrittenIt() throws Exception {
-    Path old = FinaleTest.VERSION_0_8.resolve(FinaleTest.OLD_OBJECT);
+    Path old = Path.of("src/test/resources/emptypage/run-0.8/snapshot-0000000004");
     bucket.put(String.valueOf(old.getFileName()), Files.readString(old));
     assertThat(mine().restore().state()).contains("color blueish;");
 

@@ -1,33 +1,23 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.finale;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.RequestFailed;
+import io.raftlessons.emptypage.run.Service;
+import io.raftlessons.emptypage.run.Workloads;
 import io.raftlessons.replication.history.Operation;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * A client that appends numbered words and reads, and records its calls in a history. One thread at
  * a time calls its methods.
  */
-final class TestClient {
+public final class TestClient {
   /** Sends one attempt of a request to any server. */
-  interface Connection {
+  public interface Connection {
     Answer send(String method, String path, String body);
   }
-
-  /** Thrown if a request is refused, has no answer in time, or has two different answers. */
-  static final class RequestFailed extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    RequestFailed(String message) {
-      super(message);
-    }
-  }
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int PAUSE_MILLIS = 50;
 
   private final String name;
   private final int id;
@@ -43,7 +33,7 @@ final class TestClient {
   /**
    * @param name a small letter, which begins the words of this client
    */
-  TestClient(char name, int id, Connection connection, ChaosHistory history) {
+  public TestClient(char name, int id, Connection connection, ChaosHistory history) {
     this.name = String.valueOf(name);
     this.id = id;
     this.connection = connection;
@@ -59,7 +49,7 @@ final class TestClient {
   }
 
   /** Appends the next word, and returns the call when the store has confirmed it. */
-  Operation write() throws RequestFailed, InterruptedException {
+  public Operation write() throws RequestFailed, InterruptedException {
     number++;
     Operation write = call(history.nextKey(), name + number);
     history.add(write);
@@ -67,13 +57,13 @@ final class TestClient {
     return write;
   }
 
-  void read(String key) throws RequestFailed, InterruptedException {
+  public void read(String key) throws RequestFailed, InterruptedException {
     number++;
     history.add(call(key, ""));
   }
 
   /** Repeats a write, as a client does if the answer was lost. No request may lie between. */
-  void repeat(Operation write) throws RequestFailed, InterruptedException {
+  public void repeat(Operation write) throws RequestFailed, InterruptedException {
     retries++;
     Operation retry = call(write.key(), write.value());
     if (!retry.output().equals(write.output())) {
@@ -90,7 +80,8 @@ final class TestClient {
     String method = word.isEmpty() ? "GET" : "POST";
     String path = HttpApi.PATH + key + "?client=" + id + "&number=" + number;
     long began = history.now();
-    Answer answer = untilAnswered(() -> connection.send(method, path, word), () -> retries++);
+    Answer answer =
+        Workloads.untilAnswered(() -> connection.send(method, path, word), () -> retries++);
     return history.answered(name, key, word, began, value(method + " " + path, answer));
   }
 
@@ -103,22 +94,5 @@ final class TestClient {
       throw new RequestFailed(request + " failed: " + answer.text());
     }
     return answer.status() == 200 ? answer.text() : "";
-  }
-
-  /** Repeats an attempt while its outcome is unknown. */
-  static Answer untilAnswered(Supplier<Answer> attempt, Runnable beforeRetry)
-      throws RequestFailed, InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    Answer answer = attempt.get();
-    while (answer.status() == HttpCalls.NO_ANSWER || answer.status() == 503) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new RequestFailed(
-            "A request had no answer for " + PATIENCE.toSeconds() + " seconds: " + answer.text());
-      }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-      beforeRetry.run();
-      answer = attempt.get();
-    }
-    return answer;
   }
 }

@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.finale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

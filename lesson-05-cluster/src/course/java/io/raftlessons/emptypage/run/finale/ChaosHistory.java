@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.finale;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.replication.history.Budget;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Records the calls of the test clients, and checks that they are linearizable. Thread-safe. */
-final class ChaosHistory {
+public final class ChaosHistory {
   /** The number of appends to each key. Few appends keep the answers and the search short. */
   static final int WORDS_PER_KEY = 12;
 
@@ -50,7 +50,7 @@ final class ChaosHistory {
   /**
    * @param keyPrefix the start of all keys. No key of the store may begin with it yet
    */
-  ChaosHistory(String keyPrefix, LongSupplier nanos) {
+  public ChaosHistory(String keyPrefix, LongSupplier nanos) {
     this.keyPrefix = keyPrefix;
     this.nanos = nanos;
     start = nanos.getAsLong();
@@ -105,7 +105,7 @@ final class ChaosHistory {
     return new Operation(client, kind, key, "", word, allowed, began, now(), Status.OK);
   }
 
-  synchronized void add(Operation call) {
+  public synchronized void add(Operation call) {
     answers++;
     calls.computeIfAbsent(call.key(), key -> new ArrayList<>()).add(call);
   }
@@ -114,7 +114,7 @@ final class ChaosHistory {
    * Returns the first contradiction with its likely cause; empty if there is none. The last call of
    * each key must be a read.
    */
-  synchronized Optional<String> check() {
+  public synchronized Optional<String> check() {
     for (List<Operation> ofKey : calls.values()) {
       Outcome outcome = outcome(ofKey);
       if (outcome == Outcome.INCONCLUSIVE) {

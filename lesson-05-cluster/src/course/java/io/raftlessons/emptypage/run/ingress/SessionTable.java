@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.ingress;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,8 +1,14 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.archive;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.ClusterData;
+import io.raftlessons.emptypage.run.Finale;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.HttpCalls;
+import io.raftlessons.emptypage.run.Journal;
+import io.raftlessons.emptypage.run.LocalCluster;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -19,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * runs in the console's process, so Raft never waits for S3. One thread does all work on the
  * bucket, so no snapshot of the old servers is published after a restore.
  */
-final class Backup implements Closeable {
+public final class Backup implements Finale.Uploads {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
   private static final int CLOSE_SECONDS = 10;
 
@@ -36,7 +42,7 @@ final class Backup implements Closeable {
   /** Whether the last upload in the background has failed. Only the first failure is printed. */
   private boolean failing;
 
-  Backup(ArchiveFolders archive, ClusterData data, LocalCluster cluster, PrintStream out) {
+  public Backup(ArchiveFolders archive, ClusterData data, LocalCluster cluster, PrintStream out) {
     this.data = data;
     this.archive = archive;
     this.cluster = cluster;
@@ -44,12 +50,12 @@ final class Backup implements Closeable {
   }
 
   /** Starts the uploads. */
-  void start() {
+  public void start() {
     Future<?> unused = thread.scheduleWithFixedDelay(this::uploadNewest, 1, 1, TimeUnit.SECONDS);
   }
 
-  /** Gives new directories to the voters of the snapshot in S3. No server may have a directory. */
-  void restore() throws IOException, InterruptedException {
+  @Override
+  public void restore() throws IOException, InterruptedException {
     onThread(this::createDirectories);
   }
 
@@ -84,8 +90,8 @@ final class Backup implements Closeable {
                 + " index %d. Any later write is lost.".formatted(snapshot.index()));
   }
 
-  /** Uploads a new snapshot, deletes the directories of all servers, and restores them from S3. */
-  void wipe() throws IOException, InterruptedException {
+  @Override
+  public void wipe() throws IOException, InterruptedException {
     cluster.requireMajority();
     cluster.requireFreePorts(
         data.voters().stream().filter(name -> !cluster.running().contains(name)).toList());
@@ -174,8 +180,8 @@ final class Backup implements Closeable {
     }
   }
 
-  /** Returns a line about the snapshot in the bucket. */
-  String describe() {
+  @Override
+  public String describe() {
     int index = archive.confirmedIndex();
     return archive.location()
         + (index == 0 ? " has no snapshot yet" : " has a snapshot up to index " + index);

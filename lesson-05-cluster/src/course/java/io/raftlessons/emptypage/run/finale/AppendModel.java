@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.finale;
 
 import io.raftlessons.replication.history.Model;
 import io.raftlessons.replication.history.Operation;

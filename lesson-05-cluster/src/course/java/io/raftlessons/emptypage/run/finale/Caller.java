@@ -1,6 +1,10 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.finale;
 
-import io.raftlessons.emptypage.run.TestClient.RequestFailed;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.CallOptions;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.HttpCalls;
+import io.raftlessons.emptypage.run.RequestFailed;
 import io.raftlessons.replication.history.Operation;
 import io.raftlessons.replication.history.Operation.Status;
 import java.util.ArrayList;
@@ -11,12 +15,12 @@ import java.util.OptionalInt;
  * A test client that names no session, so its calls go through the ingress. It sends each call
  * once, and records the outcome in a history. One thread at a time calls its methods.
  */
-final class Caller {
+public final class Caller {
   /** More lost answers than a call has attempts. */
-  static final int ALL_ANSWERS = 999;
+  public static final int ALL_ANSWERS = 999;
 
   /** Sends one call to one node. */
-  interface Node {
+  public interface Node {
     Answer send(String method, String path, String body, CallOptions options);
   }
 
@@ -27,13 +31,13 @@ final class Caller {
   /**
    * @param name a small letter, which begins the words of this caller
    */
-  Caller(char name, ChaosHistory history) {
+  public Caller(char name, ChaosHistory history) {
     this.name = String.valueOf(name);
     this.history = history;
   }
 
   /** Appends the next word without an idempotency key. */
-  Operation write(Node node, OptionalInt lostAnswers) throws RequestFailed {
+  public Operation write(Node node, OptionalInt lostAnswers) throws RequestFailed {
     Operation write =
         call(node, history.nextKey(), name + ++words, new CallOptions("", lostAnswers));
     history.add(write);
@@ -41,7 +45,7 @@ final class Caller {
   }
 
   /** Appends the next word through each of the nodes in turn, with one idempotency key. */
-  void writeWithKey(List<Node> nodes) throws RequestFailed {
+  public void writeWithKey(List<Node> nodes) throws RequestFailed {
     String key = history.nextKey();
     String word = name + ++words;
     CallOptions options = new CallOptions(key + "-" + word, OptionalInt.empty());
@@ -63,7 +67,7 @@ final class Caller {
     history.add(done.isEmpty() ? first : ChaosHistory.since(first.callNanos(), done.get(0)));
   }
 
-  void read(Node node, String key) throws RequestFailed {
+  public void read(Node node, String key) throws RequestFailed {
     Operation read = call(node, key, "", CallOptions.NONE);
     if (read.status() == Status.OK) {
       history.add(read);

@@ -1,6 +1,7 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.run.ingress;
 
 import com.google.protobuf.ByteString;
+import io.raftlessons.emptypage.run.Servers;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.wire.Envelope;
 

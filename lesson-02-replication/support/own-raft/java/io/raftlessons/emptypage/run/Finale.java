@@ -1,0 +1,53 @@
+package io.raftlessons.emptypage.run;
+
+import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.check.Implementation;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.random.RandomGenerator;
+
+/** The parts of {@code ./lab raft run} that lesson 5 adds: the ingress, the archive and chaos. */
+public interface Finale {
+  /** Returns the implementation in lesson 5. */
+  static Finale load() {
+    return ServiceLoader.load(Finale.class)
+        .findFirst()
+        .orElseThrow(() -> new UsageException("run this command in the directory of lesson 5"));
+  }
+
+  /** Creates the store and the ingress of one server. */
+  Service service(Implementation classes, Service.Host host, RandomGenerator random);
+
+  /** Starts to publish snapshots with the program's archive, which may be among the class files. */
+  Uploads startUploads(
+      SnapshotBucket bucket,
+      Program program,
+      Map<String, byte[]> classes,
+      ClusterData data,
+      LocalCluster cluster,
+      PrintStream out)
+      throws IOException;
+
+  /** Causes faults while clients call. Returns true if all answers are linearizable. */
+  boolean chaos(LocalCluster cluster, PrintStream out, int seconds)
+      throws IOException, InterruptedException;
+
+  /** The running uploads of snapshots to S3. */
+  public interface Uploads extends Closeable {
+    /**
+     * Gives new directories to the voters of the snapshot in S3. No server may have a directory.
+     */
+    void restore() throws IOException, InterruptedException;
+
+    /**
+     * Uploads a new snapshot, deletes the directories of all servers, and restores them from S3.
+     */
+    void wipe() throws IOException, InterruptedException;
+
+    /** Returns a line about the snapshot in the bucket. */
+    String describe();
+  }
+}
