@@ -36,7 +36,7 @@ final class ClusterConsole {
       "  quit             stops all servers, like Ctrl-C. The data stays\n";
 
   private static final String NEEDS_THE_LOG =
-      "If ./lab raft 2 does not pass yet, put and get lack the log of chapter 4.";
+      "If ./lab raft 2 does not pass yet, put and get lack the commit of chapter 5.";
 
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
