@@ -268,7 +268,7 @@ public enum Rule {
   /** A caller that reads "done" never sends its call again. */
   DONE_IS_TRUE(Kind.SAFETY, "A call that is done has taken effect, and gets its own answer."),
 
-  /** A caller that reads "not done" may send its call again, without an idempotency key. */
+  /** A caller that reads "not done" may send its call again, with the same key if it has one. */
   NOT_DONE_IS_TRUE(Kind.SAFETY, "A call that is not done never takes effect."),
 
   /** The outcome "unknown" is always true, so only this rule demands any work. */
