@@ -56,7 +56,10 @@ class ExperimentsTest {
         Walkthrough.read().step(step).marks().stream()
             .filter(mark -> answers.containsKey(mark.id()))
             .toList();
-    assertThat(marks).as("the marks of %s", answers.keySet()).isNotEmpty().hasSize(section.split("\\*Experiment \\d", -1).length - 1);
+    assertThat(marks)
+        .as("the marks of %s", answers.keySet())
+        .isNotEmpty()
+        .hasSize(section.split("\\*Experiment \\d", -1).length - 1);
 
     Experiments experiments = Experiments.compile(marks);
     for (Mark mark : marks) {
