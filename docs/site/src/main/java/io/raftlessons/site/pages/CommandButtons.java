@@ -84,7 +84,7 @@ final class CommandButtons {
   private String row(String line) {
     String[] parts = line.split(COMMENT, 2);
     // A button has no flags, so the end of a comment that explains one is left out.
-    String comment = parts.length == 1 ? "" : parts[1].replaceFirst("; --.*", "");
+    String comment = parts.length == 1 ? "" : parts[1].replaceFirst("(^|; )(with )?--.*", "");
     return "<div>%s<small>%s</small></div>".formatted(html(parts[0]), Html.escape(comment));
   }
 }

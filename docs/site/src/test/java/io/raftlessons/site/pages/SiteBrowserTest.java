@@ -343,7 +343,7 @@ class SiteBrowserTest {
     assertThat(page.locator("#run")).hasText("Run Stage 2");
     assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasText("Stage 1");
     assertThat(page.locator("#start")).isHidden();
-    click("Start from our solution");
+    assertThat(page.locator("#notice")).containsText("already has your Raft");
     assertThat(editorText()).endsWith("// my work");
   }
 
@@ -840,7 +840,7 @@ class SiteBrowserTest {
     write("x");
     press("/", "Control+k");
     assertThat(editorText()).isEqualTo("x/");
-    Locator first = search("lesson 1 election two-minute run").first();
+    Locator first = search("lesson 1 exercises two-minute run").first();
     press("ArrowDown");
     assertThat(first).isFocused();
     press("Enter");

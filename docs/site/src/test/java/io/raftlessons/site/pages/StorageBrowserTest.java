@@ -241,6 +241,30 @@ class StorageBrowserTest {
   }
 
   @Test
+  void raftOfLesson1InAZipCountsUntilThatOfLesson2IsWritten() throws IOException {
+    String first = "package io.raftlessons.emptypage.lesson1; // one";
+    Map<String, String> expectedBySecond =
+        Map.of(
+            Html.resource("starters/MyRaft.txt"),
+            "package io.raftlessons.emptypage; // one",
+            "// two",
+            "// two");
+    for (Map.Entry<String, String> second : expectedBySecond.entrySet()) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+        zip.putNextEntry(new ZipEntry("io/raftlessons/emptypage/lesson1/MyRaft.java"));
+        zip.write(first.getBytes(UTF_8));
+        zip.putNextEntry(new ZipEntry(Workbench.MY_RAFT));
+        zip.write(second.getKey().getBytes(UTF_8));
+      }
+      page.navigate(SPRING + EMPTY_PAGE);
+      page.click("#open-files");
+      upload(bytes.toByteArray(), "Restored");
+      assertThat(text()).isEqualTo(second.getValue());
+    }
+  }
+
+  @Test
   void uploadTakesARepackedZipAndRefusesADamagedForeignOrHugeOne() throws IOException {
     write(SPRING + LESSON, "// mine");
     byte[] whole = Files.readAllBytes(downloadAll());
