@@ -31,12 +31,14 @@ public record CostTable(Costs mine) {
     int width = rows.stream().mapToInt(row -> row.yours().length()).reduce(5, Math::max);
     String format = "  %-36s  %" + width + "s  %9s  %9s  %s";
     List<String> lines = new ArrayList<>(List.of("", HEADING));
-    lines.add(format.formatted("", "yours", "PlainRaft", "TunedRaft", "in production"));
+    lines.add(format.formatted("", "yours", "PlainRaft", "TunedRaft", "library source"));
     for (Row row : rows) {
       Cost cost = row.cost();
       lines.add(
-          format.formatted(cost.title(), row.yours(), row.plain(), row.tuned(), cost.className()));
+          format.formatted(
+              cost.title(), row.yours(), row.plain(), row.tuned(), cost.className() + ".java"));
     }
+    lines.add("The last column names the file in which the finished library keeps this cost low.");
     lines.addAll(mine.notes());
     lines.add("./lab raft costs has a hint for each row. ./lab raft tuned shows our changes.");
     return lines;
