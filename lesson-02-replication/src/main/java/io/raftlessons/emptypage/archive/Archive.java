@@ -26,8 +26,12 @@ public interface Archive {
    * confirmed, the result may be empty, and the cluster then starts without data.
    *
    * <p>There is one exception: if one object has rotted, the result may be an older undamaged
-   * snapshot. The archive must have such a spare once two snapshots are confirmed, each the newest
-   * at its time. After a damaged write, the count starts again.
+   * snapshot. The archive must have such a spare once two different snapshots have been confirmed
+   * since the last damaged write. A snapshot does not count if the upload of a newer one began
+   * before its confirmation.
+   *
+   * <p>Another server's clean-up can delete objects while this method reads them. A newer snapshot
+   * then exists, so list again or throw.
    *
    * @throws IOException only if a request timed out or another server used the bucket during this
    *     call. If all snapshots in the bucket are damaged, this method may either throw or return an

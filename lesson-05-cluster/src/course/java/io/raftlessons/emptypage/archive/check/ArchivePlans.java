@@ -91,6 +91,10 @@ final class ArchivePlans {
     listed.addAll(thinned(singles, MAX_SINGLES));
     listed.addAll(thinned(singles(steady, LITTERING), MAX_COUNTS));
     listed.add(steady.with(List.of(new ArchiveEvent(Kind.TWO_NEW_LEADERS, 0))));
+    listed.add(calm(ArchiveScript.IDLE, false));
+    ArchivePlan following = calm(ArchiveScript.FOLLOWING, false);
+    listed.add(following);
+    listed.addAll(singles(following, List.of(Kind.OUTAGE)));
   }
 
   /** Returns a plan for each kind of event at each request of a calm run that it fits. */

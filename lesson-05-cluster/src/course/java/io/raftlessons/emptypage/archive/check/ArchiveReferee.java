@@ -5,7 +5,9 @@ import io.raftlessons.emptypage.archive.check.ArchiveEvent.Kind;
 import io.raftlessons.emptypage.archive.check.ArchiveRestores.Result;
 import io.raftlessons.emptypage.archive.check.ArchiveServer.Outcome;
 import io.raftlessons.emptypage.check.Rule;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,6 +43,15 @@ final class ArchiveReferee {
   /** The value of {@link #newest} at the last damaged write; 0 if no write was damaged. */
   private int newestAtDamage;
 
+  /** The damaged writes, by the index of the snapshot whose publish has sent them. */
+  private final Map<Integer, List<BucketRequest>> damagedWrites = new TreeMap<>();
+
+  /** The latest write to the bucket; null at first. */
+  private @Nullable BucketRequest lastWrite;
+
+  /** The value of {@link #confirmed} at the last loss of all disks that the archive survived. */
+  private int survived;
+
   /** The restore that has broken a rule; null if none has. */
   private @Nullable Disaster disaster;
 
@@ -65,7 +76,13 @@ final class ArchiveReferee {
     newest = Math.max(newest, index);
   }
 
-  void writeIsDamaged() {
+  void writeTakesEffect(BucketRequest write) {
+    lastWrite = write;
+  }
+
+  /** Records a write with its damaged content, and the index of the snapshot that is published. */
+  void writeIsDamaged(int index, BucketRequest damaged) {
+    damagedWrites.computeIfAbsent(index, unused -> new ArrayList<>()).add(damaged);
     cleanConfirmations = 0;
     newestAtDamage = newest;
   }
@@ -86,10 +103,18 @@ final class ArchiveReferee {
   /** Judges a restore that began when {@code due} was the highest confirmed index. */
   void restoreEnds(String server, int due, Outcome outcome, boolean isDisturbed) {
     if (!outcome.hasReturned()) {
+      if (!isDisturbed && due > 0) {
+        throw Rule.CONFIRMED_IS_RESTORED.broken(
+            "Snapshot %s is confirmed, but the restore of %s fails.%s", due, server, cause(due));
+      }
       // A damaged first snapshot looks like a confirmed one that has rotted.
-      if (!isDisturbed && (due > 0 || newestAtDamage == 0)) {
+      if (!isDisturbed && newestAtDamage == 0) {
         throw Rule.ARCHIVE_WORKS.broken(
-            "The restore of %s fails, although all of its requests have worked.", server);
+            "The restore of %s fails, although its requests have worked and no object is damaged. %s",
+            server,
+            newest == 0
+                ? "The restore must return an empty result if the bucket has no snapshot."
+                : "An unfinished upload does not count as damaged: let publish write last the object that marks a snapshot as complete, or let restore skip the upload.");
       }
       return;
     }
@@ -97,9 +122,28 @@ final class ArchiveReferee {
     int index = outcome.restored().map(Snapshot::index).orElse(0);
     if (index < due) {
       throw Rule.CONFIRMED_IS_RESTORED.broken(
-          "Snapshot %s is confirmed, but the cluster starts %s.",
-          due, index == 0 ? "without data" : "from snapshot " + index);
+          "Snapshot %s is confirmed, but the cluster starts %s.%s",
+          due, index == 0 ? "without data" : "from snapshot " + index, cause(due));
     }
+  }
+
+  /** Returns a sentence on how a publish has contributed to the loss of a snapshot, or "". */
+  private String cause(int due) {
+    if (disaster == null) {
+      return "";
+    }
+    if (due == survived && lastWrite != null) {
+      return " A restore still worked before the last %s of %s."
+          .formatted(lastWrite.method().word, lastWrite.name());
+    }
+    for (BucketRequest write : damagedWrites.getOrDefault(due, List.of())) {
+      if (write.content().equals(disaster.objects().get(write.name()))) {
+        return " The publish has confirmed the snapshot although the object "
+            + write.name()
+            + " is damaged.";
+      }
+    }
+    return " Either publish has not stored the whole snapshot, or restore does not find and read all of it.";
   }
 
   private void requirePublished(Snapshot restored) {
@@ -126,6 +170,7 @@ final class ArchiveReferee {
   void loseAllDisks(SortedMap<String, String> objects) {
     disaster = new Disaster(objects, "");
     restoreEnds(ArchiveRestores.SERVER, confirmed, outcomeOf(objects), false);
+    survived = confirmed;
     disaster = null;
   }
 
@@ -145,7 +190,7 @@ final class ArchiveReferee {
         Outcome outcome = outcomeOf(rotted);
         if (outcome.restored().isEmpty()) {
           throw Rule.ROT_IS_SURVIVED.broken(
-              "Only the object %s has rotted, but the restore %s.",
+              "Only the object %s has rotted, but the restore %s. Either publish has kept no whole spare, or restore does not fall back to the spare.",
               name, outcome.hasReturned() ? "finds no snapshot" : "fails");
         }
         requirePublished(outcome.restored().get());

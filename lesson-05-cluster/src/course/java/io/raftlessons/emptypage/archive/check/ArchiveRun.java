@@ -77,6 +77,8 @@ final class ArchiveRun {
     try {
       if (countsObjects) {
         playRounds();
+      } else if (script.equals(ArchiveScript.FOLLOWING)) {
+        playFollower();
       } else {
         playScript();
       }
@@ -113,6 +115,18 @@ final class ArchiveRun {
     publish(referee.newest() + 1);
     deliver(Kind.LATE);
     deliver(Kind.VERY_LATE);
+  }
+
+  /** Lets s0 restore after another server has published, which makes any cache of s0 stale. */
+  private void playFollower() {
+    allowsEvents = false;
+    script.indexes().forEach(this::publish);
+    restore();
+    publish(
+        new ArchiveServer(implementation, Words.server(1), script.maxLength(), this::execute),
+        referee.newest() + 1);
+    allowsEvents = true;
+    restore();
   }
 
   /** Compares the most objects in the first half of the rounds with the most in the second. */
@@ -172,7 +186,7 @@ final class ArchiveRun {
     if (narrator != null) {
       narrator.ends(outcome);
     }
-    // Another server runs only inside a disturbed operation of s0, so it has met a race as well.
+    // A server that runs inside a disturbed operation of s0 has met a race as well.
     referee.publishEnds(server.name, index, outcome, isDisturbed);
     loseAllDisks();
     if (plan.rots()) {
@@ -228,8 +242,9 @@ final class ArchiveRun {
         yield reply;
       }
       case FIRST_CHANGED, LAST_CHANGED, TRUNCATED, SWAPPED -> {
-        referee.writeIsDamaged();
-        yield execute(request, request.withContent(kind.damage(request.content())), kind);
+        BucketRequest damaged = request.withContent(kind.damage(request.content()));
+        referee.writeIsDamaged(publishing, damaged);
+        yield execute(request, damaged, kind);
       }
       case OLD_LEADER, SAME_INDEX, NEW_LEADER, TWO_NEW_LEADERS -> {
         race(kind);
@@ -293,6 +308,7 @@ final class ArchiveRun {
     Object reply = arrived.apply(objects, script.pageSize());
     record(sent, reply, damage);
     if (sent.isWrite()) {
+      referee.writeTakesEffect(sent);
       loseAllDisks();
     }
     return reply;
@@ -328,6 +344,7 @@ final class ArchiveRun {
   /** Executes a write whose reply no server receives. */
   private void apply(BucketRequest write) {
     write.apply(objects, script.pageSize());
+    referee.writeTakesEffect(write);
     loseAllDisks();
   }
 

@@ -36,15 +36,23 @@ record ArchiveScript(
   /** The script of the runs that count objects. All of its states have the same length. */
   static final ArchiveScript STEADY = new ArchiveScript(List.of(101), List.of(450), 200, 2, false);
 
+  /** The script in which s0 publishes, and later restores the snapshot of another server. */
+  static final ArchiveScript FOLLOWING = new ArchiveScript(List.of(5), List.of(230), 200, 4, false);
+
+  /** The script of a store without writes: the index rises, and the state stays the same. */
+  static final ArchiveScript IDLE =
+      new ArchiveScript(List.of(5, 6, 7), List.of(230), 200, 4, false);
+
   private static final List<String> SEPARATORS = List.of(" ", "\n", ";", ",", ":", "|", "/", "\t");
 
   /** Returns the snapshot with an index. Its state begins and ends with white space. */
   Snapshot snapshot(int index) {
     int length = lengths.get(index % lengths.size());
+    int version = equals(IDLE) ? 1 : index;
     StringBuilder state = new StringBuilder();
     for (int key = 0; state.length() < length; key++) {
       state.append(SEPARATORS.get(key % SEPARATORS.size()));
-      state.append('k').append(key).append("=v").append(index);
+      state.append('k').append(key).append("=v").append(version);
     }
     return new Snapshot(index, state.substring(0, length - 1) + "\n");
   }

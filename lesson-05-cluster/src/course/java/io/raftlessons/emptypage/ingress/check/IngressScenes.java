@@ -62,6 +62,8 @@ final class IngressScenes {
     }
     plans.add(plan(3, IngressScenes::burst));
     plans.add(plan(3, IngressScenes::manyCalls));
+    METHODS.forEach(method -> plans.add(plan(3, scene -> scene.staleAnswerIsOnItsWay(method))));
+    plans.add(plan(3, IngressScenes::anotherNodeWritesInBetween));
     return List.copyOf(plans);
   }
 
@@ -121,6 +123,42 @@ final class IngressScenes {
       steps.add(append(0).withLatency(SLOW, 0));
       steps.add(append(0).withMethod(METHODS.get(round)));
       inTurn(append(0).withLatency(1, SLOW - 1));
+    }
+  }
+
+  /** Completes a write while an older answer is on its way, which no later call may share. */
+  private void staleAnswerIsOnItsWay(String method) {
+    steps.add(Change.of(0, Hints.RIGHT));
+    inTurn(append(0), append(1)); // both nodes find the leader
+    for (int writer = 0; writer < 2; writer++) {
+      for (String later : METHODS) {
+        NewCall call = append(0);
+        steps.add(call.withMethod(method).withLatency(1, SLOW - 1));
+        steps.add(new Wait(2));
+        steps.add(append(writer).withMethod("PUT"));
+        steps.add(new Wait(2));
+        inTurn(call.withMethod(later));
+      }
+    }
+  }
+
+  /** Repeats calls after a write that their node has not seen, which makes any cache stale. */
+  private void anotherNodeWritesInBetween() {
+    steps.add(Change.of(0, Hints.RIGHT));
+    NewCall read = append(0).withMethod("GET");
+    inTurn(read.at(1)); // the writing node finds the leader, and the key stays missing
+    inTurn(read, append(1), read);
+    for (String method : METHODS) {
+      NewCall call = append(0).withMethod(method);
+      inTurn(call);
+      inTurn(append(1), call);
+      inTurn(append(1), read);
+    }
+    for (int dead : new int[] {0, (1 << servers) - 1}) {
+      inTurn(read, append(1));
+      steps.add(Change.of(NOBODY, Hints.NONE).withDead(dead));
+      inTurn(read.withTimeout(100));
+      recover(0);
     }
   }
 

@@ -86,7 +86,7 @@ class ArchiveVariantsTest extends TrialVariantsContract {
 
     assertThat(verdict.points()).isZero();
     assertThat(verdict.story().orElseThrow().seen())
-        .isEqualTo("Snapshot 5 is confirmed, but the cluster starts without data.");
+        .startsWith("Snapshot 5 is confirmed, but the cluster starts without data.");
   }
 
   @ParameterizedTest
@@ -102,6 +102,11 @@ class ArchiveVariantsTest extends TrialVariantsContract {
         "leavesFailedUploads | does not read them, such as 0000000101/0",
         "nameHasABlank | /the manifest\" to put. A name has 1 to 100",
         "partIsTooLong | but maxLength() is 200",
+        "throwsWithoutReadBack | Snapshot 5 is confirmed, but the restore of a new server fails",
+        "throwsWithoutReadBack | The publish has confirmed the snapshot although the object 0000000005/0",
+        "unfinishedUploadCountsAsDamaged | An unfinished upload does not count as damaged",
+        "deletesBeforePublishing | A restore still worked before the last delete of 0000000005/0",
+        "keepsOneSnapshot | Either publish has kept no whole spare",
         "noReadBack | 0000000005/0 = 200 characters (damaged)",
         "deletesUploadsInProgress | snapshot 3: the call is confirmed, and has deleted 0000000005/0"
       })
