@@ -94,10 +94,10 @@ public abstract class AbstractElection implements Election {
    * candidate must never run out of time before its voters could answer, and it sends no request to
    * itself or to a member without a vote.
    *
-   * <p>You can use {@link #resetTimer}, {@code step.becomeCandidate()}, {@code step.self()}, {@code
-   * step.sendNow}, {@code step.sendAfterSync}, {@code electorate.members()}, {@code
-   * electorate.votes}, {@code log.lastIndex()} and {@code log.lastTerm()}. {@link #voteReply} shows
-   * how to build a message.
+   * <p>You can use {@code resetTimer(step)}, {@code step.becomeCandidate()}, {@code step.self()},
+   * {@code step.sendNow(to, body)}, {@code step.sendAfterSync(to, body)}, {@code
+   * electorate.members()}, {@code electorate.votes(id)}, {@code log.lastIndex()} and {@code
+   * log.lastTerm()}. {@code voteReply(granted)} shows how to build a message.
    *
    * @param transfer whether the leader hands over its leadership and has asked for this election.
    *     The voters need to know that: {@code setLeadershipTransfer}
@@ -114,9 +114,10 @@ public abstract class AbstractElection implements Election {
    * answer must not cost a candidate its vote, and a voter must not compete with the candidate that
    * it has just chosen.
    *
-   * <p>You can use {@link #upToDate}, {@link #refuse} (sends a no), {@link #voteReply} (only builds
-   * an answer), {@link #resetTimer}, {@code step.votedFor()}, {@code step.voteFor}, {@code
-   * step.leaderHeardRecently()}, {@code step.sendNow} and {@code step.sendAfterSync}.
+   * <p>You can use {@code upToDate(lastLogTerm, lastLogIndex)}, {@code refuse(step, request)}
+   * (sends a no), {@code voteReply(granted)} (only builds an answer), {@code resetTimer(step)},
+   * {@code step.votedFor()}, {@code step.voteFor(candidate)}, {@code step.leaderHeardRecently()},
+   * {@code step.sendNow(to, body)} and {@code step.sendAfterSync(to, body)}.
    */
   protected abstract void onRequestVote(Step step, Envelope message);
 
@@ -128,8 +129,8 @@ public abstract class AbstractElection implements Election {
    * <p>A term must never have two leaders, and a server must never lead a term that it could forget
    * in a crash.
    *
-   * <p>You can use {@link #votes}, {@link #resetTimer}, {@code electorate.isQuorum}, {@code
-   * step.role()}, {@code step.self()} and {@code step.becomeLeader()}.
+   * <p>You can use {@link #votes}, {@code resetTimer(step)}, {@code electorate.isQuorum(has)},
+   * {@code step.role()}, {@code step.self()} and {@code step.becomeLeader()}.
    */
   protected abstract void onVote(Step step, String voter);
 
@@ -153,9 +154,9 @@ public abstract class AbstractElection implements Election {
    * an earlier pre-vote must never count for this one.
    *
    * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@code
-   * electorate.members()}, {@code electorate.votes}, {@code log.lastIndex()}, {@code
+   * electorate.members()}, {@code electorate.votes(id)}, {@code log.lastIndex()}, {@code
    * log.lastTerm()}, {@code step.self()}, {@code step.currentTerm()}, and the ways to send: {@code
-   * step.sendNow} and {@code step.sendAfterSync}.
+   * step.sendNow(to, body)} and {@code step.sendAfterSync(to, body)}.
    */
   protected abstract void askForPreVotes(Step step);
 
@@ -165,8 +166,9 @@ public abstract class AbstractElection implements Election {
    * <p>The answer must never encourage a server that would depose a working leader, or that may
    * lack committed entries. The answer binds this server to nothing.
    *
-   * <p>You can use {@link #grantPreVote} and {@link #refuse}, which both send the answer, {@link
-   * #upToDate} and {@code step.leaderHeardRecently()}.
+   * <p>You can use {@code grantPreVote(step, request)} and {@code refuse(step, request)}, which
+   * both send the answer, {@code upToDate(lastLogTerm, lastLogIndex)} and {@code
+   * step.leaderHeardRecently()}.
    */
   protected abstract void onPreVote(Step step, Envelope message);
 
@@ -178,8 +180,8 @@ public abstract class AbstractElection implements Election {
    * <p>An outdated answer must never lead to an election. A server that has found a leader in the
    * meantime must not disturb it.
    *
-   * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@link
-   * #startElectionWithPreVotes} and {@code step.leader()}.
+   * <p>You can use {@link #preVoteTerm}, {@link #preVoteRound}, {@link #preVotes}, {@code
+   * startElectionWithPreVotes(step)} and {@code step.leader()}.
    */
   protected abstract void onPreVoteReply(Step step, Envelope message);
 
@@ -190,8 +192,9 @@ public abstract class AbstractElection implements Election {
    *
    * <p>A leader that can still form a quorum must never step down.
    *
-   * <p>You can use {@code config.electionTimeoutNanos()}, {@code electorate.isQuorum}, {@code
-   * step.heardAt}, {@code step.now()}, {@code step.self()} and {@code step.becomeFollower()}.
+   * <p>You can use {@code config.electionTimeoutNanos()}, {@code electorate.isQuorum(has)}, {@code
+   * step.heardAt(follower)}, {@code step.now()}, {@code step.self()} and {@code
+   * step.becomeFollower()}.
    */
   protected abstract void checkQuorum(Step step);
 

@@ -85,9 +85,10 @@ public abstract class AbstractReplication implements Replication {
    * <p>If two logs have an entry with the same index and term, they must never differ before it. A
    * follower must never lose an entry that it may have acknowledged to this leader.
    *
-   * <p>You can use {@code log.covers(index, term)}, {@link #truncateFrom} and {@link #appendAll}.
-   * Compare entries only with {@code log.covers}: it says whether this log has an entry, and also
-   * knows the committed entries that the log has deleted to save space.
+   * <p>You can use {@code log.covers(index, term)}, {@code truncateFrom(step, index)} and {@code
+   * appendAll(step, entries)}. Compare entries only with {@code log.covers(index, term)}: it says
+   * whether this log has an entry, and also knows the committed entries that the log has deleted to
+   * save space.
    */
   protected abstract boolean appendEntries(Step step, AppendEntries request);
 
@@ -99,7 +100,7 @@ public abstract class AbstractReplication implements Replication {
    * index never falls.
    *
    * <p>You can use {@link #commitIndex}, {@code request.getLeaderCommit()} and the other fields of
-   * the request. {@link #commitUpTo} throws an exception unless the index rises.
+   * the request. {@code commitUpTo(step, index)} throws an exception unless the index rises.
    */
   protected abstract void followCommit(Step step, AppendEntries request);
 
@@ -121,8 +122,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>An entry that the member could lose in a crash must never count.
    *
-   * <p>You can use {@link #matchIndex}, which knows only followers, {@code log.lastIndex()}, {@code
-   * log.persistedIndex()} and {@code step.self()}.
+   * <p>You can use {@code matchIndex(id)}, which knows only followers, {@code log.lastIndex()},
+   * {@code log.persistedIndex()} and {@code step.self()}.
    */
   protected abstract long onDisk(Step step, String id);
 
@@ -132,10 +133,10 @@ public abstract class AbstractReplication implements Replication {
    * <p>A later leader must never overwrite a committed entry: think of Figure 8. The commit index
    * never falls.
    *
-   * <p>You can use {@link #onDisk}, {@link #commitIndex}, {@code log.termAt}, {@code
-   * step.currentTerm()}, {@code electorate.members()} and {@code electorate.isQuorum}, which counts
-   * only voters. The leader need not be a voter. {@link #commitUpTo} throws an exception unless the
-   * index rises.
+   * <p>You can use {@code onDisk(step, id)}, {@link #commitIndex}, {@code log.termAt(index)},
+   * {@code step.currentTerm()}, {@code electorate.members()} and {@code electorate.isQuorum(has)},
+   * which counts only voters. The leader need not be a voter. {@code commitUpTo(step, index)}
+   * throws an exception unless the index rises.
    */
   protected abstract void advanceCommit(Step step);
 
@@ -147,8 +148,8 @@ public abstract class AbstractReplication implements Replication {
    * <p>The result must never skip an entry on which both logs may agree, and never lies before the
    * start of this log.
    *
-   * <p>You can use {@code log.conflictHint} and {@code log.boundary()}, the index before the first
-   * entry.
+   * <p>You can use {@code log.conflictHint(term, index)} and {@code log.boundary()}, the index
+   * before the first entry.
    *
    * @param leadersTerm the term of the leader's entry that did not match
    */
@@ -161,8 +162,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>The leader must never spend a message on an entry that it can already rule out.
    *
-   * <p>You can use {@code log.conflictHint} and {@code follower.rejected}, which takes the refused
-   * index and the highest index at which the logs may agree.
+   * <p>You can use {@code log.conflictHint(term, index)} and {@code follower.rejected(prevIndex,
+   * hint)}, which takes the refused index and the highest index at which the logs may agree.
    */
   protected abstract void onRefusal(Progress follower, AppendEntriesReply reply);
 

@@ -100,8 +100,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * <p>A server must never count votes or copies by an outdated configuration. The other parts
    * expect one notice for each call that changes the configuration, and none otherwise.
    *
-   * <p>You can use {@code entry.getType()}, {@link #use}, which adopts the configuration of an
-   * entry, and {@link #configurationChanged}, which sends the notice.
+   * <p>You can use {@code entry.getType()}, {@code use(entry)}, which adopts the configuration of
+   * an entry, and {@code configurationChanged(step)}, which sends the notice.
    */
   @Override
   public abstract void appended(Step step, List<Entry> entries);
@@ -113,8 +113,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * <p>A configuration must never outlive its entry. The other parts expect a notice only if the
    * configuration has changed.
    *
-   * <p>You can use {@code history.truncate} and {@link #configurationChanged}, which sends the
-   * notice.
+   * <p>You can use {@code history.truncate(from)} and {@code configurationChanged(step)}, which
+   * sends the notice.
    */
   @Override
   public abstract void truncated(Step step, long from);
@@ -128,9 +128,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * vote.
    *
    * <p>You can use {@code history.latestIndex()} and {@code history.committedIndex()} (the indexes
-   * of two configurations), {@code history.votes}, {@code transfer.underWay()}, {@code
-   * transfer.target()}, {@link #mostAdvanced}, {@link #sendTimeoutNow}, {@code step.role()}, {@code
-   * step.self()} and {@code step.becomeFollower()}.
+   * of two configurations), {@code history.votes(id)}, {@code transfer.underWay()}, {@code
+   * transfer.target()}, {@code mostAdvanced(step)}, {@code sendTimeoutNow(step, target)}, {@code
+   * step.role()}, {@code step.self()} and {@code step.becomeFollower()}.
    */
   protected abstract void leaveIfRemoved(Step step);
 
@@ -142,9 +142,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * <p>A server that would delay commits by an election timeout or more must never get its vote. A
    * server that lacks nothing must never have to wait for another call.
    *
-   * <p>You can use {@code server.round()} (0 before the first round), {@code server.startRound},
-   * {@code server.roundStarted()} (a time), {@code server.roundEnds()} (an index) and {@code
-   * config.electionTimeoutNanos()}.
+   * <p>You can use {@code server.round()} (0 before the first round), {@code server.startRound(now,
+   * last)}, {@code server.roundStarted()} (a time), {@code server.roundEnds()} (an index) and
+   * {@code config.electionTimeoutNanos()}.
    *
    * @param match the index up to which the server has the log
    * @param last the last index of the leader's log
@@ -172,8 +172,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * <p>The target must never be sent into an election that its log cannot win. A lost message must
    * not end the transfer, but the target gets only one {@code TimeoutNow} per heartbeat interval.
    *
-   * <p>You can use {@code transfer.target()}, {@link #matchIndex}, {@link #sendTimeoutNow}, {@link
-   * #timeoutNowAt}, {@code log.lastIndex()}, {@code step.now()} and {@code
+   * <p>You can use {@code transfer.target()}, {@code matchIndex(id)}, {@code sendTimeoutNow(step,
+   * target)}, {@link #timeoutNowAt}, {@code log.lastIndex()}, {@code step.now()} and {@code
    * config.heartbeatNanos()}.
    */
   protected abstract void handOver(Step step);
@@ -185,9 +185,9 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * <p>One transfer must never start two elections. A server must never campaign without the right
    * to do so, or at the request of a server that is not its leader.
    *
-   * <p>You can use {@code election.campaign}, whose flag marks a transfer, {@link #mayLead}, {@code
-   * step.role()} and {@code step.self()}. The right to campaign needs both {@code history.votes}
-   * and {@code history.mayCampaign}.
+   * <p>You can use {@code election.campaign(step, transfer)}, whose flag marks a transfer, {@code
+   * mayLead(step, from)}, {@code step.role()} and {@code step.self()}. The right to campaign needs
+   * both {@code history.votes(id)} and {@code history.mayCampaign(id)}.
    */
   protected abstract void onTimeoutNow(Step step, String from);
 

@@ -100,8 +100,9 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * answer or for entries that no leader sends to it. A repeated request must not cause a second
    * read.
    *
-   * <p>You can use {@link #ask} and {@link #refuse}, which both lead to an answer, {@link
-   * #isWaiting}, {@code question.follower()}, {@code electorate.members()} and {@code step.role()}.
+   * <p>You can use {@code ask(step, question)} and {@code refuse(step, question)}, which both lead
+   * to an answer, {@code isWaiting(question)}, {@code question.follower()}, {@code
+   * electorate.members()} and {@code step.role()}.
    */
   protected abstract void onReadIndex(Step step, Question question);
 

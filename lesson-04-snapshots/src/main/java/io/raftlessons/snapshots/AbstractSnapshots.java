@@ -78,8 +78,8 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>The log must never lose an entry that this server or a follower still needs.
    *
-   * <p>You can use {@link #keepNewest}, {@link #neededBehind} and {@code replication.compact},
-   * which deletes the log up to and including an index.
+   * <p>You can use {@code keepNewest(meta)}, {@code neededBehind(step, newest)} and {@code
+   * replication.compact(step, index)}, which deletes the log up to and including an index.
    *
    * @param trailing how many of the last entries that the snapshot contains must stay in the log
    */
@@ -105,8 +105,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>The leader must never send bytes before it knows which ones the follower lacks.
    *
-   * <p>You can use {@link #latest}, {@code config.electionTimeoutNanos()}, {@code outgoing.put}
-   * with a new {@code Outgoing}, {@link #ask} and {@link #send}.
+   * <p>You can use {@link #latest}, {@code config.electionTimeoutNanos()}, {@code
+   * outgoing.put(peer, transfer)} with a {@code new Outgoing(meta, patienceNanos)}, {@code
+   * ask(step, peer, sending)} and {@code send(step, peer, sending, data)}.
    */
   @Override
   public abstract void fellBehind(Step step, String peer);
@@ -117,8 +118,9 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    *
    * <p>A follower must never get a chunk that its transfer does not wait for.
    *
-   * <p>You can use {@code outgoing.get} (null without a transfer), {@code Outgoing.isLoading},
-   * {@link #ask} and {@link #send}.
+   * <p>You can use {@code outgoing.get(peer)} (null without a transfer), {@code
+   * Outgoing.isLoading(loaded, at)}, {@code ask(step, peer, sending)} and {@code send(step, peer,
+   * sending, data)}.
    *
    * @param to the follower
    */
@@ -134,9 +136,10 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>An answer must never affect the transfer of another snapshot. The leader must never count
    * entries that the follower does not have.
    *
-   * <p>You can use {@code outgoing.get}, {@code outgoing.remove}, {@code Outgoing.meta}, {@code
-   * Outgoing.answered} and {@code step.now()}. {@link #outgoing} must hold a transfer only while it
-   * runs. The follower gets no entries until the call of {@code replication.snapshotEnded}.
+   * <p>You can use {@code outgoing.get(peer)}, {@code outgoing.remove(peer)}, {@code
+   * Outgoing.meta()}, {@code Outgoing.answered(next, now)} and {@code step.now()}. {@link
+   * #outgoing} must hold a transfer only while it runs. The follower gets no entries until the call
+   * of {@code replication.snapshotEnded(step, peer, installed)}.
    */
   protected abstract void onReply(Step step, String from, InstallSnapshotReply reply);
 
@@ -150,10 +153,11 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * follower does not need. Stored bytes must never have gaps, repeat or mix two snapshots. A
    * running restore must never be disturbed.
    *
-   * <p>You can use {@link #installed} and {@link #reply} to answer, {@code
-   * replication.commitIndex()}, and {@code step.emit} with a {@code StoreChunk} to write. {@link
-   * #incoming} is null or an {@code Incoming}, which has {@code isSame}, {@code takes}, {@code
-   * storing}, {@code offset}, {@code isWaiting} and {@code isRestoring}.
+   * <p>You can use {@code installed(step, leader, meta)} and {@code reply(step, leader, meta,
+   * offset)} to answer, {@code replication.commitIndex()}, and {@code step.emit(effect)} with a
+   * {@code new StoreChunk(meta, offset, data)} to write. {@link #incoming} is null or a {@code new
+   * Incoming(meta)}, which has {@code isSame(other)}, {@code takes(at, bytes)}, {@code storing()},
+   * {@code offset()}, {@code isWaiting()} and {@code isRestoring()}.
    */
   protected abstract void onInstallSnapshot(Step step, String leader, InstallSnapshot install);
 
@@ -166,11 +170,11 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>The leader must never wait in vain to send the next chunk. The state machine must never go
    * back to an older state, or get entries during a restore.
    *
-   * <p>You can use {@link #replyToLeader} with {@link #progress}, {@link #keepNewest}, {@code
-   * chunk.data()}, {@code replication.commitIndex()}, {@code replication.restoring}, and {@code
-   * step.emit} with a {@code Restore}. {@link #incoming} is null without a transfer, and has {@code
-   * meta}, {@code offset}, {@code isStoring}, {@code stored}, {@code isWhole} and {@code
-   * restoring}.
+   * <p>You can use {@code replyToLeader(step, reply)} with {@code progress(meta, offset)}, {@code
+   * keepNewest(meta)}, {@code chunk.data()}, {@code replication.commitIndex()}, {@code
+   * replication.restoring(step)}, and {@code step.emit(effect)} with a {@code new Restore(meta)}.
+   * {@link #incoming} is null without a transfer, and has {@code meta()}, {@code offset()}, {@code
+   * isStoring(chunk)}, {@code stored(bytes)}, {@code isWhole()} and {@code restoring()}.
    */
   @Override
   public abstract void chunkStored(Step step, StoreChunk chunk);
@@ -183,9 +187,11 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
    * <p>The server must not lose anything that the replaced entries contained, and an entry must
    * never be committed by an outdated configuration.
    *
-   * <p>You can use {@code meta}, {@link #incoming} (null without a transfer), {@link #installed},
-   * {@link #keepNewest}, {@code replication.restored} with a {@code LogStart}, {@code
-   * membership.restored}, {@code step.role()} and {@code step.leader()} (empty if unknown).
+   * <p>You can use {@code meta}, {@link #incoming} (null without a transfer), {@code
+   * installed(step, leader, meta)}, {@code keepNewest(meta)}, {@code replication.restored(step,
+   * snapshot)} with a {@code new LogStart(index, term, timeMillis)}, {@code
+   * membership.restored(step, index, configurationIndex, configuration)}, {@code step.role()} and
+   * {@code step.leader()} (empty if unknown).
    */
   @Override
   public abstract void restored(Step step, SnapshotMeta meta);

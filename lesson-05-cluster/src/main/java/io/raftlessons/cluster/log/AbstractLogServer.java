@@ -44,9 +44,9 @@ public abstract class AbstractLogServer implements LogServer {
    * <p>A copy must never lack the beginning of its segment, and a deleted copy must never come back
    * as an open one.
    *
-   * <p>You can use {@code chain.version()}, {@code chain.contains}, {@code store.getChainVersion()}
-   * (of the chain that the writer has read), {@code store.getBase()} (where the segment begins) and
-   * {@code store.getFirst()} (where the message begins).
+   * <p>You can use {@code chain.version()}, {@code chain.contains(segment)}, {@code
+   * store.getChainVersion()} (of the chain that the writer has read), {@code store.getBase()}
+   * (where the segment begins) and {@code store.getFirst()} (where the message begins).
    *
    * @param chain the newest chain that this node knows
    * @return {@code OPEN} to begin the copy, {@code SEALED} to stop the writer for good, or {@code
@@ -64,9 +64,10 @@ public abstract class AbstractLogServer implements LogServer {
    * must never acknowledge a record, or a new copy, that a crash could erase. An answer that needs
    * nothing more from the disk does not wait for it.
    *
-   * <p>You can use {@link #append}, {@link #answer}, {@code step.send}, {@code step.sendAfterSync}
-   * and {@code step.now()}. The copy has {@code sealed}, {@code tail}, {@code persistedTail},
-   * {@code onDisk}, {@code heardWriter} and {@code committed}.
+   * <p>You can use {@code append(step, segment, copy, store, known)}, {@code answer(store, state,
+   * tail, gap)}, {@code step.send(to, message)}, {@code step.sendAfterSync(to, message)} and {@code
+   * step.now()}. The copy has {@code sealed()}, {@code tail()}, {@code persistedTail()}, {@code
+   * onDisk()}, {@code heardWriter(now)} and {@code committed(lsn)}.
    */
   protected abstract void store(LogStep step, String from, SegmentMessage message, StoredCopy copy);
 
@@ -77,10 +78,10 @@ public abstract class AbstractLogServer implements LogServer {
    * <p>A writer that is alive must never be deposed, except by itself. A copy must never grow after
    * it has reported its length, even after a crash, and a sealed copy never refuses.
    *
-   * <p>You can use {@link #seal}, the answers {@link #lengthOf} and {@link #refusal}, {@code
-   * copy.sealed()}, {@code copy.writerHeardAt()}, {@code copy.begin().getWriter()}, {@code
-   * config.electionTimeoutNanos()}, {@code step.now()}, {@code step.send} and {@code
-   * step.sendAfterSync}.
+   * <p>You can use {@code seal(step, segment, copy)}, the answers {@code lengthOf(copy, request)}
+   * and {@code refusal(request)}, {@code copy.sealed()}, {@code copy.writerHeardAt()}, {@code
+   * copy.begin().getWriter()}, {@code config.electionTimeoutNanos()}, {@code step.now()}, {@code
+   * step.send(to, message)} and {@code step.sendAfterSync(to, message)}.
    */
   protected abstract void onSeal(
       LogStep step, String from, SegmentMessage message, StoredCopy copy);

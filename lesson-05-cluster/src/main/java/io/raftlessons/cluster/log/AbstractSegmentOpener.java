@@ -124,7 +124,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    * <p>A copy must never count if it can still grow, or if it may lack records that its node has
    * acknowledged.
    *
-   * <p>You can use {@code answer.getSealed()} and {@code last.isOn}.
+   * <p>You can use {@code answer.getSealed()} and {@code last.isOn(node, disk)}.
    *
    * @param disk the id of the disk that the node {@code from} has now
    */
@@ -138,7 +138,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    * <p>A record must never stay behind unless it is certainly on enough copies. The new segment
    * never begins before the last one, or leaves a gap after the records that exist.
    *
-   * <p>You can use {@link #sealed}, whose answers have {@code getCommit()}, {@link #tail} and
+   * <p>You can use {@link #sealed}, whose answers have {@code getCommit()}, {@code tail()} and
    * {@code last.base()}.
    */
   protected abstract long firstToCopy(Segment last);
@@ -158,7 +158,7 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
    *
    * <p>A record must never be left on fewer nodes than its commit needed.
    *
-   * <p>You can use {@link #copiesToCommit} and {@link #sealed}, whose answers have {@code
+   * <p>You can use {@code copiesToCommit()} and {@link #sealed}, whose answers have {@code
    * getInSnapshots()}.
    */
   protected abstract long inSnapshots();

@@ -131,7 +131,7 @@ public abstract class AbstractSequencer implements Sequencer {
    * <p>The result must never be a value that too few copies have reached, or rely on a copy that
    * the chain does not name.
    *
-   * <p>You can use {@link #counted} and {@code led.copiesToCommit()}. {@link #led} is null until
+   * <p>You can use {@code counted()} and {@code led.copiesToCommit()}. {@link #led} is null until
    * this node leads.
    */
   protected abstract long highestOfEnough(ToLongFunction<CopyProgress> value);
@@ -143,8 +143,8 @@ public abstract class AbstractSequencer implements Sequencer {
    * <p>A read must never miss a record that was committed when it arrived, and should not have to
    * wait for the next heartbeat.
    *
-   * <p>You can use {@link #reads}, {@code PendingRead}, the field {@code commit}, {@code
-   * step.now()} and {@link #copies}, whose values have {@code sendSoon()}.
+   * <p>You can use {@link #reads}, {@code new PendingRead(since, index, ready)}, the field {@code
+   * commit}, {@code step.now()} and {@link #copies}, whose values have {@code sendSoon()}.
    */
   protected abstract void await(LogStep step, LongConsumer ready);
 
@@ -155,7 +155,7 @@ public abstract class AbstractSequencer implements Sequencer {
    * <p>A read must never be answered twice, or if another node may have been the leader when it
    * arrived.
    *
-   * <p>You can use {@link #reads}, {@code PendingRead.since()} and {@link #confirmedAt}.
+   * <p>You can use {@link #reads}, {@code PendingRead.since()} and {@code confirmedAt()}.
    */
   @Override
   public abstract void answerReads();
@@ -165,8 +165,8 @@ public abstract class AbstractSequencer implements Sequencer {
    *
    * <p>The result must never be a time at which another node may already have opened a segment.
    *
-   * <p>You can use {@link #highestOfEnough} and the fields of {@code CopyProgress}, such as {@code
-   * sentAt} and {@code openAt}.
+   * <p>You can use {@code highestOfEnough(value)} and the fields of {@code CopyProgress}, such as
+   * {@code sentAt} and {@code openAt}.
    */
   @Override
   public abstract long confirmedAt();

@@ -43,8 +43,8 @@ public interface ChainRules {
    *
    * <p>The chain must never lose its open segment, or a record that snapshots lack.
    *
-   * <p>You can use {@code chain.segments()}, {@code chain.endOf}, {@code chain.version()} and
-   * {@code new Chain}.
+   * <p>You can use {@code chain.segments()}, {@code chain.endOf(segment)}, {@code chain.version()}
+   * and {@code new Chain}.
    *
    * @param lsn enough nodes have all records below this LSN in their snapshots
    */

@@ -88,6 +88,19 @@ class ExerciseTextsTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("exercises")
+  void commentNamesEachGivenMethodWithAParameterList(Assignment exercise) throws IOException {
+    for (ExerciseMethod method : exercise.methods()) {
+      String given = comment(method).split("<p>", -1)[2];
+      Set<String> calls = new TreeSet<>(GivenMembers.usedBy(method));
+      calls.removeAll(GivenMembers.fieldsUsedBy(method));
+      calls.retainAll(namesIn(given));
+      calls.removeIf(name -> given.contains(name + "("));
+      assertThat(calls).as("methods without parameters in the comment of %s", method).isEmpty();
+    }
+  }
+
   @Test
   void givenMembersIncludeFieldsAndWhatLambdasAndMethodReferencesUse() throws IOException {
     assertThat(GivenMembers.usedBy(method("5.3", "attemptHeard")))
@@ -156,12 +169,13 @@ class ExerciseTextsTest {
     return contract.substring(0, contract.indexOf("*/")).replaceAll("\\s*\n\\s*\\*?\\s*", " ");
   }
 
-  /** Returns the identifiers that a text marks as code. */
+  /** Returns the identifiers that a text marks as code, without the names of parameters. */
   private static Set<String> namesIn(String text) {
     Set<String> names = new TreeSet<>();
     CODE.matcher(text)
         .results()
-        .forEach(code -> names.addAll(List.of(code.group(1).split("\\W+"))));
+        .forEach(
+            code -> names.addAll(List.of(code.group(1).replaceAll("\\(.*?\\)", "").split("\\W+"))));
     return names;
   }
 
