@@ -33,7 +33,7 @@ public interface ChainRules {
    * <p>The chain must never keep a segment in which no record is left to read.
    *
    * <p>You can use {@code chain.segments()}, which cannot be modified, {@code chain.last()}, {@code
-   * chain.version()}, {@code Segment.base()} and {@code new Chain}.
+   * chain.version()}, {@code Segment.base()} and {@code new Chain(version, segments)}.
    */
   Chain extended(Chain chain, Segment next);
 
@@ -44,7 +44,7 @@ public interface ChainRules {
    * <p>The chain must never lose its open segment, or a record that snapshots lack.
    *
    * <p>You can use {@code chain.segments()}, {@code chain.endOf(segment)}, {@code chain.version()}
-   * and {@code new Chain}.
+   * and {@code new Chain(version, segments)}.
    *
    * @param lsn enough nodes have all records below this LSN in their snapshots
    */
