@@ -10,6 +10,7 @@ import io.raftlessons.course.exercise.Assignment;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.ExerciseMethod;
 import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeRun;
@@ -191,6 +192,13 @@ public final class Lab {
     Optional<LessonCommand> command = args.stream().findFirst().flatMap(LessonCommand::named);
     if (command.isPresent()) {
       return command.get().run(args.subList(1, args.size()), out);
+    }
+    Optional<OwnClass> own = args.stream().findFirst().flatMap(OwnClass::ofCommand);
+    if (own.isPresent()) {
+      if (args.size() > 1) {
+        throw new UsageException(args.get(0) + " takes no arguments. Run ./lab " + args.get(0));
+      }
+      return new OwnClassTests(own.get()).check(out::println);
     }
     System.setProperty("raft.impl", "mine");
     if (!args.isEmpty() && Character.isDigit(args.get(0).charAt(0))) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,6 +28,10 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
 
   /** The number of the first lesson that has the checker of the student's own Raft. */
   private static final int CHECKER_LESSON = 2;
+
+  /** The lessons of the commands that test the student's classes for the network and the disk. */
+  private static final Map<String, Integer> OWN_CLASS_LESSONS =
+      Map.of("network", 1, "storage", 2, "snapshot-file", 4);
 
   /** Lists the scenarios whose names differ from those of their scripts. */
   private static final String SCENARIOS =
@@ -141,6 +146,10 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         String first = word(name().equals("watch") ? 1 : 0);
         if (first.equals(RAFT) || (name().equals("debug") && word(1).equals(RAFT))) {
           return ofRaft();
+        }
+        Integer number = OWN_CLASS_LESSONS.get(name().equals("debug") ? word(1) : first);
+        if (number != null) {
+          return first(each -> number(each).equals(number.toString()));
         }
         return first.matches("[1-9]\\..*|\\d+") ? ofExercise(first) : lesson;
     }

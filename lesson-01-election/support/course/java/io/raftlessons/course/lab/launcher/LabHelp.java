@@ -14,6 +14,9 @@ final class LabHelp {
       Usage: ./lab [COMMAND]
 
         ./lab raft             grades your own Raft, ingress and archive. ./lab raft --help says more
+        ./lab network          tests your MyNetwork of chapter 3
+        ./lab storage          tests your MyStorage of chapter 7
+        ./lab snapshot-file    tests your MySnapshotFile of chapter 10
         ./lab                  grades all exercises of this lesson, and shows your progress and next step
         ./lab #.3              says which method to write in exercise #.3, and then grades it
         ./lab start #.3        puts this method into your file. start --all adds those of all exercises

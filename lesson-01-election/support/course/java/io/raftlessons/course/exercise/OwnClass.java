@@ -1,0 +1,152 @@
+package io.raftlessons.course.exercise;
+
+import io.raftlessons.course.DoesNotCompileException;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.compiler.MutantCompiler;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The classes that connect a student's Raft to the network and the disk. They earn no points. Each
+ * is one file that is compiled in memory, so a mistake in it cannot stop the build.
+ */
+public enum OwnClass {
+  NETWORK("lesson-01-election", "Network"),
+  STORAGE("lesson-02-replication", "Storage"),
+  SNAPSHOT_FILE("lesson-04-snapshots", "SnapshotFile");
+
+  /** The message of the exception that the constructor of a starter throws. */
+  public static final String UNWRITTEN = "\"not written yet\"";
+
+  private final String module;
+  private final String interfaceName;
+
+  OwnClass(String module, String interfaceName) {
+    this.module = module;
+    this.interfaceName = interfaceName;
+  }
+
+  /** Returns the class that a command of {@code ./lab} tests, such as {@code snapshot-file}. */
+  public static Optional<OwnClass> ofCommand(String word) {
+    return Stream.of(values())
+        .filter(own -> own.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(word))
+        .findFirst();
+  }
+
+  public String packageName() {
+    return "io.raftlessons.emptypage." + interfaceName.toLowerCase(Locale.ROOT);
+  }
+
+  public String myName() {
+    return packageName() + ".My" + interfaceName;
+  }
+
+  public String plainName() {
+    return packageName() + ".Plain" + interfaceName;
+  }
+
+  public String testName() {
+    return packageName() + "." + interfaceName + "Test";
+  }
+
+  /** Returns the student's file, which may not exist. */
+  public Path file() {
+    return StudentImplementation.root(lesson()).resolve(myName().replace('.', '/') + ".java");
+  }
+
+  /** Returns the file of the student's own test, which may not exist. */
+  public Path testFile() {
+    return file().resolveSibling("My" + interfaceName + "Test.java");
+  }
+
+  public Path solutionFile() {
+    return lesson().directory().resolve("src/main/java/" + plainName().replace('.', '/') + ".java");
+  }
+
+  private Lesson lesson() {
+    return new Lesson(Lesson.current().directory().resolveSibling(module));
+  }
+
+  /** Returns whether the student has removed the exception of the starter, or commented it out. */
+  public boolean isWritten() throws IOException {
+    return Files.isRegularFile(file())
+        && !TextFile.readString(file())
+            .replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", "")
+            .contains(UNWRITTEN);
+  }
+
+  /**
+   * Compiles the student's file together with other files, and returns the classes by name.
+   *
+   * @throws CompilerErrors if a file does not compile
+   */
+  public Map<String, byte[]> compile(Path... others) throws IOException {
+    List<Path> files = Stream.concat(Stream.of(file()), Stream.of(others)).toList();
+    Map<String, String> texts = new TreeMap<>();
+    for (Path file : files) {
+      texts.put(String.valueOf(file.getFileName()), TextFile.readString(file));
+    }
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      return compiler.compile(texts, DoesNotCompileException::new);
+    } catch (DoesNotCompileException broken) {
+      throw CompilerErrors.in(files, String.valueOf(broken.getMessage()));
+    }
+  }
+
+  /** Loads a compiled class, even if an editor has put an older version on the class path. */
+  public static Class<?> load(Map<String, byte[]> classes, String name) {
+    ClassLoader loader =
+        new ClassLoader(OwnClass.class.getClassLoader()) {
+          @Override
+          protected synchronized Class<?> loadClass(String wanted, boolean resolve)
+              throws ClassNotFoundException {
+            byte[] bytes = classes.get(wanted);
+            return bytes == null || findLoadedClass(wanted) != null
+                ? super.loadClass(wanted, resolve)
+                : defineClass(wanted, bytes, 0, bytes.length);
+          }
+        };
+    try {
+      return loader.loadClass(name);
+    } catch (ClassNotFoundException e) {
+      throw new UsageException(
+          "there is no class " + name + ". Check the package and the name in your file");
+    }
+  }
+
+  /** Calls the public constructor that takes these arguments, and passes its exceptions on. */
+  public static Object construct(Class<?> type, Object... arguments) throws IOException {
+    try {
+      for (Constructor<?> constructor : type.getConstructors()) {
+        if (constructor.getParameterCount() == arguments.length) {
+          return constructor.newInstance(arguments);
+        }
+      }
+      throw new NoSuchMethodException(type.getName());
+    } catch (InvocationTargetException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
+      } else if (e.getCause() instanceof Error cause) {
+        throw cause;
+      }
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
+    } catch (ReflectiveOperationException | IllegalArgumentException e) {
+      throw new UsageException(
+          type.getSimpleName() + " must be public, and keep the public constructor of its starter");
+    }
+  }
+}
