@@ -6,6 +6,7 @@ import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
 import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
+import io.raftlessons.course.grading.SeparateExercise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,9 @@ public record Submission(
     SubmittedFiles submitted = SubmittedFiles.read(lesson.number(), sources);
     // The separate exercises come first, so that they are graded even if other files are refused.
     Set<String> ofStandalone = stageStandalone(submitted, exercises);
-    Map<String, String> ownRaft = submitted.ownRaft();
+    // Lesson 1's Raft belongs to lesson 2's grader, and must not affect lesson 1's exercises.
+    Map<String, String> ownRaft =
+        SeparateExercise.of(lesson).isEmpty() ? Map.of() : submitted.ownRaft();
     for (Map.Entry<String, String> file : ownRaft.entrySet()) {
       write(exercises.resolve(file.getKey()), file.getValue());
     }

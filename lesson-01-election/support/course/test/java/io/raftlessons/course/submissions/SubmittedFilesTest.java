@@ -3,6 +3,7 @@ package io.raftlessons.course.submissions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.course.Lesson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -50,6 +51,16 @@ class SubmittedFilesTest {
   void fileIsRecognizedWithoutTheAdditionsOfMoodleAndCanvas(String name) throws IOException {
     assertThat(read(name, TEXT.getBytes(StandardCharsets.UTF_8)).texts())
         .isEqualTo(Map.of("MyElection.java", TEXT));
+  }
+
+  @Test
+  void twoVersionsOfAnUngradedRaftDoNotCostTheExercises(@TempDir Path staged) throws IOException {
+    String header = "package io.raftlessons.emptypage.lesson1;";
+    read("a/MyRaft.java", header.getBytes(StandardCharsets.UTF_8));
+    read("b/MyRaft.java", (header + " class MyRaft {}").getBytes(StandardCharsets.UTF_8));
+    read("MyElection.java", TEXT.getBytes(StandardCharsets.UTF_8));
+    assertThat(Submission.stage(Lesson.current(), List.of(directory), staged).missing())
+        .doesNotContain("MyElection.java");
   }
 
   @Test
