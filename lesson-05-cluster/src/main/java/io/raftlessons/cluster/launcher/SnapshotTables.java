@@ -2,9 +2,7 @@ package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.StoredSnapshot;
-import io.raftlessons.snapshots.SnapshotDamagedException;
 import java.io.IOException;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** Shows an operator the snapshots in a bucket. */
@@ -41,11 +39,9 @@ final class SnapshotTables {
 
   private static String lastWrite(S3SnapshotStore store, StoredSnapshot snapshot)
       throws IOException {
-    try {
-      long millis = store.meta(snapshot).getTime();
-      return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
-    } catch (SnapshotDamagedException e) {
-      return "damaged";
-    }
+    return store
+        .lastWrite(snapshot)
+        .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+        .orElse("damaged");
   }
 }

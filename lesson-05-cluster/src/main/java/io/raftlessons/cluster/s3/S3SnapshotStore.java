@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -430,13 +431,13 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     return stored;
   }
 
-  /**
-   * Reads the metadata of a snapshot.
-   *
-   * @throws SnapshotDamagedException if the metadata is missing or damaged
-   */
-  public SnapshotMeta meta(StoredSnapshot snapshot) throws IOException {
-    return snapshots.readMeta(snapshot.entry());
+  /** Returns the time of a snapshot's last write; empty if its metadata is missing or damaged. */
+  public Optional<Instant> lastWrite(StoredSnapshot snapshot) throws IOException {
+    try {
+      return Optional.of(Instant.ofEpochMilli(snapshots.readMeta(snapshot.entry()).getTime()));
+    } catch (SnapshotDamagedException e) {
+      return Optional.empty();
+    }
   }
 
   /** Finds a snapshot in the list, or among those of former owners. */
