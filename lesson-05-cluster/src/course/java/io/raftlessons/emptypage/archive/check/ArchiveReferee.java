@@ -104,7 +104,8 @@ final class ArchiveReferee {
   void restoreEnds(String server, int due, Outcome outcome, boolean isDisturbed) {
     if (!outcome.hasReturned()) {
       if (!isDisturbed && due > 0) {
-        throw Rule.CONFIRMED_IS_RESTORED.broken(
+        // A restore that throws starts no cluster from wrong data, so it only stops progress.
+        throw Rule.ARCHIVE_WORKS.broken(
             "Snapshot %s is confirmed, but the restore of %s fails.%s", due, server, cause(due));
       }
       // A damaged first snapshot looks like a confirmed one that has rotted.
