@@ -1,25 +1,21 @@
 package io.raftlessons.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.mapdb.DB;
-import org.mapdb.DBMaker;
 
 /**
- * A MapDB file that records which kind of content it has. The database uses transactions with a
- * write-ahead log and a file channel, but no memory mapping. While the file is open, no other
- * process and no other store can open it.
- *
- * <p>MapDB opens its files itself, so they cannot be on a simulated {@link Disk}. Stores in such a
- * file are tested with real files and without simulated crashes. The cluster does not use them by
- * default: when a process is killed ({@code kill -9}) during a write, MapDB 3.1 sometimes leaves a
- * write-ahead log that it cannot open again. {@code ./mvnw -q -Pkill9 -pl lesson-02-replication -am
- * test} shows it.
+ * A MapDB file that records which kind of content it has. Its commits survive a crash, because the
+ * database is on a {@link MapDbVolume}. While the file is open, no other process and no other store
+ * can open it.
  *
  * <p>A damaged file can make MapDB fail with any exception or error. This class turns all of them
  * into an IOException. Any thread may close the file at any time.
@@ -28,32 +24,40 @@ public final class MapDbFile implements Closeable {
   private static final String CONTENT = "content";
   private static final String FORMAT = "format";
 
-  private final Path path;
+  private final String name;
   private final StoreLock lock;
   private final DB db;
 
   /**
    * Opens the file. Creates it if it is missing.
    *
-   * @param path the file; its directory must exist, and MapDB creates files beside it whose names
-   *     begin with the same text
+   * @param path the file; its directory must exist, and {@code <path>.redo} and {@code <path>.lock}
+   *     are created beside it
    * @param content the kind of content; a file with another kind is refused
    * @param format the version of that content; another version is refused
    * @throws IOException if the file cannot be opened, is damaged, has other content, or is in use
    */
   public MapDbFile(Path path, String content, int format) throws IOException {
-    this.path = path;
-    this.lock = StoreLock.take(path);
+    this(path.toString(), StoreLock.take(path), () -> open(path), content, format);
+  }
+
+  /** Opens a file on a disk, like {@link #MapDbFile(Path, String, int)}. */
+  public MapDbFile(Disk disk, String name, String content, int format) throws IOException {
+    this(
+        name,
+        StoreLock.take(disk, name),
+        () -> MapDbVolume.open(disk, name, StoreLock.withoutFile(name)),
+        content,
+        format);
+  }
+
+  private MapDbFile(
+      String name, StoreLock lock, StoreLock.Query<DB> open, String content, int format)
+      throws IOException {
+    this.name = name;
+    this.lock = lock;
     try {
-      this.db =
-          attempt(
-              "open",
-              () ->
-                  DBMaker.fileDB(path.toFile())
-                      .transactionEnable()
-                      .fileChannelEnable()
-                      .concurrencyDisable()
-                      .make());
+      this.db = open.run();
     } catch (IOException e) {
       lock.closeAfter(e);
       throw e;
@@ -63,6 +67,20 @@ public final class MapDbFile implements Closeable {
     } catch (IOException e) {
       closeAfter(e);
       throw e;
+    }
+  }
+
+  /** Opens the database at a path that the caller has locked. */
+  private static DB open(Path path) throws IOException {
+    // All symbolic links to a file must share its lock and its redo file.
+    boolean isLink = Files.isSymbolicLink(path) && Files.exists(path);
+    Path file = isLink ? path.toRealPath() : path.toAbsolutePath();
+    Disk disk = RealDisk.withAnyFileNames(requireNonNull(file.getParent()).toRealPath());
+    StoreLock lock = isLink ? StoreLock.take(file) : StoreLock.withoutFile(path.toString());
+    try {
+      return MapDbVolume.open(disk, file.getFileName().toString(), lock);
+    } catch (IOException e) {
+      throw new IOException(path + ": " + e.getMessage(), e);
     }
   }
 
@@ -79,15 +97,15 @@ public final class MapDbFile implements Closeable {
       return;
     }
     if (!names.contains(CONTENT) || !names.contains(FORMAT)) {
-      throw new IOException(path + " is a MapDB file of another program: it holds " + names);
+      throw new IOException(name + " is a MapDB file of another program: it holds " + names);
     }
     String found = read(() -> db.atomicString(CONTENT).open().get());
     if (!content.equals(found)) {
-      throw new IOException(path + " holds a " + found + " and not a " + content);
+      throw new IOException(name + " holds a " + found + " and not a " + content);
     }
     int foundFormat = read(() -> db.atomicInteger(FORMAT).open().get());
     if (foundFormat != format) {
-      throw new UnknownFormatException(path.toString(), foundFormat, format);
+      throw new UnknownFormatException(name, foundFormat, format);
     }
   }
 
@@ -127,7 +145,7 @@ public final class MapDbFile implements Closeable {
   }
 
   /**
-   * Changes the database. The change is durable after {@link #commit}.
+   * Changes the database. The change stays in memory until {@link #commit} makes it durable.
    *
    * @throws IOException if MapDB fails; after that every call fails
    */
@@ -151,9 +169,9 @@ public final class MapDbFile implements Closeable {
 
   private <T> T attempt(String what, Supplier<T> work) throws IOException {
     try {
-      return RealDisk.uninterrupted(work::get);
+      return work.get();
     } catch (RuntimeException | AssertionError | IllegalAccessError e) {
-      throw new IOException("cannot " + what + " " + path + " with MapDB: " + e, e);
+      throw MapDbVolume.failure(what, name, e);
     }
   }
 
@@ -162,7 +180,7 @@ public final class MapDbFile implements Closeable {
         what,
         () -> {
           work.run();
-          return path;
+          return name;
         });
   }
 
@@ -192,6 +210,6 @@ public final class MapDbFile implements Closeable {
   /** Returns the file's path, for messages. */
   @Override
   public String toString() {
-    return path.toString();
+    return name;
   }
 }

@@ -9,8 +9,8 @@ import org.mapdb.Serializer;
 
 /**
  * Keeps the hard state as one record in a {@link MapDbFile}. The code is short and easy to read,
- * which suits a first look at Raft. The cluster uses {@link FileStableStore} instead, because MapDB
- * does not survive every kill.
+ * which suits a first look at Raft. The cluster uses {@link FileStableStore} instead, which needs
+ * no library.
  */
 public final class MapDbStableStore implements StableStore {
   private static final String CONTENT = "hard state";
@@ -24,7 +24,16 @@ public final class MapDbStableStore implements StableStore {
    * @throws IOException if the file cannot be opened, is damaged, has other content, or is in use
    */
   public MapDbStableStore(Path path) throws IOException {
-    file = new MapDbFile(path, CONTENT, HardStates.VERSION);
+    this(new MapDbFile(path, CONTENT, HardStates.VERSION));
+  }
+
+  /** Opens the store in a file on a disk, like {@link #MapDbStableStore(Path)}. */
+  public MapDbStableStore(Disk disk, String name) throws IOException {
+    this(new MapDbFile(disk, name, CONTENT, HardStates.VERSION));
+  }
+
+  private MapDbStableStore(MapDbFile file) throws IOException {
+    this.file = file;
     try {
       record = file.part(db -> db.atomicVar(RECORD, Serializer.BYTE_ARRAY).createOrOpen());
     } catch (IOException e) {

@@ -26,6 +26,7 @@ import java.util.function.Predicate;
 public final class RealDisk implements Disk {
   private final Path root;
   private final boolean syncs;
+  private final boolean checksFileNames;
 
   /**
    * @param root the root directory; created, durably, if it is missing
@@ -40,9 +41,19 @@ public final class RealDisk implements Disk {
    *     process, but perhaps not a crash of the machine
    */
   public RealDisk(Path root, boolean syncs) throws IOException {
+    this(root, syncs, true);
+  }
+
+  private RealDisk(Path root, boolean syncs, boolean checksFileNames) throws IOException {
+    this.checksFileNames = checksFileNames;
     this.syncs = syncs;
     this.root = root.toAbsolutePath().normalize();
     makeMissing(this.root);
+  }
+
+  /** Returns a disk for a file that the program has named, for example {@code host:7001.db}. */
+  static RealDisk withAnyFileNames(Path root) throws IOException {
+    return new RealDisk(root, true, false);
   }
 
   /** Returns the absolute path of the root. */
@@ -168,7 +179,7 @@ public final class RealDisk implements Disk {
   }
 
   private Path file(String name) {
-    return root.resolve(DiskNames.file(name));
+    return root.resolve(checksFileNames ? DiskNames.file(name) : name);
   }
 
   private Path directory(String name) {

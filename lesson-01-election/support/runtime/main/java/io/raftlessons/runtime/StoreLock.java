@@ -52,6 +52,11 @@ public final class StoreLock {
     return new StoreLock(store.toString(), ProcessLock.take(Path.of(store + ".lock")));
   }
 
+  /** Returns a lock for a store whose files the caller has locked already. */
+  static StoreLock withoutFile(String store) {
+    return new StoreLock(store, () -> {});
+  }
+
   /**
    * Runs a call when no other one is running.
    *

@@ -2,7 +2,10 @@ package io.raftlessons.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.sim.SimDisk.CrashMode;
+import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.Atomic;
+import org.mapdb.DB;
 
 class MapDbFileTest {
   @TempDir Path directory;
@@ -47,6 +51,35 @@ class MapDbFileTest {
 
     try (MapDbFile last = open()) {
       assertThat(last.read(number(last)::get)).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void databaseOnADiskIsLockedAndKeepsOnlyCommittedChanges() throws IOException {
+    TestDisk test = new TestDisk(1);
+    try (DB db = MapDbVolume.open(test.disk, "db")) {
+      assertThatIOException()
+          .isThrownBy(() -> MapDbVolume.open(test.disk, "db"))
+          .withMessageContaining("in use");
+      Atomic.Long number = db.atomicLong("number", 1).create();
+      db.commit();
+      number.set(2);
+    }
+    assertThat(MapDbVolume.open(test.disk, "db").atomicLong("number").open().getAndSet(3))
+        .isEqualTo(1);
+    test.crash(CrashMode.KEEP_ALL);
+    assertThat(MapDbVolume.open(test.disk, "db").atomicLong("number").open().get()).isEqualTo(1);
+  }
+
+  @Test
+  void commitAfterAFailedSyncIsRefused() throws IOException {
+    TestDisk test = new TestDisk(1);
+    try (DB db = MapDbVolume.open(test.disk, "db")) {
+      db.atomicLong("number", 1).create();
+      test.faults.syncErrorProbability = 1;
+      assertThatThrownBy(db::commit).hasMessageContaining("input/output error");
+      test.faults.syncErrorProbability = 0;
+      assertThatThrownBy(db::commit).hasMessageContaining("failed earlier");
     }
   }
 

@@ -7,6 +7,7 @@ import io.raftlessons.wire.HardState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,34 @@ class MapDbStableStoreTest {
       try (MapDbStableStore copy = new MapDbStableStore(copies.resolve(file.getFileName()))) {
         assertThat(copy.load()).isEqualTo(state(2));
       }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void storeSurvivesEveryFaultOfEveryChange() throws IOException {
+    CommitFaults.checkEveryChange(
+        (disk, commitNext) -> {
+          try (StableStore store = new MapDbStableStore(disk, "vote")) {
+            long term = store.load().getCurrentTerm();
+            assertThat(store.load()).isIn(HardState.getDefaultInstance(), state(term));
+            if (commitNext) {
+              store.save(state(term + 1));
+            }
+            return term;
+          }
+        });
+  }
+
+  @Test
+  void truncatedFileIsRefusedAndNotChanged() throws IOException {
+    new MapDbStableStore(file).close();
+    for (int size : new int[] {1 << 20, 100, 0}) {
+      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), size));
+      assertThatIOException()
+          .isThrownBy(() -> new MapDbStableStore(file))
+          .withMessageContainingAll(file.toString(), "damaged", RepairAdvice.TEXT);
+      assertThat(file).hasSize(size);
     }
   }
 
