@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 public enum Chapter {
   CONSENSUS(1, "01-consensus", 0),
   ELECTION(1, "02-election", 1),
+  NETWORK(1, "03-network", 0),
   LOG(2, "04-log", 0),
   COMMIT(2, "05-commit", 2),
   CRASHES(2, "06-crashes", 3),

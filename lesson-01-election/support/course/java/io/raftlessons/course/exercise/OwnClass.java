@@ -45,6 +45,11 @@ public enum OwnClass {
         .findFirst();
   }
 
+  /** Returns whether a file declares the package of one of these classes. Graders ignore it. */
+  public static boolean isUngraded(SourceFile file) {
+    return Stream.of(values()).anyMatch(own -> own.packageName().equals(file.packageName()));
+  }
+
   public String packageName() {
     return "io.raftlessons.emptypage." + interfaceName.toLowerCase(Locale.ROOT);
   }
@@ -72,7 +77,9 @@ public enum OwnClass {
   }
 
   public Path solutionFile() {
-    return lesson().directory().resolve("src/main/java/" + plainName().replace('.', '/') + ".java");
+    // The servers of lesson 2 already need our snapshot file.
+    Lesson home = this == SNAPSHOT_FILE ? STORAGE.lesson() : lesson();
+    return home.directory().resolve("src/main/java/" + plainName().replace('.', '/') + ".java");
   }
 
   private Lesson lesson() {

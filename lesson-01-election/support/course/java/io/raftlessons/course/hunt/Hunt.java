@@ -7,6 +7,7 @@ import io.raftlessons.course.TextFile;
 import io.raftlessons.course.bugs.ZooJvm;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.compiler.MutantLoader;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.grading.AllowedInSubmissions;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
@@ -112,6 +113,13 @@ public final class Hunt {
     try (Stream<Path> files = Files.walk(exercises)) {
       return files
           .filter(file -> String.valueOf(file.getFileName()).matches(FILES))
+          .filter(
+              file ->
+                  Stream.of(OwnClass.values())
+                      .noneMatch(
+                          own ->
+                              file.resolveSibling("")
+                                  .endsWith(own.packageName().replace('.', '/'))))
           .sorted()
           .toList();
     }

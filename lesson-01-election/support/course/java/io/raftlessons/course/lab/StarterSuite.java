@@ -66,11 +66,11 @@ public abstract class StarterSuite {
     Starter.write(lesson, directory, exercise -> false);
     try (FileSystem released = FileSystems.newFileSystem(zip);
         Stream<Path> entries = Files.walk(released.getPath("io"))) {
-      // No reference class generates MyRaft. EmptyPageStarterTest compares that starter.
+      // No reference class generates the starters of "your own Raft". See EmptyPageStarterTest.
       List<Path> starters =
           entries
               .filter(Files::isRegularFile)
-              .filter(file -> !file.endsWith("MyRaft.java"))
+              .filter(file -> !file.startsWith("io/raftlessons/emptypage"))
               .toList();
       assertThat(starters).isNotEmpty();
       for (Path starter : starters) {

@@ -2,6 +2,7 @@ package io.raftlessons.course.submissions;
 
 import io.raftlessons.course.RefusedFilesException;
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.exercise.OwnRaftFiles;
 import io.raftlessons.course.exercise.SourceFile;
 import java.io.EOFException;
@@ -142,6 +143,7 @@ final class SubmittedFiles {
 
   private boolean isExerciseOrTest(SourceFile file) {
     return file.name().startsWith("My")
+        && !OwnClass.isUngraded(file)
         && !ownRaft.isStandalone(file)
         && (!OwnRaftFiles.isOfAnyLesson(file)
             || (ownRaft.isOfThisLesson(file) && file.name().endsWith("Test.java")));

@@ -76,7 +76,8 @@ final class LabCommands {
       case "raft" -> RAFT.matcher(String.join(" ", words)).matches() ? "" : "wrong arguments";
       case "reference" -> tests(words.subList(1, words.size()));
       case "watch", "debug" -> problem(words.subList(1, words.size()));
-      case "help", "hunt" -> words.size() == 1 ? "" : "too many arguments";
+      case "help", "hunt", "network", "storage", "snapshot-file" ->
+          words.size() == 1 ? "" : "too many arguments";
       default -> {
         boolean exercise = words.get(0).matches("\\d.*");
         if (exercise && !exercises.contains(words.get(0))) {

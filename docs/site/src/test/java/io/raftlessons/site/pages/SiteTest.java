@@ -223,7 +223,13 @@ class SiteTest {
 
   @Test
   void chapterWithoutAnEditorSaysSoIfItNeedsAClone() {
-    assertThat(PAGES.get(Addresses.of(Chapter.FINALE.path()))).contains("commands need a clone");
+    assertThat(Chapter.values())
+        .filteredOn(chapter -> List.of(3, 7, 10, 15).contains(chapter.number()))
+        .isNotEmpty()
+        .allSatisfy(
+            chapter ->
+                assertThat(PAGES.get(Addresses.of(chapter.path())))
+                    .contains("commands need a clone"));
     assertThat(PAGES.get("lesson-01-election/overview.html")).doesNotContain("class=\"note\"");
   }
 

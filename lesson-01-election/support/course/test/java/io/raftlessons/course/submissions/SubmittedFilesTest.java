@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.hunt.Hunt;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -51,6 +53,17 @@ class SubmittedFilesTest {
   void fileIsRecognizedWithoutTheAdditionsOfMoodleAndCanvas(String name) throws IOException {
     assertThat(read(name, TEXT.getBytes(StandardCharsets.UTF_8)).texts())
         .isEqualTo(Map.of("MyElection.java", TEXT));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Network", "Storage", "SnapshotFile"})
+  void ungradedClassAndItsTestCountNeitherAsExercisesNorInTheHunt(String kind) throws IOException {
+    String name = "io.raftlessons.emptypage." + kind.toLowerCase(Locale.ROOT);
+    byte[] broken = ("package " + name + "; class {").getBytes(StandardCharsets.UTF_8);
+    String path = name.replace('.', '/') + "/My" + kind;
+    read(path + ".java", broken);
+    assertThat(read(path + "Test.java", broken).texts()).isEmpty();
+    assertThat(Hunt.tests(directory)).isEmpty();
   }
 
   @Test

@@ -1,0 +1,246 @@
+package io.raftlessons.emptypage.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.runtime.FreePorts;
+import io.raftlessons.wire.plain.PeerGrpc;
+import io.raftlessons.wire.plain.Wire.Packet;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests a network with real gRPC on loopback: ours in the build, and yours in ./lab network. */
+@Tag("slow")
+class NetworkTest {
+  /** Leaves time for a busy machine. A test that passes does not wait this long. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Packet VOTE = vote(1);
+
+  private final List<InetSocketAddress> addresses = TestServer.addresses(3);
+  private final List<Network> opened = new ArrayList<>();
+
+  /** The packets that have arrived at server 1. */
+  private final Queue<Packet> inbox = new ConcurrentLinkedQueue<>();
+
+  @Test
+  void callReachesTheInboxAndGetsAReceipt() throws IOException {
+    open(1);
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(addresses.get(1)).usePlaintext().build();
+    Throwable failure =
+        catchThrowable(
+            () -> PeerGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT).deliver(VOTE));
+    channel.shutdownNow();
+    assertThat(failure)
+        .withFailMessage(
+            "A call gets no receipt, so its sender takes this server for dead (rule 1): %s",
+            failure)
+        .isNull();
+    eventually(
+        "The inbox gets no packet, so Raft hears nothing (rule 1).", () -> inbox.contains(VOTE));
+  }
+
+  @Test
+  void largePacketArrivesWhole() throws IOException {
+    Network sender = open(0);
+    open(1);
+    sendUntil(sender, "No packet arrives, so no election can succeed.", () -> !inbox.isEmpty());
+    Packet large =
+        Packet.newBuilder()
+            .setOther(ByteString.copyFrom(new byte[Network.MAX_PACKET_BYTES - 100]))
+            .build();
+    await(
+            "a packet of 8 MiB arrives. Otherwise a follower that is far behind never catches up (rule 2)")
+        .dontCatchUncaughtExceptions()
+        .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              sender.send(1, large);
+              return inbox.contains(large);
+            });
+  }
+
+  @Test
+  void packetsShareAConnection() throws IOException {
+    try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.OK)) {
+      sendSeveral(open(0), peer);
+      assertThat(peer.connections)
+          .withFailMessage(
+              "Packets open new connections, so the machine runs out of ports (rule 3).")
+          .hasValueLessThan(10);
+    }
+  }
+
+  @Test
+  void frozenServerDoesNotBlockTheOthers() throws IOException {
+    Network sender = open(0);
+    open(1);
+    try (ServerSocket frozen = new ServerSocket()) {
+      frozen.bind(addresses.get(2)); // takes connections, but never answers
+      eventually(
+          "send waits for a frozen server, so Raft stops too (rule 4).", () -> flood(sender));
+      sendUntil(sender, "Heartbeats wait behind a frozen server (rule 4).", () -> !inbox.isEmpty());
+    }
+  }
+
+  @Test
+  void deadServerDoesNotStopTheSender() throws IOException {
+    Network sender = open(0);
+    open(1);
+    assertThatCode(() -> sender.send(2, VOTE))
+        .withFailMessage("send throws for a dead server, so one crash stops two servers (rule 4).")
+        .doesNotThrowAnyException();
+    eventually("send waits for a dead server, so Raft stops too (rule 4).", () -> flood(sender));
+    sendUntil(sender, "Heartbeats wait behind a dead server (rule 4).", () -> !inbox.isEmpty());
+  }
+
+  @Test
+  void eachCallHasADeadlineOfItsOwn() throws IOException {
+    try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.OK)) {
+      Network sender = open(0);
+      sendSeveral(sender, peer);
+      assertThat(peer.deadlines)
+          .withFailMessage(
+              "Without a deadline of a few seconds, calls to a frozen server fill the memory (rule 5).")
+          .isNotEmpty()
+          .allMatch(deadline -> deadline.timeRemaining(TimeUnit.SECONDS) < 30);
+      Deadline later = peer.deadlines.get(0).offset(2, TimeUnit.SECONDS);
+      sendUntil(
+          sender,
+          "All calls share one deadline, after which every packet is lost (rule 5).",
+          () -> peer.deadlines.stream().anyMatch(later::isBefore));
+    }
+  }
+
+  @Test
+  void failedCallIsNotRepeated() throws IOException {
+    try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.UNAVAILABLE)) {
+      sendSeveral(open(0), peer);
+      assertThat(peer.packets)
+          .withFailMessage(
+              "A failed call is repeated, so a client's command may run twice (rule 6).")
+          .doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void restartedServerIsReachedWithoutBackoff() throws IOException {
+    Network sender = open(0);
+    try (ServerSocketChannel down = ServerSocketChannel.open().bind(addresses.get(1))) {
+      down.configureBlocking(false);
+      AtomicInteger attempts = new AtomicInteger();
+      // With gRPC's backoff, seven attempts to connect take more than 20 seconds.
+      sendUntil(
+          sender,
+          "Reconnecting is slow, so a restarted server hears no heartbeat and deposes the leader (rule 7).",
+          () -> {
+            try (SocketChannel attempt = down.accept()) {
+              return attempt != null && attempts.incrementAndGet() >= 7;
+            }
+          });
+    }
+    open(1);
+    sendUntil(sender, "A restarted server stays cut off (rule 7).", () -> !inbox.isEmpty());
+  }
+
+  @Test
+  void takenPortIsReported() throws IOException {
+    open(0);
+    assertThat(catchThrowable(() -> open(0)))
+        .withFailMessage(
+            "A taken port causes no IOException, so the server runs but hears nothing (rule 8).")
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void closeFreesThePort() throws IOException {
+    open(0);
+    opened.remove(0).close();
+    eventually(
+        "The port stays taken after close, so the server cannot restart (rule 8).",
+        () -> FreePorts.isFree(addresses.get(0).getPort()));
+  }
+
+  @AfterEach
+  void closeNetworks() {
+    opened.forEach(Network::close);
+  }
+
+  private Network open(int me) throws IOException {
+    Consumer<Packet> receiver = me == 1 ? inbox::add : packet -> {};
+    Network network =
+        OwnClassTests.create(Network.class, PlainNetwork.class, me, addresses, receiver);
+    opened.add(network);
+    return network;
+  }
+
+  private static Packet vote(int term) {
+    return Packets.toPacket(0, new RequestVote(term, 0, 0));
+  }
+
+  /** Sends many packets to server 2, and returns true when the last call of send has returned. */
+  private static boolean flood(Network sender) {
+    for (int i = 0; i < 300; i++) {
+      sender.send(2, VOTE);
+    }
+    return true;
+  }
+
+  private static void sendSeveral(Network sender, RecordingPeer peer) {
+    sendUntil(
+        sender,
+        "Packets do not arrive, so no election can succeed.",
+        () -> peer.packets.size() >= 20);
+  }
+
+  /** Keeps sending different packets to server 1, because a network may lose any single packet. */
+  private static void sendUntil(Network sender, String harm, Callable<Boolean> condition) {
+    AtomicInteger term = new AtomicInteger();
+    eventually(
+        harm,
+        () -> {
+          sender.send(1, vote(term.incrementAndGet()));
+          return condition.call();
+        });
+  }
+
+  private static void eventually(String harm, Callable<Boolean> condition) {
+    try {
+      await()
+          .dontCatchUncaughtExceptions()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(20))
+          .until(condition);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(harm, e);
+    }
+  }
+}
