@@ -1253,7 +1253,7 @@
     <profile>
       <!--
         mvn -q -Pkill9 -pl lesson-02-replication -am test
-        Kills processes while they write, and shows which log stores lose data. Kill9Experiment
+        Kills processes while they write, and fails if a kill damages a store. Kill9Experiment
         describes the options -Dkill9.…
       -->
       <id>kill9</id>

@@ -92,7 +92,7 @@
             <include>io/raftlessons/replication/**</include>
           </includes>
           <!--
-            The classes in wire are generated, MapDB opens its own files, and ServerFuture refuses
+            The classes in wire are generated, MapDbLogStore takes a Path, and ServerFuture refuses
             to wait on a loop.
           -->
           <excludes>
