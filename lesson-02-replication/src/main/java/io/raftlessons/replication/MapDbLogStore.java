@@ -1,6 +1,7 @@
 package io.raftlessons.replication;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.MapDbFile;
 import io.raftlessons.runtime.RepairAdvice;
 import io.raftlessons.wire.Entry;
@@ -15,8 +16,8 @@ import org.mapdb.Serializer;
 
 /**
  * A log in a {@link MapDbFile}: a tree from index to entry, in which a sync is a commit. This is
- * the shortest log store, so read it first. The cluster uses {@link SegmentedLogStore}, for the
- * reason that {@link MapDbFile} gives, and because it is many times faster.
+ * the shortest log store, so read it first. The cluster uses {@link SegmentedLogStore}, which is
+ * faster.
  *
  * <p>Each entry has its own checksum, because MapDB has none for records. Opening the store checks
  * that no index is missing. Reading checks the entries that it returns.
@@ -26,10 +27,23 @@ public final class MapDbLogStore implements LogStore {
   private static final int FORMAT = 1;
   private static final String ENTRIES = "entries";
 
+  /**
+   * A transaction stays in memory, so the store commits at this size without waiting for a sync.
+   */
+  private static final int TRANSACTION_BYTES = 4 << 20;
+
+  /** The estimated size of the tree node that MapDB rewrites for each added or removed entry. */
+  private static final int NODE_BYTES = 512;
+
+  private static final int DELETIONS_PER_COMMIT = 1000;
+
   private final MapDbFile file;
   private final BTreeMap<Long, byte[]> entries;
   private long first;
   private long last;
+
+  /** The estimated size of the open transaction. */
+  private long uncommittedBytes;
 
   /**
    * Opens the log; creates it if the file does not exist.
@@ -38,7 +52,16 @@ public final class MapDbLogStore implements LogStore {
    * @throws IOException if the file cannot be opened, is damaged, is not such a log, or is in use
    */
   public MapDbLogStore(Path path) throws IOException {
-    file = new MapDbFile(path, CONTENT, FORMAT);
+    this(new MapDbFile(path, CONTENT, FORMAT));
+  }
+
+  /** Opens the log in a file on a disk, like {@link #MapDbLogStore(Path)}. */
+  public MapDbLogStore(Disk disk, String name) throws IOException {
+    this(new MapDbFile(disk, name, CONTENT, FORMAT));
+  }
+
+  private MapDbLogStore(MapDbFile file) throws IOException {
+    this.file = file;
     try {
       entries =
           file.part(
@@ -133,35 +156,46 @@ public final class MapDbLogStore implements LogStore {
           remove(from, last);
           for (Entry entry : added) {
             entries.put(entry.getIndex(), framed(entry));
+            uncommittedBytes += NODE_BYTES + entry.getSerializedSize();
           }
         });
     holds(last == 0 ? from : first, from + added.size() - 1);
+    if (uncommittedBytes >= TRANSACTION_BYTES) {
+      sync();
+    }
   }
 
   @Override
   public void sync() throws IOException {
     file.commit();
+    uncommittedBytes = 0;
   }
 
   /**
-   * {@inheritDoc} This store deletes all of them at once and durably. It also syncs all earlier
-   * writes.
+   * {@inheritDoc} This store deletes all of them durably, in several commits if they are many. It
+   * also syncs all earlier writes.
    */
   @Override
   public void deletePrefix(long index) throws IOException {
     file.demandUsable();
-    if (last == 0 || index < first) {
-      return;
+    // A log that a snapshot replaces shrinks from its end. If a crash left only entries after the
+    // snapshot, the server could not see that they conflict with the snapshot.
+    while (index >= last && last - first > DELETIONS_PER_COMMIT) {
+      write(last - DELETIONS_PER_COMMIT, List.of());
+      sync();
     }
-    long gone = Math.min(index, last);
-    file.write(() -> remove(first, gone));
-    holds(gone + 1, last);
-    file.commit();
+    while (last != 0 && first <= index) {
+      long gone = Math.min(Math.min(index, last), first + DELETIONS_PER_COMMIT);
+      file.write(() -> remove(first, gone));
+      holds(gone + 1, last);
+      sync();
+    }
   }
 
   private void remove(long from, long to) {
     for (long index = from; index <= to; index++) {
       entries.remove(index);
+      uncommittedBytes += NODE_BYTES;
     }
   }
 

@@ -5,9 +5,14 @@ import static io.raftlessons.replication.TestEntries.entries;
 import static io.raftlessons.replication.TestEntries.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.runtime.CommitFaults;
 import io.raftlessons.runtime.MapDbStableStore;
 import io.raftlessons.runtime.RepairAdvice;
+import io.raftlessons.sim.SimDisk;
+import io.raftlessons.sim.SimDisk.CrashMode;
+import io.raftlessons.sim.TestDisk;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -29,7 +34,6 @@ import org.mapdb.DB;
 import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 
-/** Uses real files, because MapDB opens its files itself. */
 class MapDbLogStoreTest implements LogStoreContract {
   @TempDir Path directory;
   private Path file;
@@ -77,6 +81,7 @@ class MapDbLogStoreTest implements LogStoreContract {
     try (FileSystem released = FileSystems.newFileSystem(archive)) {
       for (String name : List.of("log.mapdb", "vote.mapdb")) {
         Files.copy(released.getPath(name), directory.resolve(name));
+        Files.writeString(directory.resolve(name + ".wal.0"), "left by a killed process");
       }
     }
     try (MapDbStableStore vote = new MapDbStableStore(directory.resolve("vote.mapdb"));
@@ -110,6 +115,49 @@ class MapDbLogStoreTest implements LogStoreContract {
         assertThat(all(copy)).isEqualTo(entries(1, 20, 1));
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void logSurvivesEveryFaultOfEveryChange() throws IOException {
+    CommitFaults.checkEveryChange(
+        (disk, commitNext) -> {
+          try (LogStore store = new MapDbLogStore(disk, "log")) {
+            long term = store.lastIndex() / 20;
+            assertThat(all(store)).isEqualTo(entries(1, 20 * term, term));
+            if (commitNext) {
+              store.write(1, entries(1, 20 * (term + 1), term + 1));
+              store.sync();
+            }
+            return term;
+          }
+        });
+  }
+
+  @Test
+  void largeTransactionLeavesMemoryWithoutASync() throws IOException {
+    TestDisk test = new TestDisk(1);
+    LogStore store = new MapDbLogStore(test.disk, "log");
+    store.write(1, entries(1, 1499, 1));
+    store.write(1500, List.of(entry(1500, 1, 4 << 20)));
+    test.crash(CrashMode.DROP_ALL);
+    new MapDbLogStore(test.disk, "log").deletePrefix(1498);
+    test.crash(CrashMode.DROP_ALL);
+    assertThat(all(new MapDbLogStore(test.disk, "log")))
+        .extracting(Entry::getIndex)
+        .containsExactly(1499L, 1500L);
+  }
+
+  @Test
+  void crashWhileALongLogIsEmptiedLeavesItsStart() throws IOException {
+    TestDisk test = new TestDisk(1);
+    LogStore store = new MapDbLogStore(test.disk, "log");
+    store.write(1, entries(1, 1500, 1));
+    store.sync();
+    test.disk.crashAt(test.disk.operations() + 2);
+    assertThatThrownBy(() -> store.deletePrefix(1500)).isInstanceOf(SimDisk.Crash.class);
+    test.crash(CrashMode.KEEP_ALL);
+    assertThat(new MapDbLogStore(test.disk, "log").firstIndex()).isEqualTo(1);
   }
 
   @Test

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * long after its first acknowledgement each process is killed, at most 400 ms. {@code
  * -Dkill9.perAppend=1,100} sets the number of records per append; the values are used in turn.
  *
- * <p>Failures of MapDB do not fail this test. These failures are the reason why the cluster uses
- * {@code SegmentedLogStore} and {@code FileStableStore}, which must survive every time.
+ * <p>The test fails if a single kill damages a store.
  *
  * <p>A killed process does not lose data that it has passed to the operating system, so this is not
  * a test of syncs. {@code SegmentedLogStoreFaultsTest} simulates power failures.
@@ -61,7 +60,7 @@ class Kill9Experiment {
       }
       System.out.printf(TABLE, name, trials, whole, acknowledged, "");
       problems.forEach((problem, times) -> System.out.printf("  %d x %s%n", times, problem));
-      if (store.mustComeBack() && whole < trials) {
+      if (whole < trials) {
         broken.add(name + " " + problems);
       }
     }

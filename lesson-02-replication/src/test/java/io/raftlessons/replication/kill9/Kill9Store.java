@@ -13,20 +13,17 @@ import java.util.function.LongToIntFunction;
 
 /** The stores that can be tested, by name. To test another store, add a line here. */
 enum Kill9Store {
-  SEGMENTED("segmented", true, Kill9Store::segmented),
+  SEGMENTED("segmented", Kill9Store::segmented),
   /** Gets small and large records in turn, so that only some segments are filled with zeros. */
-  SEGMENTED_WAVES("segmented-waves", true, at -> segmented(at, Kill9Store::bytesInWaves)),
-  MAPDB("mapdb", false, at -> new LogSubject(new MapDbLogStore(at.resolve("log.mapdb")))),
+  SEGMENTED_WAVES("segmented-waves", at -> segmented(at, Kill9Store::bytesInWaves)),
+  MAPDB("mapdb", at -> new LogSubject(new MapDbLogStore(at.resolve("log.mapdb")))),
   FILE_STABLE(
-      "file-stable",
-      true,
-      at -> new StableSubject(new FileStableStore(new RealDisk(at), "stable"))),
+      "file-stable", at -> new StableSubject(new FileStableStore(new RealDisk(at), "stable"))),
   MAPDB_STABLE(
       "mapdb-stable",
-      false,
       at -> new StableSubject(new MapDbStableStore(at.resolve("hard-state.mapdb")))),
   /** Acknowledges records one append before it writes them. The test must detect that. */
-  FORGETFUL("forgetful", false, at -> new Forgetful(segmented(at)));
+  FORGETFUL("forgetful", at -> new Forgetful(segmented(at)));
 
   static final int SEGMENT_BYTES = 1 << 20;
   static final int LARGE_RECORD_BYTES = 200 << 10;
@@ -36,12 +33,10 @@ enum Kill9Store {
   }
 
   private final String label;
-  private final boolean mustComeBack;
   private final Opener opener;
 
-  Kill9Store(String label, boolean mustComeBack, Opener opener) {
+  Kill9Store(String label, Opener opener) {
     this.label = label;
-    this.mustComeBack = mustComeBack;
     this.opener = opener;
   }
 
@@ -55,11 +50,6 @@ enum Kill9Store {
 
   String label() {
     return label;
-  }
-
-  /** Returns whether the cluster uses this store, so that it must survive every kill. */
-  boolean mustComeBack() {
-    return mustComeBack;
   }
 
   Subject open(Path directory) throws IOException {

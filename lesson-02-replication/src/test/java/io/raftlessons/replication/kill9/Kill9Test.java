@@ -23,9 +23,9 @@ class Kill9Test {
 
   @Test
   @Tag("slow")
-  void storesOfTheClusterSurviveAKill() throws IOException, InterruptedException {
+  void everyStoreSurvivesAKill() throws IOException, InterruptedException {
     for (Kill9Store store : Kill9Store.values()) {
-      for (int trial = 0; store.mustComeBack() && trial < 2; trial++) {
+      for (int trial = 0; store != Kill9Store.FORGETFUL && trial < 2; trial++) {
         Trial result =
             Kill9Experiment.run(store, directory.resolve(store.label() + "-" + trial), trial);
         assertThat(result.problem()).as(store.label()).isEmpty();
