@@ -40,7 +40,7 @@ public final class PlainStorage implements Storage {
   @Override
   public void save(Stored next) {
     if (next.equals(last) && numbers.containsKey("term")) {
-      return; // A heartbeat must not cost a sync.
+      return; // A heartbeat changes nothing, so it needs no commit.
     }
     for (int index = last.snapshotIndex() + 1; index <= last.lastIndex(); index++) {
       if (!next.has(index)) {

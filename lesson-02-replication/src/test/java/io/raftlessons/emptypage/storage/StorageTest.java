@@ -1,0 +1,195 @@
+package io.raftlessons.emptypage.storage;
+
+import static io.raftlessons.emptypage.RaftServer.NOBODY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.storage.Storage.Stored;
+import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.MapDbVolume;
+import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.sim.SimDisk.CrashMode;
+import io.raftlessons.sim.TestDisk;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.mapdb.DB;
+import org.mapdb.DataOutput2;
+import org.mapdb.Serializer;
+import org.mapdb.StoreTx;
+
+/** The tests of chapter 7. {@code ./lab storage} runs them on your class. */
+@Tag("slow")
+class StorageTest {
+  private static final String FILE = "raft.db";
+  private static final int KILOBYTE = 1000;
+  private static final Stored OLD = state(1, 0, "1:a", "1:b", "1:c");
+  private static final Stored NEW = state(2, 1, "1:a", "2:x");
+
+  private final TestDisk machine = new TestDisk(1);
+
+  @Test
+  void realFileKeepsTheStateAcrossARestart(@TempDir Path directory) throws IOException {
+    Disk disk = new RealDisk(directory);
+    assertThat(load(disk)).as("A lost file would pass for a saved state").isEmpty();
+    Stored state = state(12, 2, "1:", "1:put a:b, c\nd", "12:雪", "12");
+    save(disk, state);
+    assertLoads(disk, state, "A restarted server has lost its term, its vote or a command");
+  }
+
+  @Test
+  void savedTermAndVoteSurviveAPowerCut() throws IOException {
+    assertSurvives("A new server cannot restart: its first save is lost", state(0, NOBODY));
+    assertSurvives("The server would obey a deposed leader", state(1, NOBODY), state(2, NOBODY));
+    assertSurvives("The server could vote twice in a term", state(1, NOBODY), state(1, 2));
+    assertSurvives("An old vote blocks the next election", state(1, 2), state(2, NOBODY));
+  }
+
+  @Test
+  void savedLogSurvivesAPowerCut() throws IOException {
+    assertSurvives(
+        "Confirmed entries are lost or out of order", entries(1, 2, 1), entries(1, 20, 1));
+    assertSurvives("Deleted entries come back", OLD, state(1, 0, "1:a"));
+    assertSurvives("A replaced entry comes back", OLD, state(2, 0, "1:a", "2:b", "2:c"));
+    assertSurvives("An entry that was saved again is lost", OLD, state(1, 0, "1:a"), OLD);
+  }
+
+  @Test
+  void logMayBeginAfterASnapshot() throws IOException {
+    String harm = "After a snapshot, entries are lost or have wrong indexes";
+    assertSurvives(harm, OLD, new Stored(2, state(1, 0, "1:c", "1:d").saved()));
+    assertSurvives(harm, OLD, new Stored(9, state(1, 0).saved()));
+    assertSurvives(harm, entries(1, 3, 1), entries(10, 12, 1));
+  }
+
+  @Test
+  void crashDuringASaveLeavesTheOldStateOrTheNewOne() throws IOException {
+    new PowerCuts("A crash leaves half a save", 4)
+        .afterEachOperation(
+            disk -> save(disk, OLD),
+            disk -> save(disk, NEW),
+            disk -> assertThat(load(disk)).get().isIn(OLD, NEW));
+  }
+
+  @Test
+  void saveWritesOnlyWhatHasChanged() throws IOException {
+    try (DB db = MapDbVolume.open(machine.disk, FILE)) {
+      DataOutput2 written = new DataOutput2();
+      Storage storage = start(copyingWrites(db, written));
+      storage.save(entries(1, 1000, KILOBYTE));
+      int before = written.pos;
+      storage.save(entries(1, 1001, KILOBYTE));
+      assertThat(written.pos - before)
+          .as("Each command gets slower as the log grows. Bytes written for entry 1,001")
+          .isLessThan(200 * KILOBYTE);
+    }
+  }
+
+  @Test
+  void entriesBeforeTheSnapshotFreeTheirSpace() throws IOException {
+    for (int first = 1; first < 6000; first += 500) {
+      save(machine.disk, entries(first, first + 499, KILOBYTE));
+    }
+    assertThat(machine.content(FILE).length)
+        .as("The disk fills up with entries that snapshots have replaced. Bytes in the file")
+        .isLessThan(6_000_000);
+  }
+
+  @Test
+  void damagedCommandIsReported(@TempDir Path directory) throws IOException {
+    Disk disk = new RealDisk(directory);
+    save(disk, state(1, 0, "1:" + "q".repeat(100)));
+    byte[] bytes = Files.readAllBytes(directory.resolve(FILE));
+    for (int i = 0; i < bytes.length - 4; i++) {
+      // MapDB sets the highest bit of a letter.
+      if ((bytes[i] & 0x7f) == 'q' && bytes[i + 2] == bytes[i] && bytes[i + 4] == bytes[i]) {
+        bytes[i]++;
+      }
+    }
+    Files.write(directory.resolve(FILE), bytes);
+    assertThatCode(() -> load(disk))
+        .withFailMessage("The server would use a damaged log. load() must throw an IOException")
+        .isInstanceOf(IOException.class);
+  }
+
+  /** Saves the states in order and cuts the power, first without and then with restarts between. */
+  private static void assertSurvives(String harm, Stored... states) throws IOException {
+    TestDisk running = new TestDisk(1);
+    Stream.of(states).forEach(start(MapDbVolume.open(running.disk, FILE))::save);
+    running.crash(CrashMode.DROP_ALL);
+    assertLoads(running.disk, states[states.length - 1], harm);
+
+    Disk restarting = new TestDisk(1).disk;
+    for (Stored state : states) {
+      save(restarting, state);
+      assertLoads(restarting, state, harm + " if the save follows a restart");
+    }
+  }
+
+  private static void assertLoads(Disk disk, Stored expected, String harm) {
+    try {
+      assertThat(load(disk)).as(harm).contains(expected);
+    } catch (IOException | RuntimeException e) {
+      throw new AssertionError(harm + ". load() throws " + e, e);
+    }
+  }
+
+  /** Returns a view of a database that copies each record which a map writes. */
+  @SuppressWarnings("unchecked")
+  private static DB copyingWrites(DB db, DataOutput2 copy) {
+    InvocationHandler spy =
+        (proxy, method, arguments) -> {
+          if (method.getName().matches("put|update|compareAndSwap")) {
+            Object value = arguments[arguments.length - 2];
+            if (value != null) {
+              ((Serializer<Object>) arguments[arguments.length - 1]).serialize(copy, value);
+            }
+          }
+          return method.invoke(db.getStore(), arguments);
+        };
+    ClassLoader loader = DB.class.getClassLoader();
+    Object store = Proxy.newProxyInstance(loader, new Class<?>[] {StoreTx.class}, spy);
+    return new DB((StoreTx) store, true, false, loader, 0);
+  }
+
+  private static Storage start(DB db) throws IOException {
+    Storage storage = OwnClassTests.create(Storage.class, PlainStorage.class, db);
+    storage.load();
+    return storage;
+  }
+
+  private static void save(Disk disk, Stored state) throws IOException {
+    try (DB db = MapDbVolume.open(disk, FILE)) {
+      start(db).save(state);
+    }
+  }
+
+  private static Optional<Stored> load(Disk disk) throws IOException {
+    try (DB db = MapDbVolume.open(disk, FILE)) {
+      return OwnClassTests.create(Storage.class, PlainStorage.class, db).load();
+    }
+  }
+
+  static Stored state(int term, int vote, String... log) {
+    return new Stored(0, new Saved(term, vote, Stream.of(log).map(Storage::parse).toList()));
+  }
+
+  /** Returns a log with a range of indexes. Each command is its index, padded to a length. */
+  private static Stored entries(int first, int last, int length) {
+    Stream<Entry> log =
+        IntStream.rangeClosed(first, last)
+            .mapToObj(i -> new Entry(1, ("%" + length + "s").formatted(i)));
+    return new Stored(first - 1, new Saved(1, 0, log.toList()));
+  }
+}
