@@ -18,30 +18,19 @@ public final class Packets {
   public static Packet toPacket(int from, Message message) {
     Packet.Builder packet = Packet.newBuilder().setFrom(from);
     if (message instanceof RequestVote m) {
-      packet
-          .getRequestVoteBuilder()
-          .setTerm(m.term())
-          .setLastLogIndex(m.lastLogIndex())
-          .setLastLogTerm(m.lastLogTerm());
+      var body = packet.getRequestVoteBuilder().setTerm(m.term());
+      body.setLastLogIndex(m.lastLogIndex()).setLastLogTerm(m.lastLogTerm());
     } else if (message instanceof RequestVoteReply m) {
       packet.getRequestVoteReplyBuilder().setTerm(m.term()).setGranted(m.granted());
     } else if (message instanceof AppendEntries m) {
-      packet
-          .getAppendEntriesBuilder()
-          .setTerm(m.term())
-          .setPrevLogIndex(m.prevLogIndex())
-          .setPrevLogTerm(m.prevLogTerm())
-          .addAllEntries(m.entries().stream().map(Packets::toWire).toList())
-          .setLeaderCommit(m.leaderCommit());
+      var body = packet.getAppendEntriesBuilder().setTerm(m.term());
+      body.setPrevLogIndex(m.prevLogIndex()).setPrevLogTerm(m.prevLogTerm());
+      body.addAllEntries(m.entries().stream().map(Packets::toWire).toList());
+      body.setLeaderCommit(m.leaderCommit());
     } else if (message instanceof AppendEntriesReply m) {
-      packet
-          .getAppendEntriesReplyBuilder()
-          .setTerm(m.term())
-          .setSuccess(m.success())
-          .setPrevLogIndex(m.prevLogIndex())
-          .setCount(m.count())
-          .setHintIndex(m.hintIndex())
-          .setHintTerm(m.hintTerm());
+      var body = packet.getAppendEntriesReplyBuilder().setTerm(m.term());
+      body.setSuccess(m.success()).setPrevLogIndex(m.prevLogIndex()).setCount(m.count());
+      body.setHintIndex(m.hintIndex()).setHintTerm(m.hintTerm());
     }
     return packet.build();
   }

@@ -2,8 +2,8 @@ package io.raftlessons.emptypage.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.emptypage.server.DataDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class ClusterDataTest {
   ClusterDataTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
     data = nextRun();
-    data.create(Journal.NO_SNAPSHOT);
+    data.create(DataDirectory.NO_SNAPSHOT);
   }
 
   private ClusterData nextRun() throws IOException {
@@ -37,8 +37,8 @@ class ClusterDataTest {
   }
 
   @Test
-  void serverWithoutItsJournalIsLostButANewOneIsNot() throws IOException {
-    Files.delete(directory.resolve("s1").resolve(Journal.FILE));
+  void serverWithoutItsFilesIsLostButANewOneIsNot() throws IOException {
+    data.files("s1").delete();
     ClusterData later = nextRun();
     assertThat(List.of("s0", "s1", "s2", "s3")).filteredOn(later::isLost).containsExactly("s1");
   }

@@ -1,9 +1,12 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.server.DataDirectory;
+import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
+import io.raftlessons.emptypage.storage.SavedState;
+import io.raftlessons.emptypage.storage.Storage;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.runtime.Disk;
-import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,11 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs {@link StoreServer}s on one thread, with disks and a network in memory. */
+/** Runs {@link LabServer}s on one thread, with disks and a network in memory. */
 final class OneThreadCluster {
   /** The reports of all servers, each after the name of its server. */
   final List<String> reports = new ArrayList<>();
@@ -25,9 +29,9 @@ final class OneThreadCluster {
 
   private final Program program;
   private final Implementation classes;
-  private final Map<Integer, StoreServer> servers = new TreeMap<>();
-  private final Map<Integer, Disk> disks = new HashMap<>();
-  private final ArrayDeque<Envelope> network = new ArrayDeque<>();
+  private final Map<Integer, LabServer> servers = new TreeMap<>();
+  private final Map<Integer, SavedState> disks = new HashMap<>();
+  private final ArrayDeque<Map.Entry<Integer, Packet>> network = new ArrayDeque<>();
   private final Random random = new Random(1);
   private long millis;
 
@@ -43,23 +47,46 @@ final class OneThreadCluster {
 
   /** Starts a server, or restarts it from its disk. */
   void start(int me) throws IOException {
-    StoreServer.Environment environment =
-        new StoreServer.Environment(
-            disks.computeIfAbsent(me, JournalTest::simulatedDisk),
-            sent -> network.add(sent.build()),
+    if (!disks.containsKey(me)) {
+      NoFiles none = new NoFiles();
+      disks.put(me, new SavedState(none, none, DataDirectory.NO_SNAPSHOT));
+    }
+    LabServer.Environment environment =
+        new LabServer.Environment(
+            disks.get(me),
+            (to, sent) -> network.add(Map.entry(to, sent)),
             line -> reports.add(Servers.name(me) + " " + line),
             random,
             () -> ++millis,
             name -> servers.containsKey(Servers.number(name)),
             () -> 1);
-    servers.put(me, new StoreServer(program, classes, me, environment));
+    servers.put(me, new LabServer(program, classes, me, environment));
+  }
+
+  /** Keeps nothing, because a restarted server gets the same {@link SavedState} again. */
+  private static final class NoFiles implements Storage, SnapshotFile {
+    @Override
+    public Optional<Stored> load() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void save(Stored stored) {}
+
+    @Override
+    public Optional<byte[]> read() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void write(byte[] bytes, Runnable shortenLog) {}
   }
 
   void kill(int number) {
     servers.remove(number);
   }
 
-  StoreServer server(int number) {
+  LabServer server(int number) {
     return Objects.requireNonNull(servers.get(number));
   }
 
@@ -76,16 +103,14 @@ final class OneThreadCluster {
 
   void tick(int ticks) {
     for (int i = 0; i < ticks; i++) {
-      for (StoreServer server : servers.values()) {
+      for (LabServer server : servers.values()) {
         server.tickRaft();
         server.tickService();
       }
       while (!network.isEmpty()) {
-        Envelope next = network.remove();
-        int to = Servers.number(next.getTo());
-        if (servers.containsKey(to)
-            && to != isolated
-            && Servers.number(next.getFrom()) != isolated) {
+        int to = network.element().getKey();
+        Packet next = network.remove().getValue();
+        if (servers.containsKey(to) && to != isolated && next.getFrom() != isolated) {
           server(to).receive(next);
         }
       }

@@ -2,7 +2,7 @@ package io.raftlessons.emptypage.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.plain.Wire.Packet;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 class PingsTest {
   private long nanos;
-  private final Queue<Envelope> network = new ArrayDeque<>();
-  private final Pings s0 = new Pings("s0", sent -> network.add(sent.build()), () -> nanos);
-  private final Pings s1 = new Pings("s1", sent -> network.add(sent.build()), () -> nanos);
+  private final Queue<Packet> network = new ArrayDeque<>();
+  private final Pings s0 = new Pings("s0", (to, sent) -> network.add(sent), () -> nanos);
+  private final Pings s1 = new Pings("s1", (to, sent) -> network.add(sent), () -> nanos);
 
   private Optional<Duration> roundTrip(Duration delay) {
     nanos++;

@@ -51,10 +51,20 @@ class RunCommandTest {
     // A request can time out during an election on a busy machine, so each read is typed twice.
     String get = "get color\nget color\n";
     String typed =
-        "put color light blue\ncut\nstatus\nheal\nkill\n" + get + "start\nkill\n" + get + "quit\n";
+        "put color light blue\ncut\nstatus\nheal\nkill\n"
+            + get
+            + "saved\nstart\nkill\n"
+            + get
+            + "quit\n";
     assertThat(run(typed, "--reference", "--port", "0")).as("%s", printed).isTrue();
 
     String text = printed.toString(UTF_8);
+    assertThat(text)
+        .contains(
+            "s0 has saved term",
+            "s1 has saved term",
+            "s2 has saved term",
+            ": \"PUT color light blue\" of term");
     assertThat(text)
         .containsSubsequence(
             "is the leader of term",
@@ -80,7 +90,8 @@ class RunCommandTest {
 
   @Test
   void portInUseIsReportedBeforeTheDataIsDeleted() throws IOException {
-    Path journal = Files.createDirectories(root.resolve("reference/s0")).resolve(Journal.FILE);
+    Path journal =
+        Files.createDirectories(root.resolve("reference/s0")).resolve(JournalReader.FILE);
     Files.writeString(journal, "old");
     try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(used.getLocalPort());
@@ -101,7 +112,7 @@ class RunCommandTest {
 
   @Test
   void oldDataIsAnnouncedAndDeletedOnlyWithFresh() throws IOException {
-    Path journal = Files.createDirectories(root.resolve("s1")).resolve(Journal.FILE);
+    Path journal = Files.createDirectories(root.resolve("s1")).resolve(JournalReader.FILE);
     Files.writeString(journal, "old");
     assertThat(new RunCommand(2, List.of()).prepare(data)).contains("earlier run", "--fresh");
     assertThat(journal).exists();
@@ -167,7 +178,7 @@ class RunCommandTest {
   void exceptionNamesOnlyTheLinesOfTheRaftClass() {
     RaftServer.Factory withoutServers =
         (me, servers, saved, outside) -> new PlainRaft(me, -1, saved, outside);
-    Throwable failure = catchThrowable(() -> StoreServerTest.start(withoutServers));
+    Throwable failure = catchThrowable(() -> LabServerTest.start(withoutServers));
     assertThat(FailureText.thrown(failure, PlainRaft.class))
         .matches("(?s)java.lang.\\w+: -1\n  at PlainRaft.java:\\d+, in <init>\nRun ./lab raft .*");
   }

@@ -15,7 +15,6 @@ import io.raftlessons.emptypage.check.Referee;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.WatchedServer;
 import io.raftlessons.emptypage.check.Words;
-import io.raftlessons.emptypage.run.Envelopes;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ReadServer.Probe;

@@ -13,7 +13,6 @@ import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Words;
 import io.raftlessons.emptypage.members.Voters;
-import io.raftlessons.emptypage.run.Envelopes;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.replication.script.ReplicationWording;

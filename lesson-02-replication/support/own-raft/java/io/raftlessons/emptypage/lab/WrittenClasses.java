@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.OwnClass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +17,18 @@ final class WrittenClasses {
 
   private WrittenClasses() {}
 
-  /** Returns the class files by name. In lesson 5, leaves out each class that is not written. */
+  /** Returns the class files by name. Leaves out each optional class that is not written. */
   static Map<String, byte[]> compile(RaftLesson lesson) throws IOException {
+    Map<String, byte[]> classes = new TreeMap<>(compileStages(lesson));
+    for (OwnClass own : OwnClass.values()) {
+      if (own.isWritten() && (own != OwnClass.SNAPSHOT_FILE || lesson.number() >= 4)) {
+        classes.putAll(own.compile());
+      }
+    }
+    return classes;
+  }
+
+  private static Map<String, byte[]> compileStages(RaftLesson lesson) throws IOException {
     if (RaftFiles.isInLesson1(lesson)) {
       // The servers look for MyRaft in the package of lesson 2. The line numbers stay.
       return RaftFiles.compile(

@@ -19,6 +19,7 @@ final class ClusterConsole {
         cut              cuts the leader off from the other servers. 'cut s1' cuts s1 off
         heal             connects all servers again. 'heal s1' connects only s1
         status           shows which servers run, and which one leads
+        saved            shows each server's saved term, vote and last entries. Also 'saved s1'
       """;
   private static final String MEMBER_COMMANDS =
       """
@@ -131,6 +132,7 @@ final class ClusterConsole {
         case "cut" -> cut(servers(arguments));
         case "heal" -> heal(servers(arguments));
         case "status" -> status();
+        case "saved" -> saved(servers(arguments));
         case "add" -> changes.add(oneServer(arguments).orElseGet(changes::nextServer));
         case "remove" -> remove(oneServer(arguments));
         case "fill" -> fill(number(arguments, MAX_FILL, "fill 500"));
@@ -252,6 +254,12 @@ final class ClusterConsole {
       out.println(cluster.describeVoters());
     }
     backup.ifPresent(s3 -> out.println(s3.describe()));
+  }
+
+  private void saved(List<String> named) throws IOException, InterruptedException {
+    for (String name : named.isEmpty() ? data.wanted() : named) {
+      cluster.printSaved(name);
+    }
   }
 
   private void remove(Optional<String> named) throws InterruptedException {

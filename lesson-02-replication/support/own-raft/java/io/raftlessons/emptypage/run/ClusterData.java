@@ -1,8 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
@@ -18,14 +17,11 @@ import java.util.TreeSet;
  * The directories of the servers, and a file that tells a later run which servers to start.
  * Thread-safe.
  *
- * <p>From lesson 3 on, a server that has lost its journal never starts again. It has forgotten its
+ * <p>From lesson 3 on, a server that has lost its data never starts again. It has forgotten its
  * vote and its log, so it could help to elect a second leader, or one without a committed entry.
  */
 public final class ClusterData {
   private static final String FILE = "cluster-1.txt";
-
-  /** A file that only the directories of version 0.8 have. No server reads it. */
-  private static final String CLIENTS_FILE = "clients-1.txt";
 
   private final Program program;
   private final Path directory;
@@ -38,7 +34,7 @@ public final class ClusterData {
   /** The servers that a run starts: the voters, and servers whose addition has begun. */
   private final Set<String> wanted = new TreeSet<>(Servers.FIRST);
 
-  /** The servers that have ever had a journal in this cluster. */
+  /** The servers that have ever had data in this cluster. */
   private final Set<String> used = new TreeSet<>(Servers.FIRST);
 
   public ClusterData(Program program, Path directory) {
@@ -53,7 +49,7 @@ public final class ClusterData {
   /** Reads what an earlier run has noted. */
   synchronized void load() throws IOException {
     if (!Files.exists(directory.resolve(FILE))) {
-      wanted.addAll(withJournal(program.serverNames()));
+      wanted.addAll(withData(program.serverNames()));
       used.addAll(wanted);
       return;
     }
@@ -106,31 +102,26 @@ public final class ClusterData {
     return changed;
   }
 
-  /** Notes that a server is about to be added. Creates its journal if the server is new. */
+  /** Notes that a server is about to be added. Creates its data if the server is new. */
   synchronized void join(String name) throws IOException {
     if (used.add(name)) {
-      new Journal(new RealDisk(directory.resolve(name))).close();
+      files(name).create(DataDirectory.NO_SNAPSHOT);
     }
     wanted.add(name);
     save();
   }
 
-  /** Returns true if the server must not start, because its journal is gone. */
+  /** Returns true if the server must not start, because its data is gone. */
   synchronized boolean isLost(String name) {
-    return program.hasMembers() && used.contains(name) && !Files.exists(journal(name));
+    return program.hasMembers() && used.contains(name) && !files(name).exist();
   }
 
-  /** Returns true if no server has a journal. */
+  /** Returns true if no server has data. */
   public boolean isEmpty() {
-    return withJournal(program.serverNames()).isEmpty();
+    return withData(program.serverNames()).isEmpty();
   }
 
-  /** Returns true if a server has saved something. */
-  boolean hasState() {
-    return program.serverNames().stream().anyMatch(name -> journal(name).toFile().length() > 0);
-  }
-
-  /** Begins a new cluster, whose voters all have this snapshot. No server may have a journal. */
+  /** Begins a new cluster, whose voters all have this snapshot. No server may have data. */
   public synchronized void create(Snapshot snapshot) throws IOException {
     delete();
     voters = Servers.names(snapshot.voters());
@@ -142,35 +133,25 @@ public final class ClusterData {
     used.addAll(voters);
     save();
     for (String name : voters) {
-      try (Journal journal = new Journal(new RealDisk(directory.resolve(name)))) {
-        journal.save(new Saved(snapshot.term(), RaftServer.NOBODY, List.of()), snapshot);
-      }
+      files(name).create(snapshot);
     }
   }
 
   /** Deletes the files of all servers, and the directories that this leaves empty. */
   public synchronized void delete() throws IOException {
     for (String name : program.serverNames()) {
-      Path own = directory.resolve(name);
-      for (String file : List.of(Journal.FILE, CLIENTS_FILE)) {
-        Files.deleteIfExists(own.resolve(file));
-        Files.deleteIfExists(own.resolve(file + TextFiles.NEW));
-      }
-      String[] left = own.toFile().list();
-      if (left != null && left.length == 0) {
-        Files.delete(own);
-      }
+      files(name).delete();
     }
     Files.deleteIfExists(directory.resolve(FILE));
   }
 
-  private List<String> withJournal(Collection<String> names) {
+  private List<String> withData(Collection<String> names) {
     List<String> found = new ArrayList<>(names);
-    found.removeIf(name -> !Files.exists(journal(name)));
+    found.removeIf(name -> !files(name).exist());
     return found;
   }
 
-  private Path journal(String name) {
-    return directory.resolve(name).resolve(Journal.FILE);
+  ServerFiles files(String name) {
+    return new ServerFiles(directory.resolve(name));
   }
 }

@@ -1,8 +1,10 @@
 package io.raftlessons.emptypage.run;
 
+import io.raftlessons.course.exercise.OwnClass;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Explains why a server stops, with the lines of the student's class. */
@@ -16,10 +18,17 @@ public final class FailureText {
 
   static String thrown(Throwable failure, Class<?> raft) {
     Throwable cause = failure instanceof UncheckedIOException io ? io.getCause() : failure;
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      String own = inWireOrDisk(each.getStackTrace());
+      if (!own.isEmpty()) {
+        return (cause instanceof IOException ? cause.getMessage() : cause.toString()) + own;
+      }
+    }
     if (cause instanceof IOException) {
       return "cannot use its disk or its port: "
           + cause.getMessage()
-          + ".\nCheck that the disk has room. --fresh deletes the data of all servers.";
+          + ".\nCheck that the disk has room and that the port is free. A majority can go on"
+          + " without this server. --fresh deletes the data of all servers.";
     }
     return cause
         + lines(failure.getStackTrace(), raft.getPackageName())
@@ -27,11 +36,27 @@ public final class FailureText {
   }
 
   static String stuck(int seconds, StackTraceElement[] stack, Class<?> raft) {
+    String own = inWireOrDisk(stack);
     return "a call has not returned for "
         + seconds
         + " seconds"
-        + lines(stack, raft.getPackageName())
-        + advice(stack);
+        + (own.isEmpty() ? lines(stack, raft.getPackageName()) + advice(stack) : own);
+  }
+
+  /** Returns the lines in the student's network, storage or snapshot file; "" if there are none. */
+  private static String inWireOrDisk(StackTraceElement[] stack) {
+    for (StackTraceElement frame : stack) {
+      for (OwnClass own : OwnClass.values()) {
+        if (frame.getClassName().startsWith(own.myName())) {
+          String command = own.name().toLowerCase(Locale.ROOT).replace('_', '-');
+          return lines(stack, own.packageName())
+              + "\nRun ./lab "
+              + command
+              + " to test that class.";
+        }
+      }
+    }
+    return "";
   }
 
   private static String advice(StackTraceElement[] stack) {

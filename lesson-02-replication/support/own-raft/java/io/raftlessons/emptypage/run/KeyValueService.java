@@ -1,9 +1,6 @@
 package io.raftlessons.emptypage.run;
 
-import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.wire.Envelope;
-import io.raftlessons.wire.Forward;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -75,14 +72,13 @@ final class KeyValueService implements Service {
     if (host.leaderTerm() != 0) {
       proposeIfLeader(command);
     } else {
-      Forward forward = Forward.newBuilder().setCommand(ByteString.copyFromUtf8(command)).build();
-      host.broadcast(Envelope.newBuilder().setForward(forward));
+      host.broadcast(command);
     }
   }
 
   @Override
-  public void receive(Envelope envelope) {
-    proposeIfLeader(envelope.getForward().getCommand().toStringUtf8());
+  public void receive(int from, String command) {
+    proposeIfLeader(command);
   }
 
   private void proposeIfLeader(String command) {

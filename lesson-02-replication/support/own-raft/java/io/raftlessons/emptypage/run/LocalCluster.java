@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Comparator.comparingInt;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.runtime.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -49,10 +50,11 @@ public final class LocalCluster implements AutoCloseable {
     final Process process;
     final PrintStream input;
 
-    /** The ports; 0 until the server is ready. */
+    /** The HTTP port; 0 until the server is ready. */
     int httpPort;
 
-    int raftPort;
+    /** Whether the console waits for the description of the saved state. */
+    boolean describing;
 
     /** Whether the server has reached its peers, or has stopped waiting for them. */
     boolean connected;
@@ -80,6 +82,10 @@ public final class LocalCluster implements AutoCloseable {
   private final PrintStream out;
   private final Map<String, Server> running = new TreeMap<>();
   private final TickPace pace = new TickPace(System::nanoTime);
+
+  /** The gRPC port of each server that can exist. A server keeps its port when it restarts. */
+  private final List<Integer> grpcPorts = new ArrayList<>();
+
   private boolean closed;
 
   /** The number of servers that have stopped without being killed. */
@@ -152,7 +158,42 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /** Prints what a server has saved. A short-lived process reads the files of a stopped server. */
+  void printSaved(String name) throws IOException, InterruptedException {
+    synchronized (this) {
+      Server server = running.get(name);
+      if (server != null) {
+        server.describing = true;
+        server.input.println("saved");
+        await(START_TIMEOUT, () -> !server.describing || !running.containsValue(server));
+        return;
+      }
+    }
+    if (!data.files(name).exist()) {
+      out.println(name + " has no files");
+      return;
+    }
+    Process reader = java(name).redirectErrorStream(true).start();
+    try (BufferedReader lines = reader.inputReader(UTF_8)) {
+      lines.lines().forEach(out::println);
+    }
+    reader.waitFor();
+  }
+
   private Process launch(String name) throws IOException {
+    while (grpcPorts.size() < program.serverNames().size()) {
+      int port = FreePorts.next();
+      if (port < firstPort || port >= firstPort + program.serverNames().size()) {
+        grpcPorts.add(port);
+      }
+    }
+    ProcessBuilder builder = java(name);
+    builder.command().add(Integer.toString(httpPort(name)));
+    grpcPorts.forEach(port -> builder.command().add(port.toString()));
+    return builder.start();
+  }
+
+  private ProcessBuilder java(String name) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
@@ -161,10 +202,9 @@ public final class LocalCluster implements AutoCloseable {
     command.add(program.mine().isEmpty() ? "none" : String.join(",", program.mine()));
     command.add(Integer.toString(Servers.number(name)));
     command.add(data.directory().resolve(name).toString());
-    command.add(Integer.toString(httpPort(name)));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("CLASSPATH", classPath); // Windows limits the command line
-    return builder.start();
+    return builder;
   }
 
   /** Passes on the lines of a process, on a thread of their own. */
@@ -193,13 +233,12 @@ public final class LocalCluster implements AutoCloseable {
     switch (words[0]) {
       case "ready" -> {
         server.httpPort = Integer.parseInt(words[1]);
-        server.raftPort = Integer.parseInt(words[2]);
         out.println(describe(server.name));
         server.input.println("slowdown " + pace.slowdown());
         for (Server peer : running.values()) {
-          if (peer.raftPort != 0) {
-            peer.input.println(server.name + " " + HttpApi.HOST + ":" + server.raftPort);
-            server.input.println(peer.name + " " + HttpApi.HOST + ":" + peer.raftPort);
+          if (peer.httpPort != 0) {
+            peer.input.println("started " + server.name);
+            server.input.println("started " + peer.name);
           }
         }
       }
@@ -221,6 +260,7 @@ public final class LocalCluster implements AutoCloseable {
         out.println(server.name + " is connected again");
       }
       case "entry" -> out.println(server.name + line.substring(words[0].length()));
+      case "saved" -> server.describing = false;
       case "connected" -> server.connected = true;
       case "roundtrip" -> noteRoundTrip(Long.parseLong(words[1]));
       case "voters" -> noteVoters(Integer.parseInt(words[1]), List.of(words[2].split(",")));

@@ -62,7 +62,7 @@ final class MinorityEntries {
     return taken;
   }
 
-  private static String describe(Entry entry) {
+  static String describe(Entry entry) {
     String withoutId = Entries.command(entry).replaceFirst("^\\p{XDigit}+-\\p{XDigit}+ ", "");
     String line = withoutId.replaceAll("\\p{Cc}", " ").strip();
     String shown =

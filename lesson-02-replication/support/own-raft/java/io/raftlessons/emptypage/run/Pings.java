@@ -1,28 +1,27 @@
 package io.raftlessons.emptypage.run;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.wire.Envelope;
-import io.raftlessons.wire.Forward;
+import io.raftlessons.wire.plain.Wire.Packet;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * Measures the round trips between the main loops of the servers. A ping waits for the processor
- * and behind saves like a heartbeat, but never reaches the solution. One thread calls all methods.
+ * and behind saves like a heartbeat, but never reaches Raft. One thread calls all methods.
  */
 final class Pings {
-  // A ping travels as a forwarded query, because the services forward only commands.
-  private static final ByteString PING = ByteString.copyFromUtf8("ping");
-  private static final ByteString PONG = ByteString.copyFromUtf8("pong");
+  // No text of a service begins with one of these words.
+  private static final ByteString PING = ByteString.copyFromUtf8("ping ");
+  private static final ByteString PONG = ByteString.copyFromUtf8("pong ");
 
   private final String me;
-  private final Consumer<Envelope.Builder> network;
+  private final BiConsumer<Integer, Packet> network;
   private final LongSupplier nanos;
 
   /** The other servers that run. */
@@ -31,14 +30,14 @@ final class Pings {
   /** The time of each peer's first answer after its start. Holds only servers that run. */
   private final Map<String, Long> connectedAt = new HashMap<>();
 
-  Pings(String me, Consumer<Envelope.Builder> network, LongSupplier nanos) {
+  Pings(String me, BiConsumer<Integer, Packet> network, LongSupplier nanos) {
     this.me = me;
     this.network = network;
     this.nanos = nanos;
   }
 
-  static boolean isPingOrAnswer(Envelope envelope) {
-    return envelope.getForward().hasQuery();
+  static boolean isPingOrAnswer(Packet packet) {
+    return packet.getOther().startsWith(PING) || packet.getOther().startsWith(PONG);
   }
 
   void started(String server) {
@@ -71,10 +70,10 @@ final class Pings {
    * Answers a ping, or returns the round trip of an answer. A ping that has waited for a new
    * connection is not measured, because connecting is slow even on an idle machine.
    */
-  Optional<Duration> receive(Envelope envelope) {
-    String peer = envelope.getFrom();
-    long sentAt = envelope.getForward().getRequestId();
-    if (envelope.getForward().getQuery().equals(PING)) {
+  Optional<Duration> receive(Packet packet) {
+    String peer = Servers.name(packet.getFrom());
+    long sentAt = Long.parseLong(packet.getOther().substring(PING.size()).toStringUtf8());
+    if (packet.getOther().startsWith(PING)) {
       send(peer, PONG, sentAt);
     } else if (peers.contains(peer)) {
       long now = nanos.getAsLong();
@@ -86,7 +85,9 @@ final class Pings {
   }
 
   private void send(String peer, ByteString kind, long sentAt) {
-    Forward.Builder ping = Forward.newBuilder().setQuery(kind).setRequestId(sentAt);
-    network.accept(Envelope.newBuilder().setFrom(me).setTo(peer).setForward(ping));
+    ByteString text = kind.concat(ByteString.copyFromUtf8(Long.toString(sentAt)));
+    network.accept(
+        Servers.number(peer),
+        Packet.newBuilder().setFrom(Servers.number(me)).setOther(text).build());
   }
 }

@@ -17,12 +17,15 @@ import io.raftlessons.emptypage.store.Store.StoreOutside;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The classes that the servers run, and the features of their lesson.
@@ -33,16 +36,24 @@ import java.util.stream.IntStream;
 public record Program(int lesson, List<String> mine) {
   private static final List<String> KINDS = List.of("Raft", "Store", "Ingress", "Archive");
 
+  /** The kinds that serve all lessons. Each has a package of its own. */
+  private static final List<String> WIRE_AND_DISK = List.of("Network", "Storage", "SnapshotFile");
+
   /** Creates a program with only our classes, or with only the student's. */
   public Program(int lesson, boolean reference) {
-    this(lesson, reference ? List.of() : KINDS);
+    this(
+        lesson,
+        reference ? List.of() : Stream.concat(KINDS.stream(), WIRE_AND_DISK.stream()).toList());
   }
 
-  /** Returns this program with our solution for each class of lesson 5 that is not among these. */
+  /** Returns this program with our solution for each optional class that is not among these. */
   Program withOnly(Set<String> classNames) {
     List<String> written =
-        mine.stream().filter(kind -> classNames.contains(fullName(kind))).toList();
-    return hasStore() ? new Program(lesson, written) : this;
+        mine.stream()
+            .filter(
+                kind -> classNames.contains(fullName(kind)) || (kind.equals("Raft") && !hasStore()))
+            .toList();
+    return new Program(lesson, written);
   }
 
   boolean isMine(String kind) {
@@ -77,11 +88,13 @@ public record Program(int lesson, List<String> mine) {
     return listed(hasStore() ? KINDS : List.of("Raft"));
   }
 
-  /** Returns a line that says which classes of lesson 5 are the student's, and which are ours. */
+  /** Returns a line that says which classes are the student's, and which are ours. */
   String owners() {
-    List<String> ours = KINDS.stream().filter(kind -> !isMine(kind)).toList();
+    List<String> ours = new ArrayList<>(hasStore() ? KINDS : List.of());
+    ours.addAll(hasSnapshots() ? WIRE_AND_DISK : List.of("Network", "Storage"));
+    ours.removeAll(mine);
     return ours.isEmpty()
-        ? "All four classes are yours."
+        ? "All classes are yours: " + listed(mine) + "."
         : "Yours: %s. Ours, in place of classes that you have not written: %s."
             .formatted(mine.isEmpty() ? "none" : listed(mine), listed(ours));
   }
@@ -157,11 +170,15 @@ public record Program(int lesson, List<String> mine) {
   }
 
   private String fullName(String kind) {
+    if (WIRE_AND_DISK.contains(kind)) {
+      return String.join(
+          ".", RaftServer.class.getPackageName(), kind.toLowerCase(Locale.ROOT), simpleName(kind));
+    }
     String prefix = RaftServer.class.getPackageName() + (hasMembers() ? ".lesson" + lesson : "");
     return prefix + "." + simpleName(kind);
   }
 
-  private Class<?> load(String kind) throws ClassNotFoundException {
+  Class<?> load(String kind) throws ClassNotFoundException {
     return Class.forName(fullName(kind), false, Program.class.getClassLoader());
   }
 

@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -138,7 +139,7 @@ public final class RunCommand {
         out.println(
             "Starting %s in %s processes ..."
                 .formatted(program.title(), COUNTS.get(data.wanted().size())));
-        if (program.hasStore() && !reference) {
+        if (!reference) {
           out.println(program.owners());
         }
         out.println(prepare(data));
@@ -183,7 +184,7 @@ public final class RunCommand {
       if (backup.isPresent()) {
         backup.get().restore();
       } else {
-        data.create(Journal.NO_SNAPSHOT);
+        data.create(DataDirectory.NO_SNAPSHOT);
       }
     }
     requireMostDirectories(data);
@@ -237,7 +238,7 @@ public final class RunCommand {
       data.delete();
     }
     Path directory = data.directory();
-    return data.hasState()
+    return !data.isEmpty()
         ? "They continue with the data of an earlier run, in " + directory + ". --fresh deletes it."
         : "They keep their data in " + directory + ".";
   }

@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.run;
 
+import io.raftlessons.emptypage.server.Server;
+
 /** The part of {@code ./lab raft run --help} that describes the HTTP interface and the data. */
 final class RunManual {
   private static final String REQUESTS =
@@ -49,7 +51,9 @@ final class RunManual {
       A server that is cut off keeps its clock and its clients. '@cut' names it, as in 'get @cut color'.
       The cut ends with heal, or when the server restarts.
       A tick takes 10 ms. If the servers answer each other slowly, it takes up to 50 ms.
-      Each server saves to a text file below target/raft-run. ./mvnw clean deletes that directory.
+      Each server saves to files below target/raft-run. ./mvnw clean deletes that directory.
+      The servers use your MyNetwork, MyStorage and, from lesson 4 on, MySnapshotFile, or else ours.
+      They convert their data between our classes and yours. If you change your format, use --fresh.
       """;
   private static final String MEMBERS =
       """
@@ -57,8 +61,7 @@ final class RunManual {
       server, and add a new one.
       """;
   private static final String SNAPSHOTS =
-      "Each server takes a snapshot after about %d entries.\n"
-          .formatted(StoreServer.SNAPSHOT_ENTRIES);
+      "Each server takes a snapshot after about %d entries.\n".formatted(Server.SNAPSHOT_ENTRIES);
   private static final String BUCKET =
       """
       Our solution takes the place of each class that you have not written. With our store, the

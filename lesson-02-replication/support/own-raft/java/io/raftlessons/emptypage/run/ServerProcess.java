@@ -1,60 +1,58 @@
 package io.raftlessons.emptypage.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.network.Network;
+import io.raftlessons.emptypage.server.MainLoop;
+import io.raftlessons.emptypage.server.Parts;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.runtime.GrpcOptions;
-import io.raftlessons.runtime.GrpcTransport;
-import io.raftlessons.runtime.RealDisk;
-import io.raftlessons.wire.Envelope;
+import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.SplittableRandom;
+import java.util.Random;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The main class of one server. Its arguments are the lesson, the kinds of the student's classes,
- * the number of the server, its directory and its HTTP port. Only the main thread calls the
- * solution.
+ * the number of the server, its directory, its HTTP port and the gRPC ports of all servers. Without
+ * ports, the process only prints the saved state. Only the main thread calls the solution.
  *
- * <p>The process prints {@code ready HTTP_PORT RAFT_PORT}, {@code connected}, {@code leads TERM},
- * {@code roundtrip MILLIS}, {@code entry SENTENCE} and the reports of its {@link StoreServer} on
- * its standard output. It reads these lines from its standard input, and ends with that input, so
- * it cannot outlive its command:
+ * <p>The process prints {@code ready HTTP_PORT}, {@code connected}, {@code leads TERM}, {@code
+ * roundtrip MILLIS}, {@code entry SENTENCE} and the reports of its {@link LabServer} on its
+ * standard output. It reads these lines from its standard input, and ends with that input, so it
+ * cannot outlive its command:
  *
  * <ul>
- *   <li>{@code NAME ADDRESS} and {@code stopped NAME}: a server has started or stopped.
+ *   <li>{@code started NAME} and {@code stopped NAME}: a server has started or stopped.
  *   <li>{@code add NAME} and {@code remove NAME}: a leader changes the voters.
  *   <li>{@code slowdown FACTOR}: the {@link TickPace} has changed.
  *   <li>{@code cut} and {@code heal}: between these lines, the server exchanges only pings with its
  *       peers. The process confirms each of them by printing it.
+ *   <li>{@code saved}: the process describes its saved state, and then prints this word.
  *   <li>{@code freeze}: like {@code cut}, but unconfirmed, and Raft also gets no ticks.
  * </ul>
  */
 public final class ServerProcess {
-  private static final long CLUSTER = 0x656d707479L;
-  private static final long TICK_NANOS = MILLISECONDS.toNanos(TickPace.TICK_MILLIS);
+
   private static final int PING_TICKS = 10;
   private static final int STUCK_SECONDS = 5;
-  private static final int MAX_MESSAGE_BYTES = 8 << 20;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   /** The limit of a request in lesson 5. The ingress answers earlier, unless its ticks are late. */
@@ -67,20 +65,22 @@ public final class ServerProcess {
   private final Class<?> raft;
   private final PrintStream reports;
 
-  /**
-   * The received Raft messages and client requests that wait for the main loop. If the queue is
-   * full, new ones are dropped, as a network would drop them.
-   */
-  private final BlockingQueue<Consumer<StoreServer>> inbox = new ArrayBlockingQueue<>(1_024);
+  private final MainLoop<LabServer> loop = new MainLoop<>();
 
-  /** The number of rounds of the main loop. It stands still while a call does not return. */
-  private final AtomicLong rounds = new AtomicLong();
+  /** The lines of the console that wait for the next tick. Unlike packets, none may be dropped. */
+  private final BlockingQueue<String> orders = new ArrayBlockingQueue<>(1_024);
 
-  /** The servers whose addresses the transport has. */
-  private final Set<String> peers = ConcurrentHashMap.newKeySet();
+  /** The number of ticks of the main loop. It stands still while a call does not return. */
+  private final AtomicLong ticks = new AtomicLong();
 
-  /** The length of Raft's ticks, as a multiple of {@link #TICK_NANOS}. */
-  private volatile int slowdown = 1;
+  @SuppressWarnings("NullAway.Init") // run sets the field before the main loop starts
+  private Pings pings;
+
+  private boolean connected;
+  private int reportedTerm;
+
+  /** The length of Raft's ticks, as a multiple of 10 ms. */
+  private int slowdown = 1;
 
   private boolean cutOff;
 
@@ -99,135 +99,131 @@ public final class ServerProcess {
     ServerProcess process = new ServerProcess(program, raft, System.out);
     System.setOut(System.err); // keeps the student's prints apart from the reports
     try {
-      process.run(Integer.parseInt(args[2]), Path.of(args[3]), Integer.parseInt(args[4]));
+      new Thread(process::readInput, "input").start();
+      SavedState disk =
+          new ServerFiles(Path.of(args[3]))
+              .open(program.load("Storage"), program.load("SnapshotFile"))
+              .state();
+      int me = Integer.parseInt(args[2]);
+      if (args.length == 4) {
+        SavedText.of(disk).forEach(line -> System.err.println(Servers.name(me) + " " + line));
+        Runtime.getRuntime().halt(0);
+      }
+      List<InetSocketAddress> servers =
+          Stream.of(args)
+              .skip(5)
+              .map(port -> new InetSocketAddress(HttpApi.HOST, Integer.parseInt(port)))
+              .toList();
+      process.run(me, disk, Integer.parseInt(args[4]), servers);
     } catch (Throwable failure) { // includes a StackOverflowError of the student's class
       stop(FailureText.thrown(failure, raft));
     }
   }
 
-  private void run(int me, Path directory, int httpPort)
+  private void run(int me, SavedState disk, int httpPort, List<InetSocketAddress> servers)
       throws IOException, InterruptedException, ReflectiveOperationException {
-    GrpcTransport transport =
-        new GrpcTransport(
-            GrpcOptions.builder(Servers.name(me), CLUSTER)
-                .bind(HttpApi.HOST, 0)
-                .maxMessageBytes(MAX_MESSAGE_BYTES)
-                .build());
-    Consumer<Envelope.Builder> network =
-        envelope -> {
-          if (peers.contains(envelope.getTo())) {
-            transport.send(envelope.setCluster(CLUSTER).build());
-          }
-        };
-    Pings pings = new Pings(Servers.name(me), network, System::nanoTime);
-    transport.handle(envelope -> inbox.offer(server -> receive(envelope, server, pings)));
-    transport.whenBroken(cause -> stop("its network has failed: " + cause));
-    transport.start();
-    new Thread(() -> readInput(transport, pings), "input").start();
+    Consumer<Packet> inbox = packet -> loop.offer(server -> receive(packet, server));
+    Network network = (Network) Parts.create(program.load("Network"), me, servers, inbox);
+    pings = new Pings(Servers.name(me), network::send, System::nanoTime);
     Duration timeout = program.hasStore() ? INGRESS_TIMEOUT : REQUEST_TIMEOUT;
     HttpApi http = new HttpApi(program, httpPort, timeout, new InboxBackend());
     Implementation classes = program.implementation();
     watch(Thread.currentThread());
-    StoreServer.Environment environment =
-        new StoreServer.Environment(
-            new RealDisk(directory),
-            envelope -> {
-              if (!cutOff) {
-                network.accept(envelope);
+    LabServer.Environment environment =
+        new LabServer.Environment(
+            disk,
+            (to, packet) -> {
+              if (!cutOff && (to == me || pings.runs(Servers.name(to)))) {
+                network.send(to, packet);
               }
             },
             reports::println,
-            new SplittableRandom(),
+            new Random(),
             System::currentTimeMillis,
             pings::runs,
             () -> slowdown);
-    StoreServer server = new StoreServer(program, classes, me, environment);
-    reports.println("ready " + http.port() + " " + transport.port());
-    serve(server, pings);
+    LabServer server = new LabServer(program, classes, me, environment);
+    reports.println("ready " + http.port());
+    long start = System.nanoTime();
+    loop.run(server, () -> tick(server, start));
   }
 
-  private void receive(Envelope envelope, StoreServer server, Pings pings) {
-    if (Pings.isPingOrAnswer(envelope)) {
-      pings.receive(envelope).ifPresent(time -> reports.println("roundtrip " + time.toMillis()));
+  private void receive(Packet packet, LabServer server) {
+    if (Pings.isPingOrAnswer(packet)) {
+      pings.receive(packet).ifPresent(time -> reports.println("roundtrip " + time.toMillis()));
     } else if (!cutOff) {
-      server.receive(envelope);
+      server.receive(packet);
+      report(server);
     }
   }
 
   private final class InboxBackend implements HttpApi.Backend {
     @Override
     public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
-      inbox.offer(server -> server.submit(request, options, answer));
+      loop.offer(server -> server.submit(request, options, answer));
     }
 
     @Override
     public void snapshot(boolean take, CompletableFuture<Answer> answer) {
-      inbox.offer(
+      loop.offer(
           server -> {
             if (take && !server.compact()) {
               answer.complete(new Answer(500, "compact has not saved the snapshot"));
               return;
             }
-            Snapshot saved = server.journal().snapshot();
-            answer.completeAsync(() -> new Answer(200, Journal.format(saved)));
+            Snapshot saved = server.disk().snapshot();
+            answer.completeAsync(() -> new Answer(200, SnapshotText.format(saved)));
           });
     }
   }
 
-  private void serve(StoreServer server, Pings pings) throws InterruptedException {
-    long start = System.nanoTime();
-    long nextTick = start;
-    long ticks = 0;
-    boolean connected = false;
-    int reportedTerm = 0;
-    while (true) {
-      Consumer<StoreServer> task = inbox.poll(nextTick - System.nanoTime(), NANOSECONDS);
-      if (task != null) {
-        task.accept(server);
+  private void tick(LabServer server, long start) {
+    for (String line = orders.poll(); line != null; line = orders.poll()) {
+      obey(line.split(" ", 2), server);
+    }
+    // A server that ticks before it can hear the leader would campaign, and depose the leader.
+    if (!connected && (pings.isConnected() || System.nanoTime() - start > CONNECT_NANOS)) {
+      connected = true;
+      reports.println("connected");
+    }
+    long tick = ticks.getAndIncrement();
+    if (connected && !frozen && tick % slowdown == 0) {
+      server.tickRaft();
+    }
+    server.tickService();
+    if (tick % PING_TICKS == 0) {
+      pings.pingAll();
+    }
+    report(server);
+  }
+
+  private void report(LabServer server) {
+    if (server.leaderTerm() != reportedTerm) {
+      reportedTerm = server.leaderTerm();
+      reports.println("leads " + reportedTerm);
+    }
+    server.minorityEntries().takeSentences().forEach(text -> reports.println("entry " + text));
+  }
+
+  private void obey(String[] words, LabServer server) {
+    switch (words[0]) {
+      case "add", "remove" -> server.changeVoter(Servers.number(words[1]), words[0].equals("add"));
+      case "slowdown" -> slowdown = Integer.parseInt(words[1]);
+      case "cut", "freeze", "heal" -> changeNetwork(words[0], server);
+      case "started" -> pings.started(words[1]);
+      case "stopped" -> pings.stopped(words[1]);
+      case "saved" -> {
+        SavedText.of(server.disk()).forEach(text -> reports.println("entry " + text));
+        reports.println("saved");
       }
-      if (System.nanoTime() - nextTick >= 0) {
-        // A server that ticks before it can hear the leader would campaign, and depose the leader.
-        if (!connected && (pings.isConnected() || System.nanoTime() - start > CONNECT_NANOS)) {
-          connected = true;
-          reports.println("connected");
-        }
-        if (connected && !frozen && ticks % slowdown == 0) {
-          server.tickRaft();
-        }
-        server.tickService();
-        if (ticks++ % PING_TICKS == 0) {
-          pings.pingAll();
-        }
-        // Missed ticks are skipped: after a pause they would all fire before the waiting
-        // heartbeats.
-        nextTick = System.nanoTime() + TICK_NANOS;
-      }
-      if (server.leaderTerm() != reportedTerm) {
-        reportedTerm = server.leaderTerm();
-        reports.println("leads " + reportedTerm);
-      }
-      server.minorityEntries().takeSentences().forEach(text -> reports.println("entry " + text));
-      rounds.incrementAndGet();
+      default -> throw new IllegalArgumentException("unknown order " + words[0]);
     }
   }
 
-  private void readInput(GrpcTransport transport, Pings pings) {
+  private void readInput() {
     try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        String[] words = line.split(" ", 2);
-        switch (words[0]) {
-          case "add", "remove" ->
-              inbox.offer(
-                  server -> server.changeVoter(Servers.number(words[1]), words[0].equals("add")));
-          case "slowdown" -> slowdown = Integer.parseInt(words[1]);
-          case "cut", "freeze", "heal" -> inbox.put(server -> changeNetwork(words[0], server));
-          case "stopped" -> inbox.put(server -> pings.stopped(words[1]));
-          default -> {
-            transport.addPeer(words[0], words[1]);
-            peers.add(words[0]);
-            inbox.put(server -> pings.started(words[0]));
-          }
-        }
+        orders.put(line);
       }
       Runtime.getRuntime().halt(0);
     } catch (IOException | InterruptedException e) {
@@ -235,7 +231,7 @@ public final class ServerProcess {
     }
   }
 
-  private void changeNetwork(String command, StoreServer server) {
+  private void changeNetwork(String command, LabServer server) {
     cutOff = !command.equals("heal");
     frozen = command.equals("freeze");
     server.minorityEntries().setCutOff(command.equals("cut"));
@@ -249,7 +245,7 @@ public final class ServerProcess {
     AtomicLong seen = new AtomicLong(-1);
     Runnable check =
         () -> {
-          long now = rounds.get();
+          long now = ticks.get();
           if (seen.getAndSet(now) == now) {
             stop(FailureText.stuck(STUCK_SECONDS, main.getStackTrace(), raft));
           }

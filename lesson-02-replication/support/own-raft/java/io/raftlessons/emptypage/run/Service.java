@@ -1,12 +1,12 @@
 package io.raftlessons.emptypage.run;
 
+import io.raftlessons.emptypage.server.StateMachine;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.wire.Envelope;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** The state machine of one server, and its waiting clients. One thread calls all methods. */
-public interface Service {
+public interface Service extends StateMachine {
   /** The size of the state above which writes are refused, because a snapshot is one message. */
   int MAX_STATE_CHARS = 1_000_000;
 
@@ -27,18 +27,6 @@ public interface Service {
   /** Repeats the open requests. The server calls this method every 100 ms. */
   void retry();
 
-  /** Handles a forwarded request, or the reply to one. */
-  void receive(Envelope envelope);
-
-  /** Applies the command of any committed entry, also of a no-op or a configuration. */
-  void apply(String command);
-
-  void readable(int id);
-
-  String snapshot();
-
-  void restore(String snapshot);
-
   /** The server around a service. */
   interface Host {
     int me();
@@ -53,7 +41,7 @@ public interface Service {
      * Sends a message at most once. A message to this server arrives after the current call has
      * returned. Returns false, and sends nothing, if the server is known not to run.
      */
-    boolean send(int server, Envelope.Builder envelope);
+    boolean send(int server, String text);
 
     /** Returns the term in which this server leads, or 0 if it does not lead. */
     int leaderTerm();
@@ -68,6 +56,6 @@ public interface Service {
     void read(int id);
 
     /** Sends a message to all other servers, because Raft does not say which one leads. */
-    void broadcast(Envelope.Builder envelope);
+    void broadcast(String text);
   }
 }

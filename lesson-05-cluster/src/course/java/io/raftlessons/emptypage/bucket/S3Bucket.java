@@ -1,24 +1,22 @@
 package io.raftlessons.emptypage.bucket;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.raftlessons.cluster.s3.EmbeddedS3;
-import io.raftlessons.cluster.s3.ObjectStore;
-import io.raftlessons.cluster.s3.ObjectStore.Found;
-import io.raftlessons.cluster.s3.ObjectStoreException;
+import io.raftlessons.emptypage.node.PlainBucket;
 import io.raftlessons.emptypage.run.SnapshotBucket;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.core.sync.RequestBody;
 
-/** A bucket in the S3 server that {@code cluster up} also uses. */
+/**
+ * Wraps a {@link PlainBucket} for the runner: starts its S3 server, and allows any name and text.
+ */
 public final class S3Bucket implements SnapshotBucket {
-  private static final String BUCKET = "my-raft";
+  private static final String BUCKET = PlainBucket.NAME;
   private static final int MAX_BYTES = 32 << 20;
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-9a-f]{4})");
 
@@ -31,11 +29,15 @@ public final class S3Bucket implements SnapshotBucket {
   }
 
   private final EmbeddedS3 server;
-  private final ObjectStore objects;
+  private final PlainBucket objects;
 
   private S3Bucket(EmbeddedS3 server) {
     this.server = server;
-    objects = server.connect(BUCKET);
+    objects =
+        new PlainBucket(
+            server.endpoint(),
+            server.credentials().accessKeyId(),
+            server.credentials().secretAccessKey());
   }
 
   @Override
@@ -50,53 +52,32 @@ public final class S3Bucket implements SnapshotBucket {
 
   @Override
   public void put(String name, String content) throws IOException {
-    if (!putIfAbsent(name, content) && !replace(name, find(name), content)) {
-      throw new IOException(name + " was changed by another writer");
-    }
+    objects.put(key(name), encode(content));
   }
 
   @Override
   public boolean putIfAbsent(String name, String content) throws IOException {
-    try {
-      objects.putIfAbsent(key(name), encode(content));
-      return true;
-    } catch (ObjectStoreException.PreconditionFailed exists) {
-      return false;
-    }
+    return objects.putIfAbsent(key(name), encode(content));
   }
 
   @Override
   public boolean replace(String name, String expected, String content) throws IOException {
-    return replace(name, find(name).filter(found -> decode(found).equals(expected)), content);
-  }
-
-  private boolean replace(String name, Optional<Found> old, String content) throws IOException {
-    try {
-      if (old.isPresent()) {
-        objects.putIfMatch(key(name), old.get().etag(), encode(content));
-      }
-      return old.isPresent();
-    } catch (ObjectStoreException.PreconditionFailed changed) {
-      return false;
-    }
+    return objects.replace(key(name), encode(expected), encode(content));
   }
 
   @Override
   public Optional<String> get(String name) throws IOException {
-    return find(name).map(S3Bucket::decode);
-  }
-
-  private Optional<Found> find(String name) throws IOException {
-    try {
-      return Optional.of(objects.get(key(name), MAX_BYTES));
-    } catch (ObjectStoreException.NotFound missing) {
-      return Optional.empty();
-    }
+    return objects.get(key(name)).map(S3Bucket::decode);
   }
 
   @Override
   public List<String> list(String prefix, String after) throws IOException {
-    return objects.list(key(prefix)).stream()
+    List<String> keys = new ArrayList<>();
+    List<String> page = objects.list(key(prefix), "");
+    while (keys.addAll(page)) {
+      page = objects.list(key(prefix), keys.get(keys.size() - 1));
+    }
+    return keys.stream()
         .map(key -> key.replace('~', '/'))
         .filter(name -> name.compareTo(after) > 0)
         .sorted()
@@ -114,18 +95,18 @@ public final class S3Bucket implements SnapshotBucket {
   }
 
   /** Escapes all but ASCII, because UTF-8 would lose a character that an archive has cut in two. */
-  private static RequestBody encode(String content) {
+  private static String encode(String content) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < content.length(); i++) {
       char c = content.charAt(i);
       text.append(c > '~' || c == '\\' ? "\\" + HexFormat.of().toHexDigits(c) : c);
     }
-    return RequestBody.fromString(text.toString());
+    return text.toString();
   }
 
-  private static String decode(Found found) {
+  private static String decode(String text) {
     return ESCAPE
-        .matcher(new String(found.bytes(), ISO_8859_1))
+        .matcher(text)
         .replaceAll(
             escape ->
                 Matcher.quoteReplacement(

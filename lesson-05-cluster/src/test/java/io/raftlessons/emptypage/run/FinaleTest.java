@@ -145,7 +145,7 @@ class FinaleTest {
     assertThat(run(command, classes, "get size", "wipe", "get size", "chaos 1"))
         .containsSubsequence(
             "Yours: MyIngress and MyArchive",
-            "PlainRaft and PlainStore",
+            "PlainRaft, PlainStore, PlainNetwork, PlainStorage and PlainSnapshotFile",
             "has a snapshot up to index",
             "answers: big",
             "FAILED: MyArchive has confirmed",

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.ingress.Ingress.Attempt;
+import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.run.finale.Caller;
 import io.raftlessons.emptypage.run.finale.ChaosHistory;
 import io.raftlessons.emptypage.run.finale.TestClient;
+import io.raftlessons.emptypage.server.Server;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
@@ -61,9 +64,7 @@ class LaterLessonsTest {
     cluster.server(first).changeVoter(first, false);
     assertThat(answer(cluster.request(3, "GET", "k", "")).text()).isEqualTo("v");
     cluster.tick(100);
-    assertThat(cluster.server(cluster.leader()).journal().voters())
-        .hasSize(3)
-        .doesNotContain(first);
+    assertThat(cluster.server(cluster.leader()).voters()).hasSize(3).doesNotContain(first);
     assertThat(cluster.reports).anyMatch(line -> line.matches("s3 voters \\d+ s0,s1,s2,s3"));
   }
 
@@ -72,7 +73,7 @@ class LaterLessonsTest {
     OneThreadCluster cluster = start(4);
     int away = cluster.follower();
     cluster.isolated = away;
-    for (int i = 0; i < 2 * StoreServer.SNAPSHOT_ENTRIES; i++) {
+    for (int i = 0; i < 2 * Server.SNAPSHOT_ENTRIES; i++) {
       cluster.request(cluster.leader(), "PUT", "key" + i, "value" + i);
     }
     cluster.isolated = -1;
@@ -84,8 +85,7 @@ class LaterLessonsTest {
         .startsWith(Servers.name(away));
     cluster.start(away);
     assertThat(answer(cluster.request(away, "GET", "key1", "")).text()).isEqualTo("value1");
-    assertThat(cluster.server(away).journal().saved().log())
-        .hasSizeLessThan(StoreServer.SNAPSHOT_ENTRIES);
+    assertThat(cluster.server(away).disk().saved().log()).hasSizeLessThan(Server.SNAPSHOT_ENTRIES);
   }
 
   @Test

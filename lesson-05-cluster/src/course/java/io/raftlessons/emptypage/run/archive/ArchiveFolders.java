@@ -2,8 +2,9 @@ package io.raftlessons.emptypage.run.archive;
 
 import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.archive.Bucket;
-import io.raftlessons.emptypage.run.Journal;
 import io.raftlessons.emptypage.run.SnapshotBucket;
+import io.raftlessons.emptypage.run.SnapshotText;
+import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class ArchiveFolders {
   }
 
   private void publish(Archive archive, Snapshot snapshot) throws IOException {
-    archive.publish(new Archive.Snapshot(snapshot.index(), Journal.format(snapshot)));
+    archive.publish(new Archive.Snapshot(snapshot.index(), SnapshotText.format(snapshot)));
     if (folder > confirmed.folder() || snapshot.index() > confirmed.index()) {
       String note = CONFIRMED + digits(folder) + "-" + name + "-" + digits(snapshot.index());
       bucket.put(note, "");
@@ -148,10 +149,10 @@ public final class ArchiveFolders {
         throw new IOException(
             "it has objects such as " + objects.get(0) + ", but no confirmed snapshot");
       }
-      return Journal.NO_SNAPSHOT;
+      return DataDirectory.NO_SNAPSHOT;
     }
     if (confirmed.folder() == 0) {
-      return Journal.parseSnapshot(bucket.get(WHOLE + digits(confirmed.index())).orElse(""));
+      return SnapshotText.parse(bucket.get(WHOLE + digits(confirmed.index())).orElse(""));
     }
     String writer = confirmed.archive();
     if (!writer.equals(name) && !writer.equals(OURS)) {
@@ -165,7 +166,7 @@ public final class ArchiveFolders {
             .formatted(writer, confirmed.index(), ArchiveDriver.ADVICE);
     String text = found.orElseThrow(() -> new IOException(loss.formatted("none"))).state();
     try {
-      return Journal.parseSnapshot(String.valueOf(text));
+      return SnapshotText.parse(String.valueOf(text));
     } catch (IOException damaged) {
       throw new IOException(loss.formatted("one that is damaged"), damaged);
     }

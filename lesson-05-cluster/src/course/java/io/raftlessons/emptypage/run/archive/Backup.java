@@ -6,8 +6,9 @@ import io.raftlessons.emptypage.run.ClusterData;
 import io.raftlessons.emptypage.run.Finale;
 import io.raftlessons.emptypage.run.HttpApi;
 import io.raftlessons.emptypage.run.HttpCalls;
-import io.raftlessons.emptypage.run.Journal;
 import io.raftlessons.emptypage.run.LocalCluster;
+import io.raftlessons.emptypage.run.SnapshotText;
+import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -108,14 +109,14 @@ public final class Backup implements Finale.Uploads {
 
   private void replaceDirectories() throws IOException {
     List<String> running = cluster.running();
-    Snapshot newest = Journal.NO_SNAPSHOT;
+    Snapshot newest = DataDirectory.NO_SNAPSHOT;
     try {
       for (String name : running) {
         Answer answer = requestSnapshot("PUT", name);
         if (answer.status() != 200) {
           throw new IOException(name + " has no snapshot: " + answer.text());
         }
-        Snapshot snapshot = Journal.parseSnapshot(answer.text());
+        Snapshot snapshot = SnapshotText.parse(answer.text());
         newest = snapshot.index() > newest.index() ? snapshot : newest;
       }
       if (newest.index() == 0) {
@@ -149,7 +150,7 @@ public final class Backup implements Finale.Uploads {
               .filter(answer -> answer.status() == 200) // the server may have been killed
               .map(Answer::text);
       Snapshot newest =
-          snapshot.isEmpty() ? Journal.NO_SNAPSHOT : Journal.parseSnapshot(snapshot.get());
+          snapshot.isEmpty() ? DataDirectory.NO_SNAPSHOT : SnapshotText.parse(snapshot.get());
       if (newest.index() > archive.publishedIndex()) {
         archive.publish(newest);
         failing = false;

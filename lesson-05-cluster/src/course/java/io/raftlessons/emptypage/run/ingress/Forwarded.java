@@ -1,13 +1,10 @@
 package io.raftlessons.emptypage.run.ingress;
 
-import com.google.protobuf.ByteString;
-import io.raftlessons.emptypage.run.Servers;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.wire.Envelope;
 
 /**
- * An attempt of an ingress on its way to a store. The gRPC transport never sends a message again,
- * so an attempt that was refused has no copy that could take effect.
+ * An attempt of an ingress on its way to a store. The network never sends a message again, so an
+ * attempt that was refused has no copy that could take effect.
  *
  * @param from the number of the node that gets the reply
  * @param id a random number that the reply repeats
@@ -15,6 +12,9 @@ import io.raftlessons.wire.Envelope;
  *     the request keeps its client
  */
 record Forwarded(int from, long id, String session, Request request) {
+  /** The start of the text of an attempt. */
+  static final String MARK = "ATTEMPT ";
+
   /** The kinds of replies. */
   enum Reply {
     /** The text is the store's answer. */
@@ -29,29 +29,21 @@ record Forwarded(int from, long id, String session, Request request) {
     NO_SESSION
   }
 
-  static Forwarded unwrap(Envelope envelope) {
-    String[] words = envelope.getForward().getCommand().toStringUtf8().split(" ", 6);
-    int client = Integer.parseInt(words[1]);
-    return new Forwarded(
-        Servers.number(envelope.getFrom()),
-        envelope.getForward().getRequestId(),
-        words[0],
-        new Request(client, Integer.parseInt(words[2]), words[3], words[4], words[5]));
+  static Forwarded parse(int from, String text) {
+    String[] words = text.substring(MARK.length()).split(" ", 7);
+    Request request =
+        new Request(
+            Integer.parseInt(words[2]), Integer.parseInt(words[3]), words[4], words[5], words[6]);
+    return new Forwarded(from, Long.parseLong(words[0]), words[1], request);
   }
 
-  Envelope.Builder wrap() {
-    String sender = session + " " + request.client() + " " + request.number();
-    String text = String.join(" ", sender, request.method(), request.key(), request.value());
-    Envelope.Builder envelope = Envelope.newBuilder();
-    envelope.getForwardBuilder().setRequestId(id).setCommand(ByteString.copyFromUtf8(text));
-    return envelope;
+  String text() {
+    String sender = id + " " + session + " " + request.client() + " " + request.number();
+    return MARK + String.join(" ", sender, request.method(), request.key(), request.value());
   }
 
-  /** Returns the envelope of a reply, whose result is {@code KIND TEXT}. */
-  Envelope.Builder reply(Reply kind, String text) {
-    Envelope.Builder envelope = Envelope.newBuilder();
-    ByteString result = ByteString.copyFromUtf8(kind + " " + text);
-    envelope.getForwardReplyBuilder().setRequestId(id).setResult(result);
-    return envelope;
+  /** Returns the message {@code KIND ID TEXT}. */
+  String reply(Reply kind, String text) {
+    return kind + " " + id + " " + text;
   }
 }

@@ -10,7 +10,6 @@ import io.raftlessons.emptypage.run.HttpApi;
 import io.raftlessons.emptypage.run.Service;
 import io.raftlessons.emptypage.run.ingress.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.wire.ForwardReply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -127,22 +126,20 @@ public final class IngressDriver {
   }
 
   /** Handles a reply. Ignores the reply to an attempt of another ingress. */
-  void receive(ForwardReply reply) {
-    long id = reply.getRequestId();
+  void receive(Reply kind, long id, String text) {
     Attempt attempt = attempts.get(id);
     if (attempt == null) {
       return;
     }
-    String[] words = reply.getResult().toStringUtf8().split(" ", 2);
     OpenCall open = calls.get(attempt.call());
-    switch (Reply.valueOf(words[0])) {
+    switch (kind) {
       case ANSWERED -> {
         attempts.remove(id);
         if (open == null || open.answersToLose-- <= 0) {
-          ingress.answered(attempt, words[1]);
+          ingress.answered(attempt, text);
         }
       }
-      case REFUSED -> refusals.put(id, Integer.parseInt(words[1]));
+      case REFUSED -> refusals.put(id, Integer.parseInt(text));
       case OUTDATED -> {
         attempts.remove(id);
         if (open != null && open.namesClient()) {
@@ -222,7 +219,7 @@ public final class IngressDriver {
         finish(attempt.call(), TOO_MANY_SESSIONS);
         return;
       }
-      if (!host.send(server, forwarded.wrap())) {
+      if (!host.send(server, forwarded.text())) {
         refusals.put(id, Ingress.NOBODY);
       }
     }

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.run.ingress;
 
-import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.run.Answer;
 import io.raftlessons.emptypage.run.CallOptions;
@@ -10,7 +9,6 @@ import io.raftlessons.emptypage.run.ingress.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
-import io.raftlessons.wire.Envelope;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,7 +32,7 @@ public final class StoreService implements Service {
   /** Marks the commands that add a name to the {@link SessionTable}. */
   private static final String REGISTER = "session ";
 
-  /** Marks the message {@code SEEN CLIENT NUMBER}, which is sent as the result of a reply. */
+  /** Marks the message {@code SEEN CLIENT NUMBER}. */
   private static final String SEEN = "SEEN ";
 
   /** The sessions without a key up to which a full store still registers a session for a read. */
@@ -144,16 +142,15 @@ public final class StoreService implements Service {
   }
 
   @Override
-  public void receive(Envelope envelope) {
-    String result = envelope.getForwardReply().getResult().toStringUtf8();
-    if (envelope.hasForward()) {
-      handle(Forwarded.unwrap(envelope));
-    } else if (result.startsWith(SEEN)) {
-      String[] words = result.split(" ", 3);
+  public void receive(int from, String text) {
+    String[] words = text.split(" ", 3);
+    if (text.startsWith(Forwarded.MARK)) {
+      handle(Forwarded.parse(from, text));
+    } else if (text.startsWith(SEEN)) {
       isCurrent(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
     } else {
-      ingress.receive(envelope.getForwardReply());
-      clientIngress.receive(envelope.getForwardReply());
+      ingress.receive(Reply.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
+      clientIngress.receive(Reply.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
     }
   }
 
@@ -189,10 +186,7 @@ public final class StoreService implements Service {
    */
   private void announce(int client, int number) {
     if (client < SessionTable.FIRST_ID) {
-      Envelope.Builder envelope = Envelope.newBuilder();
-      String text = SEEN + client + " " + number;
-      envelope.getForwardReplyBuilder().setResult(ByteString.copyFromUtf8(text));
-      host.broadcast(envelope);
+      host.broadcast(SEEN + client + " " + number);
     }
   }
 

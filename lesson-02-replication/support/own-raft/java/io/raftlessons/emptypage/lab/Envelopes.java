@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.lab;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Converts the messages of "your own Raft" to the envelopes of the transport, and back. A receiver
+ * Converts the messages of "your own Raft" to the envelopes of the simulator, and back. A receiver
  * chooses among {@link #unwrapSnapshot}, {@link #unwrapProbe} and {@link #unwrap} with {@link
  * #isSnapshot} and {@link #isProbe}.
  */

@@ -1,8 +1,14 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.emptypage.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Entry;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
@@ -12,6 +18,19 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class EnvelopesTest {
+  @Test
+  void messagesKeepAllFieldsInEnvelopes() {
+    for (Message message :
+        List.of(
+            new RequestVote(1, 2, 3),
+            new RequestVoteReply(1, true),
+            new RequestVoteReply(1, false),
+            new AppendEntries(1, 2, 3, List.of(new Entry(4, "ü"), new Entry(5, "")), 6),
+            new AppendEntriesReply(1, true, 2, 3, 4, -1))) {
+      assertThat(Envelopes.unwrap(Envelopes.wrap(message).build())).isEqualTo(message);
+    }
+  }
+
   @Test
   void snapshotArrivesWithItsVotersAndItsState() throws Exception {
     for (Snapshot snapshot :

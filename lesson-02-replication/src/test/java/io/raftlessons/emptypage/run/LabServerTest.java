@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
-import io.raftlessons.emptypage.RaftServer.AppendEntries;
-import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
-import io.raftlessons.emptypage.RaftServer.Message;
-import io.raftlessons.emptypage.RaftServer.RequestVote;
-import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.server.DataDirectory;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -21,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Runs three servers with {@link PlainRaft} on one thread. */
-class StoreServerTest {
+class LabServerTest {
   private final OneThreadCluster cluster = start(PlainRaft::new);
   private final int leader = cluster.leader();
   private final int follower = cluster.follower();
 
-  StoreServerTest() throws IOException {}
+  LabServerTest() throws IOException {}
 
   static OneThreadCluster start(RaftServer.Factory factory) throws IOException {
     return new OneThreadCluster(new Program(2, true), Implementation.of(factory));
@@ -51,7 +47,7 @@ class StoreServerTest {
     assertThat(request(follower, "PUT", "new")).isCompletedWithValue(Answer.OK);
     CompletableFuture<Answer> read = request(leader, "GET", "");
     assertThat(read).isNotDone();
-    assertThat(cluster.server(leader).journal().saved().log())
+    assertThat(cluster.server(leader).disk().saved().log())
         .filteredOn(entry -> entry.command().contains("GET"))
         .as("retries are not appended")
         .hasSize(1);
@@ -105,7 +101,7 @@ class StoreServerTest {
   @Test
   void fullLogRefusesCommandsAndSaysWhatToDo() throws IOException {
     List<Entry> log = Collections.nCopies(KeyValueService.MAX_ENTRIES, new Entry(1, ""));
-    cluster.server(0).journal().save(new Saved(1, 0, log));
+    cluster.server(0).disk().save(new Saved(1, 0, log), DataDirectory.NO_SNAPSHOT);
     cluster.start(0);
     assertThat(request(0, "PUT", "v"))
         .isCompletedWithValueMatching(
@@ -122,7 +118,7 @@ class StoreServerTest {
                 new PlainRaft(me, count, me < 2 ? withNoOp : saved, outside));
 
     assertThat(group.request(2, "PUT", "k", "v")).isCompletedWithValue(Answer.OK);
-    assertThat(group.server(2).journal().saved().log()).startsWith(noOp);
+    assertThat(group.server(2).disk().saved().log()).startsWith(noOp);
   }
 
   @Test
@@ -133,21 +129,8 @@ class StoreServerTest {
           return new PlainRaft(me, count, saved, outside);
         };
     Throwable failure = catchThrowable(() -> start(skipsAnEntry));
-    assertThat(FailureText.thrown(failure, StoreServerTest.class))
+    assertThat(FailureText.thrown(failure, LabServerTest.class))
         .contains("apply of entry 2, but the next entry to apply is 1")
-        .containsPattern("at StoreServerTest.java:\\d+");
-  }
-
-  @Test
-  void messagesKeepAllFieldsInEnvelopes() {
-    for (Message message :
-        List.of(
-            new RequestVote(1, 2, 3),
-            new RequestVoteReply(1, true),
-            new RequestVoteReply(1, false),
-            new AppendEntries(1, 2, 3, List.of(new Entry(4, "ü"), new Entry(5, "")), 6),
-            new AppendEntriesReply(1, true, 2, 3, 4, -1))) {
-      assertThat(Envelopes.unwrap(Envelopes.wrap(message).build())).isEqualTo(message);
-    }
+        .containsPattern("at LabServerTest.java:\\d+");
   }
 }

@@ -8,44 +8,36 @@ import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
+import io.raftlessons.emptypage.server.Server;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.ReadServer;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.runtime.Disk;
-import io.raftlessons.wire.Envelope;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
+import io.raftlessons.wire.plain.Wire.Packet;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a {@link RaftServer} to the network, the journal and a {@link Service}. One thread calls
- * all methods.
+ * Wraps the small program's {@link Server} for the console: checks and reports what Raft does, and
+ * hosts the {@link Service} of the lesson. One thread calls all methods.
  */
-final class StoreServer {
-  /** The number of applied entries between two snapshots. */
-  static final int SNAPSHOT_ENTRIES = 100;
+final class LabServer {
 
   private static final int RETRY_TICKS = 10;
 
   /** The age of a message in Raft's ticks at which its sender no longer counts as the leader. */
   private static final int HINT_TICKS = 60;
-
-  /** The delay of {@code compact}. Without it, a follower one entry behind needs the snapshot. */
-  private static final int COMPACT_TICKS = 20;
 
   /**
    * The surroundings of a server.
@@ -57,34 +49,23 @@ final class StoreServer {
    * @param slowdown the length of Raft's ticks, as a multiple of 10 ms
    */
   record Environment(
-      Disk disk,
-      Consumer<Envelope.Builder> network,
+      SavedState disk,
+      BiConsumer<Integer, Packet> network,
       Consumer<String> reports,
-      RandomGenerator random,
+      Random random,
       LongSupplier millis,
       Predicate<String> runs,
       IntSupplier slowdown) {}
-
-  /** The state after an index, which Raft receives at a later tick. */
-  private record Compaction(int index, String state, long tick) {}
 
   private final Program program;
   private final int me;
   private final List<String> names;
   private final Environment environment;
-  private final Journal journal;
+  private final SavedState disk;
+  private final Server server;
   private final RaftServer raft;
   private final Service service;
   private final MinorityEntries minorityEntries = new MinorityEntries();
-
-  /** The calls that wait until Raft or the service has returned, so that calls never overlap. */
-  private final Queue<Runnable> calls = new ArrayDeque<>();
-
-  /** The next call of {@code compact}; null if none is planned. */
-  private @Nullable Compaction compaction;
-
-  /** The index of the last state that was taken for a snapshot, or restored from one. */
-  private int lastSnapshot;
 
   /** The term of the last message that this server has sent; 0 before the first one. */
   private int term;
@@ -94,34 +75,30 @@ final class StoreServer {
 
   private long lastLeaderTick;
 
-  /** The start of the commands with which this process confirms reads if Raft has no ReadIndex. */
-  private final String readPrefix;
-
   private int lastApplied;
   private long ticks;
 
-  StoreServer(Program program, Implementation classes, int me, Environment environment)
-      throws IOException {
+  LabServer(Program program, Implementation classes, int me, Environment environment) {
     this.program = program;
     this.me = me;
     this.environment = environment;
     names = program.serverNames();
-    readPrefix = program.hasStore() ? "read " + newId(environment) + " " : "";
-    journal = new Journal(environment.disk());
-    RealOutside outside = new RealOutside();
-    Snapshot snapshot = journal.snapshot();
+    disk = environment.disk();
+    server = new Server(me, environment.network(), disk, environment.random());
+    WatchedOutside outside = new WatchedOutside();
+    Snapshot snapshot = disk.snapshot();
     if (snapshot.index() > 0) {
-      outside.restore(snapshot);
+      outside.noteRestored(snapshot);
       environment.reports().accept("snapshot " + snapshot.index());
     }
-    raft = classes.raft().start(me, Servers.FIRST.size(), journal.saved(), snapshot, outside);
+    raft = classes.raft().start(me, Servers.FIRST.size(), disk.saved(), snapshot, outside);
     if (classes.store().isPresent()) {
       service = Finale.load().service(classes, new RealHost(), environment.random());
     } else {
       service =
           new KeyValueService(new RealHost(), program.hasSnapshots(), () -> newId(environment));
     }
-    runCalls();
+    server.start(raft, service);
   }
 
   private static String newId(Environment environment) {
@@ -134,8 +111,18 @@ final class StoreServer {
     return raft.isLeader() ? term : 0;
   }
 
-  Journal journal() {
-    return journal;
+  SavedState disk() {
+    return disk;
+  }
+
+  /** Returns the newest saved configuration, committed or not. */
+  Set<Integer> voters() {
+    Set<Integer> voters = disk.snapshot().voters();
+    for (Entry entry : disk.saved().log()) {
+      Set<Integer> next = Voters.in(Entries.command(entry));
+      voters = next.isEmpty() ? voters : next;
+    }
+    return voters;
   }
 
   MinorityEntries minorityEntries() {
@@ -143,89 +130,58 @@ final class StoreServer {
   }
 
   void tickRaft() {
-    raft.tick();
-    runCalls();
+    server.call(raft::tick);
   }
 
   /** Lets 10 ms pass for retries and snapshots, whose pace does not follow Raft's ticks. */
   void tickService() {
     if (++ticks % RETRY_TICKS == 0) {
-      service.retry();
-      runCalls();
+      server.call(service::retry);
     }
     if (ticks % environment.slowdown().getAsInt() == 0) {
-      service.tick();
-      runCalls();
+      server.call(service::tick);
     }
-    if (compaction != null) {
-      if (ticks >= compaction.tick()) {
-        compact(compaction.index(), compaction.state());
-      }
-    } else if (program.hasSnapshots() && lastApplied - lastSnapshot >= SNAPSHOT_ENTRIES) {
-      compaction = new Compaction(lastApplied, service.snapshot(), ticks + COMPACT_TICKS);
+    if (program.hasSnapshots()) {
+      server.tickSnapshots();
     }
   }
 
   /** Replaces all applied entries by a snapshot at once. Returns false if Raft saves none. */
   boolean compact() {
-    if (lastApplied > journal.snapshot().index()) {
-      compact(lastApplied, service.snapshot());
+    if (lastApplied > disk.snapshot().index()) {
+      server.call(() -> raftAs(SnapshotServer.class).compact(lastApplied, service.snapshot()));
     }
-    return journal.snapshot().index() >= lastApplied;
+    return disk.snapshot().index() >= lastApplied;
   }
 
-  private void compact(int index, String state) {
-    compaction = null;
-    lastSnapshot = Math.max(lastSnapshot, index);
-    raftAs(SnapshotServer.class).compact(index, state);
-    runCalls();
-  }
-
-  void receive(Envelope envelope) {
-    int from = Servers.number(envelope.getFrom());
+  void receive(Packet packet) {
     int appliedBefore = lastApplied;
-    if (envelope.hasAppendEntries() && envelope.getTerm() >= journal.saved().currentTerm()) {
-      lastLeader = from;
+    if (packet.hasAppendEntries()
+        && packet.getAppendEntries().getTerm() >= disk.saved().currentTerm()) {
+      lastLeader = packet.getFrom();
       lastLeaderTick = ticks;
     }
-    if (envelope.hasForward() || envelope.hasForwardReply()) {
-      service.receive(envelope);
-    } else if (Envelopes.isProbe(envelope)) {
-      raftAs(ReadServer.class).receive(from, Envelopes.unwrapProbe(envelope));
-    } else if (Envelopes.isSnapshot(envelope)) {
-      raftAs(SnapshotServer.class).receive(from, Envelopes.unwrapSnapshot(envelope));
-      if (lastSnapshot > appliedBefore) {
-        environment.reports().accept("installed " + lastSnapshot);
-      }
-    } else {
-      raft.receive(from, Envelopes.unwrap(envelope));
+    server.receive(packet);
+    if (packet.hasInstallSnapshot() && lastApplied > appliedBefore) {
+      environment.reports().accept("installed " + lastApplied);
     }
-    runCalls();
   }
 
   /** Completes the answer when the request is done. Retries until the answer is complete. */
   void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
-    service.submit(request, options, answer);
-    runCalls();
+    server.call(() -> service.submit(request, options, answer));
   }
 
   /** Asks a leader to add or remove a voter, unless its log already has that change. */
-  void changeVoter(int server, boolean add) {
-    Set<Integer> voters = journal.voters();
-    if (!raft.isLeader() || voters.contains(server) == add) {
+  void changeVoter(int voter, boolean add) {
+    Set<Integer> voters = voters();
+    if (!raft.isLeader() || voters.contains(voter) == add) {
       return;
     }
     if (add) {
-      raftAs(MemberServer.class).addVoter(server);
+      server.call(() -> raftAs(MemberServer.class).addVoter(voter));
     } else if (voters.size() > 2) {
-      raftAs(MemberServer.class).removeServer(server);
-    }
-    runCalls();
-  }
-
-  private void runCalls() {
-    while (!calls.isEmpty()) {
-      calls.remove().run();
+      server.call(() -> raftAs(MemberServer.class).removeServer(voter));
     }
   }
 
@@ -235,10 +191,6 @@ final class StoreServer {
           raft.getClass().getSimpleName() + " does not implement " + type.getSimpleName());
     }
     return type.cast(raft);
-  }
-
-  private void sendEnvelope(String to, Envelope.Builder envelope) {
-    environment.network().accept(envelope.setFrom(names.get(me)).setTo(to));
   }
 
   private final class RealHost implements Service.Host {
@@ -262,103 +214,84 @@ final class StoreServer {
     }
 
     @Override
-    public boolean send(int server, Envelope.Builder envelope) {
-      if (server == me) {
-        calls.add(() -> service.receive(envelope.setFrom(names.get(me)).build()));
-        return true;
-      }
-      boolean runs = environment.runs().test(names.get(server));
+    public boolean send(int to, String text) {
+      boolean runs = to == me || environment.runs().test(names.get(to));
       if (runs) {
-        sendEnvelope(names.get(server), envelope);
+        server.sendText(to, text);
       }
       return runs;
     }
 
     @Override
     public int leaderTerm() {
-      return StoreServer.this.leaderTerm();
+      return LabServer.this.leaderTerm();
     }
 
     @Override
     public int lastIndex() {
-      return Math.max(lastApplied, journal.snapshot().index() + journal.saved().log().size());
+      return Math.max(lastApplied, disk.snapshot().index() + disk.saved().log().size());
     }
 
     @Override
     public void propose(String command) {
-      ifLeader(
-          () -> {
-            minorityEntries.proposed(new Entry(term, command));
-            raft.propose(command);
-          });
+      if (raft.isLeader()) {
+        minorityEntries.proposed(new Entry(term, command));
+      }
+      server.propose(command);
     }
 
     @Override
     public void read(int id) {
-      if (raft instanceof ReadServer || program.isMine("Store")) {
-        ifLeader(() -> raftAs(ReadServer.class).read(id));
-      } else { // our store needs reads, and ReadIndex is optional in the student's Raft
-        propose(readPrefix + id);
-      }
-    }
-
-    private void ifLeader(Runnable call) {
-      calls.add(
-          () -> {
-            if (raft.isLeader()) {
-              call.run();
-            }
-          });
+      server.read(id);
     }
 
     @Override
-    public void broadcast(Envelope.Builder envelope) {
-      for (String peer : names) {
-        if (!peer.equals(names.get(me))) {
-          sendEnvelope(peer, envelope.clone());
+    public void broadcast(String text) {
+      for (int peer = 0; peer < names.size(); peer++) {
+        if (peer != me) {
+          server.sendText(peer, text);
         }
       }
     }
   }
 
-  private final class RealOutside implements ReadServer.ReadOutside {
+  /** Passes each call of Raft on to the server. */
+  private final class WatchedOutside implements ReadServer.ReadOutside {
     @Override
     public void send(int to, Message message) {
-      sendWrapped(to, Envelopes.wrap(message));
+      noteMessage(to, message.term());
+      server.send(to, message);
     }
 
     @Override
     public void send(int to, InstallSnapshot message) {
-      sendWrapped(to, Envelopes.wrap(message));
+      noteMessage(to, message.term());
+      server.send(to, message);
     }
 
     @Override
     public void send(int to, Probe message) {
-      sendWrapped(to, Envelopes.wrap(message));
+      noteMessage(to, message.term());
+      server.send(to, message);
     }
 
-    private void sendWrapped(int to, Envelope.Builder envelope) {
+    private void noteMessage(int to, int messageTerm) {
       if (to < 0 || to >= names.size()) {
         throw new IllegalArgumentException(
             "send to server " + to + ": the servers are 0 to " + (names.size() - 1));
       }
-      term = Math.max(term, (int) envelope.getTerm());
-      sendEnvelope(names.get(to), envelope);
+      term = Math.max(term, messageTerm);
     }
 
     @Override
     public void save(Saved state) {
-      save(state, journal.snapshot());
+      save(state, disk.snapshot());
     }
 
     @Override
     public void save(Saved state, Snapshot snapshot) {
-      boolean isNew = snapshot.index() != journal.snapshot().index();
-      try {
-        journal.save(state, snapshot);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      boolean isNew = snapshot.index() != disk.snapshot().index();
+      server.save(state, snapshot);
       if (isNew) {
         environment.reports().accept("snapshot " + snapshot.index());
       }
@@ -373,21 +306,19 @@ final class StoreServer {
       lastApplied = index;
       minorityEntries.applied(index, entry);
       reportVoters(Voters.in(Entries.command(entry)));
-      String command = Entries.command(entry);
-      if (program.hasStore() && command.startsWith(readPrefix)) {
-        readable(Integer.parseInt(command.substring(readPrefix.length())));
-      } else {
-        calls.add(() -> service.apply(command));
-      }
+      server.apply(index, entry);
     }
 
     @Override
     public void restore(Snapshot snapshot) {
+      noteRestored(snapshot);
+      server.restore(snapshot);
+    }
+
+    void noteRestored(Snapshot snapshot) {
       lastApplied = snapshot.index();
-      lastSnapshot = snapshot.index();
       minorityEntries.restored();
       reportVoters(snapshot.voters());
-      calls.add(() -> service.restore(snapshot.state()));
     }
 
     private void reportVoters(Set<Integer> voters) {
@@ -399,12 +330,12 @@ final class StoreServer {
 
     @Override
     public void readable(int id) {
-      calls.add(() -> service.readable(id));
+      server.readable(id);
     }
 
     @Override
     public int random(int bound) {
-      return environment.random().nextInt(bound);
+      return server.random(bound);
     }
   }
 }

@@ -1,0 +1,45 @@
+package io.raftlessons.emptypage.server;
+
+import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
+import io.raftlessons.emptypage.storage.Storage;
+import io.raftlessons.runtime.MapDbVolume;
+import io.raftlessons.runtime.RealDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import org.mapdb.DB;
+
+/** The open files of one server. Only the classes that have written the files can read them. */
+public record DataDirectory(DB db, SavedState state) implements AutoCloseable {
+  public static final Snapshot NO_SNAPSHOT = new Snapshot(0, 0, Set.of(0, 1, 2), "");
+  private static final String FILE = "raft.db";
+
+  /** Opens the files. Only a new server may lack them: any other would forget its vote. */
+  public static DataDirectory open(Path path, Class<?> storage, Class<?> file, boolean isNew)
+      throws IOException {
+    if (!isNew && !Files.exists(path.resolve(FILE))) {
+      throw new IOException(path.resolve(FILE) + " is missing. A server needs its own files");
+    }
+    DB db = null;
+    try {
+      RealDisk disk = new RealDisk(path);
+      db = MapDbVolume.open(disk, FILE);
+      Storage log = (Storage) Parts.create(storage, db);
+      SnapshotFile snapshots = (SnapshotFile) Parts.create(file, disk);
+      return new DataDirectory(db, new SavedState(log, snapshots, NO_SNAPSHOT));
+    } catch (IOException | RuntimeException | AssertionError e) { // MapDB throws all three
+      if (db != null) {
+        db.close();
+      }
+      throw new IOException("the files in " + path + " are damaged or in use: " + e, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    db.close();
+  }
+}

@@ -1,0 +1,16 @@
+package io.raftlessons.emptypage.server;
+
+/** The application that a {@link Server} replicates. Calls never overlap. */
+public interface StateMachine {
+  /** Handles a text that a state machine has sent with {@link Server#sendText}. */
+  void receive(int from, String text);
+
+  /** Applies the command of any committed entry, also of a no-op or a configuration. */
+  void apply(String command);
+
+  void readable(int id);
+
+  String snapshot();
+
+  void restore(String snapshot);
+}
