@@ -27,6 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +62,10 @@ public final class ServerProcess {
 
   /** The longest time for which Raft's first tick waits for a peer that does not answer. */
   private static final long CONNECT_NANOS = SECONDS.toNanos(10);
+
+  /** The logger that prints a stack trace for each open call of a killed peer. */
+  private static final Logger STREAM_ERRORS =
+      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
 
   private final Program program;
   private final Class<?> raft;
@@ -97,6 +103,7 @@ public final class ServerProcess {
     Program program = new Program(Integer.parseInt(args[0]), List.of(args[1].split(",", -1)));
     Class<?> raft = program.raftClass();
     ServerProcess process = new ServerProcess(program, raft, System.out);
+    STREAM_ERRORS.setLevel(Level.SEVERE);
     System.setOut(System.err); // keeps the student's prints apart from the reports
     try {
       new Thread(process::readInput, "input").start();
@@ -133,7 +140,8 @@ public final class ServerProcess {
         new LabServer.Environment(
             disk,
             (to, packet) -> {
-              if (!cutOff && (to == me || pings.runs(Servers.name(to)))) {
+              if (!cutOff
+                  && (to == me || pings.admit(Servers.name(to), packet.getSerializedSize()))) {
                 network.send(to, packet);
               }
             },
