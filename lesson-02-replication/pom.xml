@@ -93,12 +93,13 @@
           </includes>
           <!--
             The classes in wire are generated, MapDbLogStore takes a Path, and ServerFuture refuses
-            to wait on a loop.
+            to wait on a loop. Its subclass MachineShutdown waits only if the program asks for that.
           -->
           <excludes>
             <exclude>**/wire/**</exclude>
             <exclude>**/MapDb*</exclude>
             <exclude>**/ServerFuture.class</exclude>
+            <exclude>**/MachineShutdown.class</exclude>
           </excludes>
         </configuration>
       </plugin>
