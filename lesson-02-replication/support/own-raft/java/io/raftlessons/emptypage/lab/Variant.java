@@ -50,8 +50,6 @@ public record Variant(
           .findFirst()
           .orElse(Path.of(".."));
 
-  private static final Path LESSON = ROOT.resolve("lesson-02-replication");
-
   /** The directory of lesson 2's variants, and of the files that concern all lessons. */
   public static final Path DIRECTORY = directory(2);
 
