@@ -77,7 +77,8 @@ public record SnapshotConfig(
     require(
         maxBytesPerSecond >= 1,
         "maxBytesPerSecond is " + maxBytesPerSecond + ", and must be at least 1");
-    adaptive = Collections.unmodifiableSet(copyOf(adaptive == null ? Collections.emptySet() : adaptive));
+    adaptive =
+        Collections.unmodifiableSet(copyOf(adaptive == null ? Collections.emptySet() : adaptive));
   }
 
   /** Creates settings of which none adapts. */

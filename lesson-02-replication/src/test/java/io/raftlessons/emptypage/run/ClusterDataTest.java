@@ -3,9 +3,13 @@ package io.raftlessons.emptypage.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.emptypage.server.DataDirectory;
+import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.PlainStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +38,16 @@ class ClusterDataTest {
     ClusterData later = nextRun();
     assertThat(later.noteVoters(5, List.of("s0", "s1", "s2", "s3"))).as("a replay").isFalse();
     assertThat(later.wanted()).containsExactly("s0", "s2", "s3");
+  }
+
+  @Test
+  void joinKeepsTheDataOfAServerThatTheListDoesNotName() throws IOException {
+    Snapshot snapshot = new Snapshot(7, 2, Set.of(0, 1, 2, 3), "state");
+    data.files("s3").create(snapshot);
+    data.join("s3");
+    try (var files = data.files("s3").open(PlainStorage.class, PlainSnapshotFile.class)) {
+      assertThat(files.state().snapshot()).isEqualTo(snapshot);
+    }
   }
 
   @Test

@@ -104,7 +104,7 @@ public final class ClusterData {
 
   /** Notes that a server is about to be added. Creates its data if the server is new. */
   synchronized void join(String name) throws IOException {
-    if (used.add(name)) {
+    if (used.add(name) && !files(name).exist()) {
       files(name).create(DataDirectory.NO_SNAPSHOT);
     }
     wanted.add(name);

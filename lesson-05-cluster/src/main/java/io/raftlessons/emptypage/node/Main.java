@@ -90,7 +90,7 @@ public final class Main {
         });
   }
 
-  /** Creates all servers or none, because a single new one could vote twice in a term. */
+  /** Creates the servers only if none exists, because a single new one could vote twice. */
   private static void init() throws IOException {
     if (IntStream.range(0, SERVERS).anyMatch(me -> Files.exists(DATA.resolve("s" + me)))) {
       throw new IOException(DATA + " already has a server. Run it, or choose another -Ddata");
