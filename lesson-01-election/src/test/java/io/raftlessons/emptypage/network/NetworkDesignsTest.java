@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the tests of chapter 3 tell typical mistakes from other right designs. */
 @Tag("slow")
-class NetworkVariantsTest {
+class NetworkDesignsTest {
   private static final String STUB = "PeerGrpc.newFutureStub(channel)";
   private static final String DEADLINE = ".withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)";
   private static final String CALL = STUB + DEADLINE + ".deliver(packet);";
