@@ -234,12 +234,25 @@ final class Json {
   private static String number(JsonParser parser) {
     BigDecimal exact;
     try {
-      exact = parser.getDecimalValue().stripTrailingZeros();
+      exact = withoutTrailingZeros(parser.getDecimalValue());
     } catch (ArithmeticException | NumberFormatException e) {
       throw HttpError.badRequest("the exponent of a number is too large");
     }
     long magnitude = (long) exact.precision() - exact.scale();
     return magnitude > -20 && magnitude <= 40 ? exact.toPlainString() : exact.toString();
+  }
+
+  /** Divides once, whereas {@link BigDecimal#stripTrailingZeros} divides once for each zero. */
+  private static BigDecimal withoutTrailingZeros(BigDecimal number) {
+    if (number.signum() == 0) {
+      return BigDecimal.ZERO;
+    }
+    String digits = number.unscaledValue().toString();
+    int zeros = 0;
+    while (digits.charAt(digits.length() - 1 - zeros) == '0') {
+      zeros++;
+    }
+    return number.setScale(Math.subtractExact(number.scale(), zeros));
   }
 
   /**
