@@ -5,13 +5,16 @@ import static io.raftlessons.replication.keyvalue.KeyValueCommands.put;
 import static io.raftlessons.replication.keyvalue.KeyValueCommands.withIdempotencyKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueMachine.Limits;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -81,11 +84,21 @@ class HeapBytesTest {
   private long assertEstimateMatches() {
     long estimate = machine.heapBytes();
     // A reading from before the test would include objects of earlier tests that are freed later.
-    long withMachine = used();
+    long withMachine = settledUse();
     machine = null;
     long measured = withMachine - used();
     assertThat(estimate).isCloseTo(measured, withinPercentage(15));
     return measured;
+  }
+
+  /** Waits until collections free no more, because other threads release objects between them. */
+  private static long settledUse() {
+    AtomicLong last = new AtomicLong(used());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .during(Duration.ofMillis(500))
+        .until(() -> last.getAndSet(used()) - last.get() < 100_000);
+    return last.get();
   }
 
   private static long used() {
