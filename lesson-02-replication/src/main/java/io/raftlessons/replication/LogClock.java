@@ -49,7 +49,7 @@ final class LogClock {
   /** How many election timeouts a leader waits for further voters if the first clocks disagree. */
   private static final int TIMEOUTS_TO_AGREE = 10;
 
-  private final RaftConfig config;
+  private final long electionTimeoutNanos;
   private final RaftLog log;
   private final Electorate electorate;
   private final LongSupplier wallClock;
@@ -104,7 +104,17 @@ final class LogClock {
   private boolean isUnusedGuess;
 
   LogClock(RaftConfig config, RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
-    this.config = config;
+    this(config.electionTimeoutNanos(), log, electorate, wallClockMillis);
+  }
+
+  /** Creates a clock that waits for no further voter. Students' classes of 0.2 call it. */
+  LogClock(RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
+    this(0, log, electorate, wallClockMillis);
+  }
+
+  private LogClock(
+      long electionTimeoutNanos, RaftLog log, Electorate electorate, LongSupplier wallClockMillis) {
+    this.electionTimeoutNanos = electionTimeoutNanos;
     this.log = log;
     this.electorate = electorate;
     wallClock = wallClockMillis;
@@ -115,7 +125,7 @@ final class LogClock {
   void newTerm(Step step) {
     wallClocks.clear();
     lastIsPart = false;
-    waitsUntil = step.now() + TIMEOUTS_TO_AGREE * config.electionTimeoutNanos();
+    waitsUntil = step.now() + TIMEOUTS_TO_AGREE * electionTimeoutNanos;
     if (wallClock instanceof SharedWallClock) {
       long own = wallClock.getAsLong() - step.now() / 1_000_000;
       electorate.members().forEach(member -> wallClocks.put(member, own));
