@@ -5,6 +5,8 @@ import java.io.CharConversionException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,7 +75,7 @@ final class Json {
 
   /** Returns the value in canonical form, which may be longer than the text. */
   static String canonical(byte[] text) {
-    return read(text, parser -> written(out -> write(parser, out)));
+    return read(text, parser -> written(parse(parser)));
   }
 
   /** Returns the value in canonical form, if that is not too long to be stored. */
@@ -107,7 +109,9 @@ final class Json {
             text,
             parser -> {
               expect(parser, JsonToken.START_OBJECT, "an object");
-              return members(parser);
+              Map<String, String> texts = new TreeMap<>();
+              members(parser).forEach((name, value) -> texts.put(name, written(value)));
+              return texts;
             });
     if (!Set.of(names).containsAll(members.keySet())) {
       throw HttpError.badRequest("the body may only have the members " + String.join(", ", names));
@@ -194,37 +198,39 @@ final class Json {
     }
   }
 
-  private static void write(JsonParser parser, JsonGenerator out) {
-    switch (parser.currentToken()) {
-      case START_OBJECT -> {
+  /** Reads a value, and returns its writer. A text would be copied again at each level above it. */
+  private static Consumer<JsonGenerator> parse(JsonParser parser) {
+    JsonToken token = parser.currentToken();
+    if (token == JsonToken.START_OBJECT) {
+      Map<String, Consumer<JsonGenerator>> members = members(parser);
+      return out -> {
         out.writeStartObject();
-        members(parser)
-            .forEach(
-                (name, value) -> {
-                  out.writeName(name);
-                  out.writeRawValue(value);
-                });
+        members.forEach((name, value) -> value.accept(out.writeName(name)));
         out.writeEndObject();
+      };
+    } else if (token == JsonToken.START_ARRAY) {
+      List<Consumer<JsonGenerator>> elements = new ArrayList<>();
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        elements.add(parse(parser));
       }
-      case START_ARRAY -> {
+      return out -> {
         out.writeStartArray();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          write(parser, out);
-        }
+        elements.forEach(element -> element.accept(out));
         out.writeEndArray();
-      }
-      case VALUE_STRING -> out.writeString(wellFormed(parser.getString()));
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> out.writeRawValue(number(parser));
-      default -> out.writeRawValue(parser.getString());
+      };
     }
+    String text = token.isNumeric() ? number(parser) : wellFormed(parser.getString());
+    return token == JsonToken.VALUE_STRING
+        ? out -> out.writeString(text)
+        : out -> out.writeRawValue(text);
   }
 
-  private static Map<String, String> members(JsonParser parser) {
-    Map<String, String> members = new TreeMap<>();
+  private static Map<String, Consumer<JsonGenerator>> members(JsonParser parser) {
+    Map<String, Consumer<JsonGenerator>> members = new TreeMap<>();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = wellFormed(parser.currentName());
       parser.nextToken();
-      if (members.put(name, written(out -> write(parser, out))) != null) {
+      if (members.put(name, parse(parser)) != null) {
         throw HttpError.badRequest("a name occurs twice in an object");
       }
     }
