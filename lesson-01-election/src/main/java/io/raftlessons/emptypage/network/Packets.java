@@ -51,25 +51,21 @@ public final class Packets {
               m.getTerm(), m.getPrevLogIndex(), m.getPrevLogTerm(), entries, m.getLeaderCommit()));
     } else if (packet.hasAppendEntriesReply()) {
       Wire.AppendEntriesReply m = packet.getAppendEntriesReply();
+      int prev = m.getPrevLogIndex();
       return Optional.of(
           new AppendEntriesReply(
-              m.getTerm(),
-              m.getSuccess(),
-              m.getPrevLogIndex(),
-              m.getCount(),
-              m.getHintIndex(),
-              m.getHintTerm()));
+              m.getTerm(), m.getSuccess(), prev, m.getCount(), m.getHintIndex(), m.getHintTerm()));
     }
     return Optional.empty();
   }
 
-  public static Wire.Entry toWire(Entry entry) {
+  private static Wire.Entry toWire(Entry entry) {
     Wire.Entry.Builder wire = Wire.Entry.newBuilder().setTerm(entry.term());
     return (entry.command() == null ? wire : wire.setCommand(entry.command())).build();
   }
 
   @SuppressWarnings("NullAway") // a student's Raft may use null as the command of a no-op
-  public static Entry toEntry(Wire.Entry wire) {
+  private static Entry toEntry(Wire.Entry wire) {
     return new Entry(wire.getTerm(), wire.hasCommand() ? wire.getCommand() : null);
   }
 }

@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.network;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -12,37 +14,32 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Sends each packet in a gRPC call of its own, over one channel for each server. */
-public final class PlainNetwork implements Network {
+public final class PlainNetwork extends PeerGrpc.PeerImplBase implements Network {
   /** Limits how long the packets for a frozen server stay in memory. */
   private static final int DEADLINE_SECONDS = 3;
 
+  private final Consumer<Packet> inbox;
   private final Server server;
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   public PlainNetwork(int me, List<InetSocketAddress> servers, Consumer<Packet> inbox)
       throws IOException {
-    PeerGrpc.PeerImplBase service =
-        new PeerGrpc.PeerImplBase() {
-          @Override
-          public void deliver(Packet packet, StreamObserver<Receipt> response) {
-            inbox.accept(packet);
-            response.onNext(Receipt.getDefaultInstance());
-            response.onCompleted();
-          }
-        };
-    server =
-        NettyServerBuilder.forAddress(servers.get(me))
-            .maxInboundMessageSize(MAX_PACKET_BYTES)
-            .addService(service)
-            .build()
-            .start();
+    this.inbox = inbox;
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(servers.get(me));
+    server = builder.maxInboundMessageSize(MAX_PACKET_BYTES).addService(this).build().start();
     for (InetSocketAddress address : servers) {
       channels.add(NettyChannelBuilder.forAddress(address).usePlaintext().build());
     }
+  }
+
+  @Override
+  public void deliver(Packet packet, StreamObserver<Receipt> response) {
+    inbox.accept(packet);
+    response.onNext(Receipt.getDefaultInstance());
+    response.onCompleted();
   }
 
   @Override
@@ -51,9 +48,7 @@ public final class PlainNetwork implements Network {
     ManagedChannel channel = channels.get(to);
     // Otherwise gRPC waits up to two minutes before it connects to a restarted server.
     channel.resetConnectBackoff();
-    PeerGrpc.newFutureStub(channel)
-        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-        .deliver(packet);
+    PeerGrpc.newFutureStub(channel).withDeadlineAfter(DEADLINE_SECONDS, SECONDS).deliver(packet);
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -169,6 +170,17 @@ class NetworkTest {
     }
     open(1);
     sendUntil(sender, "A restarted server stays cut off (rule 7).", () -> !inbox.isEmpty());
+  }
+
+  @Test
+  void serverListensOnlyOnItsOwnAddress() throws IOException {
+    open(0);
+    var otherLoopback = new InetSocketAddress("127.0.0.2", addresses.get(0).getPort());
+    try (Socket socket = new Socket()) {
+      assertThat(catchThrowable(() -> socket.connect(otherLoopback, 1_000)))
+          .withFailMessage("The server ignores its address, so other machines reach it (rule 8).")
+          .isNotNull();
+    }
   }
 
   @Test

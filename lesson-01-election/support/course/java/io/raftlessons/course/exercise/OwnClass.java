@@ -40,14 +40,16 @@ public enum OwnClass {
 
   /** Returns the class that a command of {@code ./lab} tests, such as {@code snapshot-file}. */
   public static Optional<OwnClass> ofCommand(String word) {
-    return Stream.of(values())
-        .filter(own -> own.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(word))
-        .findFirst();
+    return Stream.of(values()).filter(own -> own.command().equals(word)).findFirst();
   }
 
   /** Returns whether a file declares the package of one of these classes. Graders ignore it. */
   public static boolean isUngraded(SourceFile file) {
     return Stream.of(values()).anyMatch(own -> own.packageName().equals(file.packageName()));
+  }
+
+  public String command() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   public String packageName() {

@@ -1,17 +1,12 @@
 package io.raftlessons.course.lab;
 
-import io.raftlessons.course.Budget;
-import io.raftlessons.course.Bug;
-import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
-import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.TestRun;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,22 +57,6 @@ public record OwnClassTests(OwnClass own) {
     }
     out.accept(failures.isEmpty() ? "All tests pass." : "Failed tests: " + failures.size());
     return failures.isEmpty();
-  }
-
-  /** Compiles our solution with edits. Each pair of texts is a {@link Bug.Edit}. */
-  public Class<?> variant(String... findAndReplace) throws IOException {
-    List<Bug.Edit> edits = new ArrayList<>();
-    for (int i = 0; i < findAndReplace.length; i += 2) {
-      edits.add(new Bug.Edit(findAndReplace[i], findAndReplace[i + 1]));
-    }
-    Path file = own.solutionFile();
-    String name = String.valueOf(file.getFileName());
-    Bug bug =
-        new Bug(file, "", "", "", "", "", name, edits, List.of(), List.of(), Budget.USUAL, "");
-    Map<String, String> source = Map.of(name, bug.mutate(TextFile.readString(file)));
-    try (MutantCompiler compiler = new MutantCompiler()) {
-      return OwnClass.load(compiler.compile(source, IllegalStateException::new), own.plainName());
-    }
   }
 
   /** Runs the named tests on a class, or all if none is named, and returns the failure messages. */

@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.server;
 
+import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
+
 import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
@@ -13,31 +15,34 @@ import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.ReadServer;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
+import io.raftlessons.wire.plain.Wire;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Queue;
 import java.util.Random;
 import java.util.function.BiConsumer;
 
 /** Joins Raft to the network, the disk and a state machine, on one thread. */
-public final class Server implements ReadOutside {
+public class Server implements ReadOutside {
   /** The number of applied entries between two snapshots. */
   public static final int SNAPSHOT_ENTRIES = 100;
 
   /** The delay of {@code compact}. Without it, a follower one entry behind needs the snapshot. */
   private static final int COMPACT_TICKS = 20;
 
-  private final int me;
+  protected final int me;
+  protected final SavedState disk;
+  protected RaftServer raft;
+  protected int lastApplied;
   private final BiConsumer<Integer, Packet> network;
-  private final SavedState disk;
   private final Random random;
   private final String readPrefix; // marks this process's reads in the log
   private final Queue<Runnable> laterCalls = new ArrayDeque<>();
-  private RaftServer raft;
+  private final int[] unansweredBytes = new int[ReadServer.MAX_SERVERS]; // by receiver
   private StateMachine machine;
-  private int lastApplied;
   private Runnable compaction = () -> {};
   private int ticksToCompaction; // 0 if no compaction is planned
 
@@ -48,15 +53,15 @@ public final class Server implements ReadOutside {
     this.disk = disk;
     this.random = random;
     readPrefix = "read " + random.nextLong() + " ";
-    if (disk.snapshot().index() > 0) {
-      restore(disk.snapshot());
-    }
+    lastApplied = disk.snapshot().index();
   }
 
   public void start(RaftServer raft, StateMachine machine) {
     this.raft = raft;
     this.machine = machine;
-    call(() -> {}); // restores the machine
+    if (disk.snapshot().index() > 0) {
+      call(() -> machine.restore(disk.snapshot().state()));
+    }
   }
 
   /** Runs a call, and then the calls that it has caused, so that no two calls overlap. */
@@ -66,7 +71,13 @@ public final class Server implements ReadOutside {
     }
   }
 
+  public void tickRaft() {
+    Arrays.setAll(unansweredBytes, to -> Math.max(0, unansweredBytes[to] - MAX_PACKET_BYTES / 100));
+    call(raft::tick);
+  }
+
   public void receive(Packet packet) {
+    unansweredBytes[packet.getFrom()] = 0;
     call(() -> dispatch(packet.getFrom(), packet));
   }
 
@@ -104,32 +115,39 @@ public final class Server implements ReadOutside {
   }
 
   public void propose(String command) {
-    laterIfLeader(() -> raft.propose(command));
+    laterCalls.add(() -> ifLeader(() -> raft.propose(command)));
   }
 
   public void read(int id) {
     if (raft instanceof ReadServer reader) {
-      laterIfLeader(() -> reader.read(id));
+      laterCalls.add(() -> ifLeader(() -> reader.read(id)));
     } else {
       propose(readPrefix + id); // without ReadIndex, a read goes through the log
     }
   }
 
-  private void laterIfLeader(Runnable call) {
-    laterCalls.add(
-        () -> {
-          if (raft.isLeader()) {
-            call.run();
-          }
-        });
+  private void ifLeader(Runnable call) {
+    if (raft.isLeader()) {
+      call.run();
+    }
   }
 
   public void sendText(int to, String text) {
     if (to == me) {
       laterCalls.add(() -> machine.receive(me, text));
     } else {
-      ByteString bytes = ByteString.copyFromUtf8(text);
-      network.accept(to, Packet.newBuilder().setFrom(me).setOther(bytes).build());
+      transmit(to, Packet.newBuilder().setOther(ByteString.copyFromUtf8(text)));
+    }
+  }
+
+  /**
+   * Slows down for a silent server, whose snapshots would fill the memory before their deadline.
+   */
+  protected void transmit(int to, Packet.Builder body) {
+    if (unansweredBytes[to] < MAX_PACKET_BYTES) {
+      Packet packet = body.setFrom(me).build();
+      unansweredBytes[to] += packet.getSerializedSize();
+      network.accept(to, packet);
     }
   }
 
@@ -137,23 +155,20 @@ public final class Server implements ReadOutside {
 
   @Override
   public void send(int to, Message message) {
-    network.accept(to, Packets.toPacket(me, message));
+    transmit(to, Packets.toPacket(me, message).toBuilder());
   }
 
   @Override
   public void send(int to, InstallSnapshot message) {
-    Packet.Builder packet = Packet.newBuilder().setFrom(me);
     ByteString snapshot = ByteString.copyFrom(SavedState.encode(message.snapshot()));
-    packet.getInstallSnapshotBuilder().setTerm(message.term()).setSnapshot(snapshot);
-    network.accept(to, packet.build());
+    var body = Wire.InstallSnapshot.newBuilder().setTerm(message.term()).setSnapshot(snapshot);
+    transmit(to, Packet.newBuilder().setInstallSnapshot(body));
   }
 
   @Override
   public void send(int to, Probe message) {
-    Packet.Builder packet = Packet.newBuilder().setFrom(me);
-    var probe = packet.getProbeBuilder();
-    probe.setTerm(message.term()).setRound(message.round()).setIsReply(message.isReply());
-    network.accept(to, packet.build());
+    var body = Wire.Probe.newBuilder().setTerm(message.term()).setRound(message.round());
+    transmit(to, Packet.newBuilder().setProbe(body.setIsReply(message.isReply())));
   }
 
   @Override

@@ -2,6 +2,9 @@ package io.raftlessons.emptypage.server;
 
 /** The application that a {@link Server} replicates. Calls never overlap. */
 public interface StateMachine {
+  /** The size of the state above which writes are refused, because a snapshot is one packet. */
+  int MAX_STATE_CHARS = 1_000_000;
+
   /** Handles a text that a state machine has sent with {@link Server#sendText}. */
   void receive(int from, String text);
 

@@ -12,23 +12,26 @@ import io.raftlessons.emptypage.storage.Storage.Stored;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Keeps the storage and the snapshot file consistent. After an exception, the server must stop. */
 public final class SavedState {
+  public static final Snapshot NO_SNAPSHOT = new Snapshot(0, 0, Set.of(0, 1, 2), "");
+
   private final Storage storage;
   private final SnapshotFile file;
   private Saved saved;
   private Snapshot snapshot;
 
-  /** Loads both files and finishes an interrupted save. A new server begins with {@code first}. */
-  public SavedState(Storage storage, SnapshotFile file, Snapshot first) throws IOException {
+  /** Loads both files and finishes an interrupted save. */
+  public SavedState(Storage storage, SnapshotFile file) throws IOException {
     this.storage = storage;
     this.file = file;
     Optional<Stored> loaded = storage.load();
     Optional<Snapshot> read = file.read().map(SavedState::decode);
     Stored stored = loaded.orElse(new Stored(0, new Saved(0, RaftServer.NOBODY, List.of())));
     saved = stored.saved();
-    snapshot = read.orElse(first);
+    snapshot = read.orElse(NO_SNAPSHOT);
     int index = snapshot.index();
     if (loaded.isEmpty() && read.isPresent()) {
       throw new IOException("term, vote and log are missing, although a snapshot file exists");

@@ -2,10 +2,10 @@ package io.raftlessons.emptypage.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.PlainStorage;
+import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +20,7 @@ class ClusterDataTest {
   ClusterDataTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
     data = nextRun();
-    data.create(DataDirectory.NO_SNAPSHOT);
+    data.create(SavedState.NO_SNAPSHOT);
   }
 
   private ClusterData nextRun() throws IOException {

@@ -9,7 +9,7 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
-import io.raftlessons.emptypage.server.DataDirectory;
+import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -78,6 +78,17 @@ class LabServerTest {
   }
 
   @Test
+  void silentServerGetsLimitedBytesAndCatchesUpLater() {
+    cluster.isolated = follower;
+    String value = "x".repeat(1 << 20);
+    assertThat(request(leader, "PUT", value)).isCompletedWithValue(Answer.OK);
+    cluster.tick(200); // 40 heartbeats, each with the value
+    assertThat(cluster.lostBytes >> 20).as("MiB for the silent server").isBetween(20, 26);
+    cluster.isolated = -1;
+    assertThat(request(follower, "GET", "")).isCompletedWithValue(new Answer(200, value));
+  }
+
+  @Test
   void entryThatSurvivesACutIsNotReportedAsReplaced() {
     MinorityEntries entries = new MinorityEntries();
     entries.setCutOff(true);
@@ -101,7 +112,7 @@ class LabServerTest {
   @Test
   void fullLogRefusesCommandsAndSaysWhatToDo() throws IOException {
     List<Entry> log = Collections.nCopies(KeyValueService.MAX_ENTRIES, new Entry(1, ""));
-    cluster.server(0).disk().save(new Saved(1, 0, log), DataDirectory.NO_SNAPSHOT);
+    cluster.server(0).disk().save(new Saved(1, 0, log), SavedState.NO_SNAPSHOT);
     cluster.start(0);
     assertThat(request(0, "PUT", "v"))
         .isCompletedWithValueMatching(

@@ -1,7 +1,6 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.emptypage.check.Implementation;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
@@ -27,6 +26,9 @@ final class OneThreadCluster {
   /** The number of the server that neither sends nor receives; -1 if all are connected. */
   int isolated = -1;
 
+  /** The size of all packets that did not arrive. */
+  int lostBytes;
+
   private final Program program;
   private final Implementation classes;
   private final Map<Integer, LabServer> servers = new TreeMap<>();
@@ -49,7 +51,7 @@ final class OneThreadCluster {
   void start(int me) throws IOException {
     if (!disks.containsKey(me)) {
       NoFiles none = new NoFiles();
-      disks.put(me, new SavedState(none, none, DataDirectory.NO_SNAPSHOT));
+      disks.put(me, new SavedState(none, none));
     }
     LabServer.Environment environment =
         new LabServer.Environment(
@@ -112,6 +114,8 @@ final class OneThreadCluster {
         Packet next = network.remove().getValue();
         if (servers.containsKey(to) && to != isolated && next.getFrom() != isolated) {
           server(to).receive(next);
+        } else {
+          lostBytes += next.getSerializedSize();
         }
       }
     }

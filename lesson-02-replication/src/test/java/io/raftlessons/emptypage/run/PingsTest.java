@@ -2,7 +2,6 @@ package io.raftlessons.emptypage.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.emptypage.network.Network;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,19 +35,6 @@ class PingsTest {
     assertThat(s0.isConnected()).isFalse();
     s0.stopped("s2");
     assertThat(s0.isConnected()).isTrue();
-  }
-
-  @Test
-  void frozenPeerGetsLimitedBytesUntilItAnswersAPing() {
-    s0.started("s1");
-    s0.started("s2");
-    assertThat(s0.admit("s1", Network.MAX_PACKET_BYTES)).isTrue();
-    assertThat(s0.admit("s1", 1)).isFalse();
-    assertThat(s0.admit("s2", 1)).isTrue();
-    s0.stopped("s2");
-    assertThat(s0.admit("s2", 1)).isFalse();
-    roundTrip(Duration.ZERO);
-    assertThat(s0.admit("s1", 1)).isTrue();
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
 import io.raftlessons.emptypage.storage.PlainStorage;
 import io.raftlessons.emptypage.storage.ReversedStorage;
@@ -61,8 +60,8 @@ class ServerFilesTest {
     assertThat(files.directory()).doesNotExist();
   }
 
-  static final class ForgetsVote extends ReversedStorage {
-    ForgetsVote(DB db) {
+  public static final class ForgetsVote extends ReversedStorage {
+    public ForgetsVote(DB db) {
       super(db);
     }
 

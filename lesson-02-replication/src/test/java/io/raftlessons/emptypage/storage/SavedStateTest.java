@@ -4,6 +4,10 @@ import static io.raftlessons.emptypage.RaftServer.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.compiler.MutantLoader;
+import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.testrun.TestRun;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
@@ -13,10 +17,13 @@ import io.raftlessons.sim.SimDisk;
 import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mapdb.DB;
 
@@ -70,7 +77,7 @@ class SavedStateTest {
             file.sync();
           }
           disk.rename("unfinished", "snapshot");
-          new SavedState(storage, new PlainSnapshotFile(disk), FIRST.snapshot())
+          new SavedState(storage, new PlainSnapshotFile(disk))
               .save(appended.saved(), appended.snapshot());
         },
         disk -> assertThat(run(disk)).isIn(OLD, COMPACTED, appended));
@@ -91,11 +98,26 @@ class SavedStateTest {
     assertThatIOException().isThrownBy(() -> run(disk)).withMessageContaining("missing");
   }
 
+  @ParameterizedTest(name = "{1}")
+  @CsvFileSource(resources = "/emptypage/saved-state-bugs.txt", delimiterString = " | ")
+  void bugInSavedStateFailsItsTest(String test, String find, String replace) throws IOException {
+    String source =
+        Files.readString(OwnClass.STORAGE.solutionFile().resolveSibling("SavedState.java"));
+    assertThat(source).containsOnlyOnce(find);
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      var classes =
+          compiler.compile(
+              Map.of("SavedState.java", source.replace(find, replace)), IllegalStateException::new);
+      ClassLoader loader = new MutantLoader(classes, getClass().getClassLoader());
+      assertThat(TestRun.of("emptypage.storage.SavedStateTest#" + test, loader).grade().why())
+          .containsAnyOf("do not fit", "to raise a throwable");
+    }
+  }
+
   /** Starts a server, saves the states, and returns the state with which the server stops. */
   private static Both run(Disk disk, Both... saves) throws IOException {
     try (DB db = MapDbVolume.open(disk, "raft.db")) {
-      SavedState state =
-          new SavedState(new PlainStorage(db), new PlainSnapshotFile(disk), FIRST.snapshot());
+      SavedState state = new SavedState(new PlainStorage(db), new PlainSnapshotFile(disk));
       for (Both next : saves) {
         state.save(next.saved(), next.snapshot());
       }
@@ -104,7 +126,8 @@ class SavedStateTest {
   }
 
   private static Both both(int index, int snapshotTerm, int term, int vote, String... log) {
-    Snapshot snapshot = new Snapshot(index, snapshotTerm, Set.of(0, 1, 4), "雪\n".repeat(index));
+    Snapshot snapshot =
+        new Snapshot(index, snapshotTerm, Set.of(0, 1, 2 + index % 4), "雪\n".repeat(index));
     return new Both(snapshot, StorageTest.state(term, vote, log).saved());
   }
 }

@@ -231,7 +231,11 @@ public record Variant(
 
   /** Returns the edited main class, and in lesson 5 also the edited store, each as one line. */
   private List<String> editedLines() throws IOException {
-    String source = solutionLines();
+    return edit(solutionLines()).lines().toList();
+  }
+
+  /** Applies the edits to code in the form of {@link #oneLine}. */
+  public String edit(String source) {
     for (Edit edit : edits) {
       if (!edit.appliesTo(source)) {
         throw new IllegalStateException(
@@ -240,7 +244,7 @@ public record Variant(
       }
       source = source.replace(edit.find(), edit.replace());
     }
-    return source.lines().toList();
+    return source;
   }
 
   /** Compiles variants in one run of the compiler, and returns the class files by name. */

@@ -1,8 +1,8 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +105,7 @@ public final class ClusterData {
   /** Notes that a server is about to be added. Creates its data if the server is new. */
   synchronized void join(String name) throws IOException {
     if (used.add(name) && !files(name).exist()) {
-      files(name).create(DataDirectory.NO_SNAPSHOT);
+      files(name).create(SavedState.NO_SNAPSHOT);
     }
     wanted.add(name);
     save();

@@ -4,7 +4,6 @@ import io.raftlessons.course.exercise.OwnClass;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Explains why a server stops, with the lines of the student's class. */
@@ -48,11 +47,7 @@ public final class FailureText {
     for (StackTraceElement frame : stack) {
       for (OwnClass own : OwnClass.values()) {
         if (frame.getClassName().startsWith(own.myName())) {
-          String command = own.name().toLowerCase(Locale.ROOT).replace('_', '-');
-          return lines(stack, own.packageName())
-              + "\nRun ./lab "
-              + command
-              + " to test that class.";
+          return lines(stack, own.packageName()) + "\nRun ./lab " + own.command() + " to test it.";
         }
       }
     }

@@ -19,7 +19,7 @@ public interface Finale {
   }
 
   /** Creates the store and the ingress of one server. */
-  Service service(Implementation classes, Service.Host host, RandomGenerator random);
+  Service service(Implementation classes, LabServer server, RandomGenerator random);
 
   /** Starts to publish snapshots with the program's archive, which may be among the class files. */
   Uploads startUploads(

@@ -8,8 +8,8 @@ import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.runtime.Disk;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -30,7 +30,7 @@ final class JournalReader {
   /** The name of the file. The number is the version of the format. */
   static final String FILE = "journal-1.txt";
 
-  private Snapshot snapshot = DataDirectory.NO_SNAPSHOT;
+  private Snapshot snapshot = SavedState.NO_SNAPSHOT;
   private Saved saved = new Saved(0, RaftServer.NOBODY, List.of());
 
   /**

@@ -26,7 +26,7 @@ final class KeyValueService implements Service {
               + " entries. Lesson 4 adds snapshots. To begin with an empty store, quit and run the"
               + " command again with --fresh");
 
-  private final Host host;
+  private final LabServer host;
   private final boolean hasSnapshots;
   private final Supplier<String> ids;
   private final KeyValueStore store;
@@ -43,7 +43,7 @@ final class KeyValueService implements Service {
   /**
    * @param ids returns unique ids, which sort by the time of their creation
    */
-  KeyValueService(Host host, boolean hasSnapshots, Supplier<String> ids) {
+  KeyValueService(LabServer host, boolean hasSnapshots, Supplier<String> ids) {
     this.host = host;
     this.hasSnapshots = hasSnapshots;
     this.ids = ids;

@@ -10,15 +10,11 @@ import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
 import io.raftlessons.emptypage.server.Server;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
-import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
-import io.raftlessons.emptypage.store.ReadServer;
-import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,13 +23,13 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
- * Wraps the small program's {@link Server} for the console: checks and reports what Raft does, and
- * hosts the {@link Service} of the lesson. One thread calls all methods.
+ * Extends the small program's {@link Server} for the console: checks and reports what Raft does,
+ * and hosts the {@link Service} of the lesson. One thread calls all methods.
  */
-final class LabServer {
-
+public final class LabServer extends Server {
   private static final int RETRY_TICKS = 10;
 
   /** The age of a message in Raft's ticks at which its sender no longer counts as the leader. */
@@ -58,12 +54,8 @@ final class LabServer {
       IntSupplier slowdown) {}
 
   private final Program program;
-  private final int me;
   private final List<String> names;
   private final Environment environment;
-  private final SavedState disk;
-  private final Server server;
-  private final RaftServer raft;
   private final Service service;
   private final MinorityEntries minorityEntries = new MinorityEntries();
 
@@ -75,30 +67,25 @@ final class LabServer {
 
   private long lastLeaderTick;
 
-  private int lastApplied;
   private long ticks;
 
   LabServer(Program program, Implementation classes, int me, Environment environment) {
+    super(me, environment.network(), environment.disk(), environment.random());
     this.program = program;
-    this.me = me;
     this.environment = environment;
     names = program.serverNames();
-    disk = environment.disk();
-    server = new Server(me, environment.network(), disk, environment.random());
-    WatchedOutside outside = new WatchedOutside();
     Snapshot snapshot = disk.snapshot();
     if (snapshot.index() > 0) {
-      outside.noteRestored(snapshot);
+      reportVoters(snapshot.voters());
       environment.reports().accept("snapshot " + snapshot.index());
     }
-    raft = classes.raft().start(me, Servers.FIRST.size(), disk.saved(), snapshot, outside);
+    raft = classes.raft().start(me, Servers.FIRST.size(), disk.saved(), snapshot, this);
     if (classes.store().isPresent()) {
-      service = Finale.load().service(classes, new RealHost(), environment.random());
+      service = Finale.load().service(classes, this, environment.random());
     } else {
-      service =
-          new KeyValueService(new RealHost(), program.hasSnapshots(), () -> newId(environment));
+      service = new KeyValueService(this, program.hasSnapshots(), () -> newId(environment));
     }
-    server.start(raft, service);
+    start(raft, service);
   }
 
   private static String newId(Environment environment) {
@@ -107,7 +94,7 @@ final class LabServer {
   }
 
   /** Returns the term in which this server leads, or 0 if it does not lead. */
-  int leaderTerm() {
+  public int leaderTerm() {
     return raft.isLeader() ? term : 0;
   }
 
@@ -129,39 +116,36 @@ final class LabServer {
     return minorityEntries;
   }
 
-  void tickRaft() {
-    server.call(raft::tick);
-  }
-
   /** Lets 10 ms pass for retries and snapshots, whose pace does not follow Raft's ticks. */
   void tickService() {
     if (++ticks % RETRY_TICKS == 0) {
-      server.call(service::retry);
+      call(service::retry);
     }
-    if (ticks % environment.slowdown().getAsInt() == 0) {
-      server.call(service::tick);
+    if (ticks % slowdown() == 0) {
+      call(service::tick);
     }
     if (program.hasSnapshots()) {
-      server.tickSnapshots();
+      tickSnapshots();
     }
   }
 
   /** Replaces all applied entries by a snapshot at once. Returns false if Raft saves none. */
   boolean compact() {
     if (lastApplied > disk.snapshot().index()) {
-      server.call(() -> raftAs(SnapshotServer.class).compact(lastApplied, service.snapshot()));
+      call(() -> raftAs(SnapshotServer.class).compact(lastApplied, service.snapshot()));
     }
     return disk.snapshot().index() >= lastApplied;
   }
 
-  void receive(Packet packet) {
+  @Override
+  public void receive(Packet packet) {
     int appliedBefore = lastApplied;
     if (packet.hasAppendEntries()
         && packet.getAppendEntries().getTerm() >= disk.saved().currentTerm()) {
       lastLeader = packet.getFrom();
       lastLeaderTick = ticks;
     }
-    server.receive(packet);
+    super.receive(packet);
     if (packet.hasInstallSnapshot() && lastApplied > appliedBefore) {
       environment.reports().accept("installed " + lastApplied);
     }
@@ -169,7 +153,7 @@ final class LabServer {
 
   /** Completes the answer when the request is done. Retries until the answer is complete. */
   void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
-    server.call(() -> service.submit(request, options, answer));
+    call(() -> service.submit(request, options, answer));
   }
 
   /** Asks a leader to add or remove a voter, unless its log already has that change. */
@@ -179,9 +163,9 @@ final class LabServer {
       return;
     }
     if (add) {
-      server.call(() -> raftAs(MemberServer.class).addVoter(voter));
+      call(() -> raftAs(MemberServer.class).addVoter(voter));
     } else if (voters.size() > 2) {
-      server.call(() -> raftAs(MemberServer.class).removeServer(voter));
+      call(() -> raftAs(MemberServer.class).removeServer(voter));
     }
   }
 
@@ -193,149 +177,95 @@ final class LabServer {
     return type.cast(raft);
   }
 
-  private final class RealHost implements Service.Host {
-    @Override
-    public int me() {
-      return me;
-    }
+  // The methods that the service calls
 
-    @Override
-    public int slowdown() {
-      return environment.slowdown().getAsInt();
-    }
+  public int me() {
+    return me;
+  }
 
-    @Override
-    public OptionalInt leaderHint() {
-      // A removed server hears of no later leader, and would name the old one forever.
-      boolean isRecent = ticks - lastLeaderTick < (long) HINT_TICKS * slowdown();
-      return isRecent && lastLeader != RaftServer.NOBODY
-          ? OptionalInt.of(lastLeader)
-          : OptionalInt.empty();
-    }
+  /** Returns the length of a tick, as a multiple of 10 ms. */
+  public int slowdown() {
+    return environment.slowdown().getAsInt();
+  }
 
-    @Override
-    public boolean send(int to, String text) {
-      boolean runs = to == me || environment.runs().test(names.get(to));
-      if (runs) {
-        server.sendText(to, text);
-      }
-      return runs;
-    }
+  /** Returns the sender of the last AppendEntries; NOBODY if that message is old. */
+  public int leaderHint() {
+    // A removed server hears of no later leader, and would name the old one forever.
+    return ticks - lastLeaderTick < (long) HINT_TICKS * slowdown() ? lastLeader : RaftServer.NOBODY;
+  }
 
-    @Override
-    public int leaderTerm() {
-      return LabServer.this.leaderTerm();
-    }
+  /** Returns false if a server is known not to run. No packet is sent to such a server. */
+  public boolean runs(int server) {
+    return server == me || environment.runs().test(names.get(server));
+  }
 
-    @Override
-    public int lastIndex() {
-      return Math.max(lastApplied, disk.snapshot().index() + disk.saved().log().size());
-    }
+  /** Returns the index of the last entry that this server has saved or applied. */
+  int lastIndex() {
+    return Math.max(lastApplied, disk.snapshot().index() + disk.saved().log().size());
+  }
 
-    @Override
-    public void propose(String command) {
-      if (raft.isLeader()) {
-        minorityEntries.proposed(new Entry(term, command));
-      }
-      server.propose(command);
+  @Override
+  public void propose(String command) {
+    if (raft.isLeader()) {
+      minorityEntries.proposed(new Entry(term, command));
     }
+    super.propose(command);
+  }
 
-    @Override
-    public void read(int id) {
-      server.read(id);
-    }
+  /** Sends a message to all other servers, because Raft does not say which one leads. */
+  public void broadcast(String text) {
+    IntStream.range(0, names.size()).filter(to -> to != me).forEach(to -> sendText(to, text));
+  }
 
-    @Override
-    public void broadcast(String text) {
-      for (int peer = 0; peer < names.size(); peer++) {
-        if (peer != me) {
-          server.sendText(peer, text);
-        }
-      }
+  // The methods that Raft calls
+
+  @Override
+  public void send(int to, Message message) {
+    term = Math.max(term, message.term());
+    super.send(to, message);
+  }
+
+  @Override
+  protected void transmit(int to, Packet.Builder body) {
+    if (to < 0 || to >= names.size()) {
+      throw new IllegalArgumentException(
+          "send to server " + to + ": the servers are 0 to " + (names.size() - 1));
+    } else if (runs(to)) {
+      super.transmit(to, body);
     }
   }
 
-  /** Passes each call of Raft on to the server. */
-  private final class WatchedOutside implements ReadServer.ReadOutside {
-    @Override
-    public void send(int to, Message message) {
-      noteMessage(to, message.term());
-      server.send(to, message);
+  @Override
+  public void save(Saved state, Snapshot snapshot) {
+    boolean isNew = snapshot.index() != disk.snapshot().index();
+    super.save(state, snapshot);
+    if (isNew) {
+      environment.reports().accept("snapshot " + snapshot.index());
     }
+  }
 
-    @Override
-    public void send(int to, InstallSnapshot message) {
-      noteMessage(to, message.term());
-      server.send(to, message);
+  @Override
+  public void apply(int index, Entry entry) {
+    if (index != lastApplied + 1) {
+      throw new IllegalArgumentException(
+          "apply of entry " + index + ", but the next entry to apply is " + (lastApplied + 1));
     }
+    super.apply(index, entry);
+    minorityEntries.applied(index, entry);
+    reportVoters(Voters.in(Entries.command(entry)));
+  }
 
-    @Override
-    public void send(int to, Probe message) {
-      noteMessage(to, message.term());
-      server.send(to, message);
-    }
+  @Override
+  public void restore(Snapshot snapshot) {
+    super.restore(snapshot);
+    minorityEntries.restored();
+    reportVoters(snapshot.voters());
+  }
 
-    private void noteMessage(int to, int messageTerm) {
-      if (to < 0 || to >= names.size()) {
-        throw new IllegalArgumentException(
-            "send to server " + to + ": the servers are 0 to " + (names.size() - 1));
-      }
-      term = Math.max(term, messageTerm);
-    }
-
-    @Override
-    public void save(Saved state) {
-      save(state, disk.snapshot());
-    }
-
-    @Override
-    public void save(Saved state, Snapshot snapshot) {
-      boolean isNew = snapshot.index() != disk.snapshot().index();
-      server.save(state, snapshot);
-      if (isNew) {
-        environment.reports().accept("snapshot " + snapshot.index());
-      }
-    }
-
-    @Override
-    public void apply(int index, Entry entry) {
-      if (index != lastApplied + 1) {
-        throw new IllegalArgumentException(
-            "apply of entry " + index + ", but the next entry to apply is " + (lastApplied + 1));
-      }
-      lastApplied = index;
-      minorityEntries.applied(index, entry);
-      reportVoters(Voters.in(Entries.command(entry)));
-      server.apply(index, entry);
-    }
-
-    @Override
-    public void restore(Snapshot snapshot) {
-      noteRestored(snapshot);
-      server.restore(snapshot);
-    }
-
-    void noteRestored(Snapshot snapshot) {
-      lastApplied = snapshot.index();
-      minorityEntries.restored();
-      reportVoters(snapshot.voters());
-    }
-
-    private void reportVoters(Set<Integer> voters) {
-      if (!voters.isEmpty()) {
-        String list = String.join(",", Servers.names(voters));
-        environment.reports().accept("voters " + lastApplied + " " + list);
-      }
-    }
-
-    @Override
-    public void readable(int id) {
-      server.readable(id);
-    }
-
-    @Override
-    public int random(int bound) {
-      return server.random(bound);
+  private void reportVoters(Set<Integer> voters) {
+    if (!voters.isEmpty()) {
+      String list = String.join(",", Servers.names(voters));
+      environment.reports().accept("voters " + lastApplied + " " + list);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.raftlessons.emptypage.run;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.emptypage.network.Network;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,9 +30,6 @@ final class Pings {
   /** The time of each peer's first answer after its start. Holds only servers that run. */
   private final Map<String, Long> connectedAt = new HashMap<>();
 
-  /** The bytes that were admitted for each peer after its last answer to a ping. */
-  private final Map<String, Integer> unansweredBytes = new HashMap<>();
-
   Pings(String me, BiConsumer<Integer, Packet> network, LongSupplier nanos) {
     this.me = me;
     this.network = network;
@@ -47,7 +43,6 @@ final class Pings {
   void started(String server) {
     if (!server.equals(me)) {
       peers.add(server);
-      unansweredBytes.remove(server);
       connectedAt.remove(server);
     }
   }
@@ -60,18 +55,6 @@ final class Pings {
   /** Returns true if another server has started, and is not known to have stopped. */
   boolean runs(String server) {
     return peers.contains(server);
-  }
-
-  /**
-   * Returns true if a packet may go to a peer, and counts its bytes. A leader may send its snapshot
-   * with each proposal, so packets for a frozen peer would fill the memory before their deadline.
-   */
-  boolean admit(String peer, int bytes) {
-    if (!runs(peer) || unansweredBytes.getOrDefault(peer, 0) >= Network.MAX_PACKET_BYTES) {
-      return false;
-    }
-    unansweredBytes.merge(peer, bytes, Integer::sum);
-    return true;
   }
 
   /** Returns true if other servers run, and all of them have answered. */
@@ -93,7 +76,6 @@ final class Pings {
     if (packet.getOther().startsWith(PING)) {
       send(peer, PONG, sentAt);
     } else if (peers.contains(peer)) {
-      unansweredBytes.remove(peer);
       long now = nanos.getAsLong();
       if (sentAt - connectedAt.computeIfAbsent(peer, first -> now) > 0) {
         return Optional.of(Duration.ofNanos(now - sentAt));

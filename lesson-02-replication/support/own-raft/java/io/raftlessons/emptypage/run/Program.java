@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Outside;
 import io.raftlessons.emptypage.RaftServer.Saved;
@@ -144,21 +145,8 @@ public record Program(int lesson, List<String> mine) {
   /** Loads the archive into this process. Prefers the given class files to the class path. */
   @SuppressWarnings("unchecked") // a class literal has no type arguments
   public Function<Bucket, Archive> archive(Map<String, byte[]> classes) {
-    ClassLoader loader =
-        new ClassLoader(Program.class.getClassLoader()) {
-          @Override
-          protected synchronized Class<?> loadClass(String name, boolean resolve)
-              throws ClassNotFoundException {
-            byte[] file = classes.get(name);
-            if (file == null) {
-              return super.loadClass(name, resolve);
-            }
-            Class<?> loaded = findLoadedClass(name);
-            return loaded != null ? loaded : defineClass(name, file, 0, file.length);
-          }
-        };
     try {
-      Class<?> type = loader.loadClass(fullName("Archive"));
+      Class<?> type = OwnClass.load(classes, fullName("Archive"));
       return constructor(type, Function.class, List.of(Bucket.class));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);

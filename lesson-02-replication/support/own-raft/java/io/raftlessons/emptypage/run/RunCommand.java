@@ -1,7 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
-import io.raftlessons.emptypage.server.DataDirectory;
+import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -184,7 +184,7 @@ public final class RunCommand {
       if (backup.isPresent()) {
         backup.get().restore();
       } else {
-        data.create(DataDirectory.NO_SNAPSHOT);
+        data.create(SavedState.NO_SNAPSHOT);
       }
     }
     requireMostDirectories(data);

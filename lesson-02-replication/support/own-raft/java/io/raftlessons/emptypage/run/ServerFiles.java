@@ -3,11 +3,11 @@ package io.raftlessons.emptypage.run;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Saved;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.PlainStorage;
+import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
@@ -47,7 +47,7 @@ record ServerFiles(Path directory) {
   DataDirectory open(Class<?> storage, Class<?> file) throws IOException {
     Optional<String> old = newestFolder();
     if (!exist()) {
-      write(new Saved(0, RaftServer.NOBODY, List.of()), DataDirectory.NO_SNAPSHOT, storage, file);
+      write(new Saved(0, RaftServer.NOBODY, List.of()), SavedState.NO_SNAPSHOT, storage, file);
     } else if (old.isEmpty()) {
       RealDisk disk = new RealDisk(directory);
       JournalReader journal = new JournalReader(disk);

@@ -3,10 +3,10 @@ package io.raftlessons.emptypage.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.network.Network;
 import io.raftlessons.emptypage.server.MainLoop;
-import io.raftlessons.emptypage.server.Parts;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.Store.Request;
@@ -130,7 +130,7 @@ public final class ServerProcess {
   private void run(int me, SavedState disk, int httpPort, List<InetSocketAddress> servers)
       throws IOException, InterruptedException, ReflectiveOperationException {
     Consumer<Packet> inbox = packet -> loop.offer(server -> receive(packet, server));
-    Network network = (Network) Parts.create(program.load("Network"), me, servers, inbox);
+    Network network = (Network) OwnClass.construct(program.load("Network"), me, servers, inbox);
     pings = new Pings(Servers.name(me), network::send, System::nanoTime);
     Duration timeout = program.hasStore() ? INGRESS_TIMEOUT : REQUEST_TIMEOUT;
     HttpApi http = new HttpApi(program, httpPort, timeout, new InboxBackend());
@@ -140,8 +140,7 @@ public final class ServerProcess {
         new LabServer.Environment(
             disk,
             (to, packet) -> {
-              if (!cutOff
-                  && (to == me || pings.admit(Servers.name(to), packet.getSerializedSize()))) {
+              if (!cutOff) {
                 network.send(to, packet);
               }
             },

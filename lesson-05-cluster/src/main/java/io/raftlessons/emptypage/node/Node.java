@@ -1,158 +1,100 @@
 package io.raftlessons.emptypage.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.lang.Integer.parseInt;
 
 import io.raftlessons.emptypage.ingress.Ingress;
-import io.raftlessons.emptypage.ingress.Ingress.Attempt;
-import io.raftlessons.emptypage.ingress.Ingress.Call;
-import io.raftlessons.emptypage.lesson5.PlainIngress;
-import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.server.Server;
 import io.raftlessons.emptypage.server.StateMachine;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Carries the attempts of each server's ingress to the leader's store, and the replies back. */
-final class Node implements StateMachine, Store.StoreOutside, Ingress.IngressOutside {
-  record Answer(int status, String text) {}
+/** Passes the attempts of all ingresses to the leader's store, and sends its answers back. */
+public class Node implements StateMachine, Store.StoreOutside {
+  /** An attempt of a {@link Forwarder}. Without a session's name, the request keeps its client. */
+  protected record Forwarded(int from, String id, String session, Request request) {}
 
-  /** The server that waits for the answer to a client's request, and the id of its attempt. */
-  private record Asker(int server, String attempt, int number) {}
+  public static final int FIRST_CLIENT = 2_000_000_000; // callers of lab may choose lower ids
+  private static final String SESSIONS = "\0sessions-1 "; // begins a snapshot that has sessions
+  private static final int MAX_WAITING = 1_024; // an older attempt gets no reply
 
-  static final Answer UNKNOWN = new Answer(503, "unknown: retry with the same Idempotency-Key");
-  private static final int TIMEOUT_TICKS = 500;
-  private static final int MAX_STATE_CHARS = 1_000_000; // a snapshot must fit into one packet
+  /** The client id of each session. It is replicated state (RegisterClient, thesis 6.3). */
+  protected final Map<String, Integer> clients = new LinkedHashMap<>();
 
-  private final int me;
+  protected Store store;
+  protected int stateChars; // the length of the last snapshot
+  protected final List<Forwarded> asked = new ArrayList<>(); // these wait for the store
+  private final List<Forwarded> unregistered = new ArrayList<>(); // these wait for a client id
   private final Server server;
-  private final Store store;
-  private final Ingress ingress;
+  private final List<Forwarder> forwarders;
 
-  // An ingress gives each session a unique name. The log turns names into client ids (thesis 6.3).
-  private final List<String> ownSessions = new ArrayList<>();
-  private final List<String> replicatedSessions = new ArrayList<>();
-
-  private final Map<Integer, Consumer<Answer>> callers = new HashMap<>(); // by call
-  private final Map<String, Attempt> attempts = new HashMap<>(); // by a random id
-  private final Map<Integer, Asker> askers = new HashMap<>(); // by client
-  private final List<Runnable> refusals = new ArrayList<>();
-  private int lastCall;
-  private int stateChars; // the length of the last snapshot
-
-  Node(int me, Server server) throws IOException {
-    this.me = me;
+  @SuppressWarnings("NullAway.Init") // the store needs this object, so the creator sets it
+  protected Node(Server server, Forwarder... forwarders) {
     this.server = server;
-    store = (Store) Main.part(PlainStore.class, this);
-    ingress = (Ingress) Main.part(PlainIngress.class, me, Main.SERVERS, this);
+    this.forwarders = List.of(forwarders);
   }
 
-  void call(String name, String method, String key, String value, Consumer<Answer> caller) {
-    if (stateChars > MAX_STATE_CHARS && !method.equals("GET")) {
-      caller.accept(new Answer(507, "the store is full, and answers only reads"));
-      return;
-    }
-    callers.put(++lastCall, caller);
-    ingress.call(new Call(lastCall, name, method, key, value, TIMEOUT_TICKS));
-  }
-
-  /** Delivers refusals only here, because an ingress that retries at once would starve Raft. */
-  void tick() {
-    refusals.forEach(Runnable::run);
-    refusals.clear();
-    ingress.tick();
-  }
-
-  @Override
-  public int newClient() {
-    return clientOf(UUID.randomUUID().toString());
-  }
-
-  @Override
-  public int clientOf(String idempotencyKey) {
-    return register(ownSessions, UUID.nameUUIDFromBytes(idempotencyKey.getBytes(UTF_8)).toString());
-  }
-
-  /** Adds a name unless the list has it, and returns its position, counted from 1. */
-  private static int register(List<String> sessions, String name) {
-    if (!sessions.contains(name)) {
-      sessions.add(name);
-    }
-    return sessions.indexOf(name) + 1;
-  }
-
-  @Override
-  public void send(Attempt attempt) {
-    String id = UUID.randomUUID().toString();
-    attempts.put(id, attempt);
-    Request request = attempt.request();
-    String sender = ownSessions.get(request.client() - 1) + " " + request.number();
-    String operation = String.join(" ", request.method(), request.key(), request.value());
-    server.sendText(attempt.server(), String.join(" ", "attempt", id, sender, operation));
+  public void tick() {
+    take(unregistered, attempt -> !isLeader()).forEach(this::handle);
+    forwarders.forEach(Forwarder::tick);
   }
 
   @Override
   public void receive(int from, String text) {
-    String[] words = text.split(" ", -1);
-    if (words[0].equals("attempt")) {
-      Asker asker = new Asker(from, words[1], Integer.parseInt(words[3]));
-      askStore(asker, words[2], words[4], words[5], words[6]);
-      return;
-    }
-    Attempt attempt = attempts.remove(words[1]);
-    if (attempt != null && words[0].equals("answered")) {
-      ingress.answered(attempt, words[2]);
-    } else if (attempt != null) {
-      refusals.add(() -> ingress.refused(attempt, Integer.parseInt(words[2])));
+    String[] words = text.split(" ", 3);
+    if (words[0].equals("ATTEMPT")) {
+      String[] part = words[2].split(" ", 6);
+      var request = new Request(parseInt(part[1]), parseInt(part[2]), part[3], part[4], part[5]);
+      handle(new Forwarded(from, words[1], part[0], request));
+    } else {
+      forwarders.forEach(each -> each.receive(words[0], Long.parseLong(words[1]), words[2]));
     }
   }
 
-  private void askStore(Asker asker, String session, String method, String key, String value) {
-    int client = replicatedSessions.indexOf(session) + 1;
-    if (isLeader() && client > 0) {
-      askers.put(client, asker);
-      store.request(new Request(client, asker.number(), method, key, value));
+  /** Refuses an attempt only before the store has seen it, so a refused one never takes effect. */
+  protected void handle(Forwarded attempt) {
+    if (!isLeader()) {
+      reply(attempt, "REFUSED", "" + Ingress.NOBODY);
+    } else if (attempt.session().isEmpty() || clients.containsKey(attempt.session())) {
+      Request old = attempt.request();
+      int client = clients.getOrDefault(attempt.session(), old.client());
+      Request request = new Request(client, old.number(), old.method(), old.key(), old.value());
+      enqueue(asked, new Forwarded(attempt.from(), attempt.id(), "", request));
+      ask(request);
     } else {
-      server.propose("session " + session); // a leader registers the session for the next attempt
-      int leader = isLeader() ? me : Ingress.NOBODY;
-      server.sendText(asker.server(), "refused " + asker.attempt() + " " + leader);
+      enqueue(unregistered, attempt);
+      server.propose("session " + attempt.session());
     }
+  }
+
+  protected void ask(Request request) {
+    store.request(request);
   }
 
   @Override
   public void answer(int client, int number, String value) {
-    Asker asker = askers.get(client);
-    if (asker != null && asker.number() == number) {
-      askers.remove(client);
-      server.sendText(asker.server(), "answered " + asker.attempt() + " " + value);
-    }
+    take(asked, each -> each.request().client() == client && each.request().number() == number)
+        .forEach(attempt -> reply(attempt, "ANSWERED", value));
   }
 
-  @Override
-  public void done(int call, String value) {
-    finish(call, value.isEmpty() ? new Answer(404, "no value") : new Answer(200, value));
+  protected void reply(Forwarded attempt, String kind, String text) {
+    server.sendText(attempt.from(), kind + " " + attempt.id() + " " + text);
   }
 
-  @Override
-  public void notDone(int call) {
-    finish(call, new Answer(503, "not done: retry, and keep the Idempotency-Key"));
+  private static void enqueue(List<Forwarded> queue, Forwarded attempt) {
+    queue.add(attempt);
+    queue.subList(0, Math.max(0, queue.size() - MAX_WAITING)).clear();
   }
 
-  @Override
-  public void unknown(int call) {
-    finish(call, UNKNOWN);
-  }
-
-  private void finish(int call, Answer answer) {
-    attempts.values().removeIf(attempt -> attempt.call() == call);
-    Objects.requireNonNull(callers.remove(call), "a call has two outcomes").accept(answer);
+  protected static List<Forwarded> take(List<Forwarded> queue, Predicate<Forwarded> wanted) {
+    List<Forwarded> taken = queue.stream().filter(wanted).toList();
+    queue.removeIf(wanted);
+    return taken;
   }
 
   @Override
@@ -162,7 +104,7 @@ final class Node implements StateMachine, Store.StoreOutside, Ingress.IngressOut
 
   @Override
   public void propose(String command) {
-    server.propose("store " + command);
+    server.propose("store " + command); // so that no command looks like a no-op or a configuration
   }
 
   @Override
@@ -177,27 +119,33 @@ final class Node implements StateMachine, Store.StoreOutside, Ingress.IngressOut
 
   @Override
   public void apply(String command) {
-    String[] words = command.split(" ", 2);
-    if (words[0].equals("store")) {
-      store.apply(words[1]);
-    } else if (words[0].equals("session")) {
-      register(replicatedSessions, words[1]);
+    String argument = command.substring(command.indexOf(' ') + 1);
+    if (command.startsWith("store ")) {
+      store.apply(argument);
+    } else if (command.startsWith("session ")) {
+      register(argument);
+      take(unregistered, attempt -> attempt.session().equals(argument)).forEach(this::handle);
     }
+  }
+
+  protected void register(String session) {
+    clients.putIfAbsent(session, FIRST_CLIENT + clients.size());
   }
 
   @Override
   public String snapshot() {
-    String state = String.join("\n", replicatedSessions) + ";" + store.snapshot();
+    String head = clients.isEmpty() ? "" : SESSIONS + String.join(" ", clients.keySet()) + "\n";
+    String state = head + store.snapshot();
     stateChars = state.length();
     return state;
   }
 
   @Override
   public void restore(String state) {
-    String[] parts = state.split(";", 2);
     stateChars = state.length();
-    replicatedSessions.clear();
-    replicatedSessions.addAll(parts[0].lines().toList());
-    store.restore(parts[1]);
+    clients.clear();
+    int end = state.startsWith(SESSIONS) ? state.indexOf('\n') : -1;
+    Stream.of(state.substring(0, end + 1).split("[ \n]")).skip(1).forEach(this::register);
+    store.restore(state.substring(end + 1));
   }
 }

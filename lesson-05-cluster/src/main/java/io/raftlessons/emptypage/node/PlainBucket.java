@@ -58,14 +58,14 @@ public final class PlainBucket implements Bucket, AutoCloseable {
 
   @Override
   public boolean replace(String name, String expected, String content) throws IOException {
-    var old = read(name).filter(found -> text(found).equals(expected));
+    var old = read(name).filter(found -> new String(found.asByteArray(), UTF_8).equals(expected));
     var put = PutObjectRequest.builder().key(name);
     return old.isPresent() && write(put.ifMatch(old.get().response().eTag()), content);
   }
 
   @Override
   public Optional<String> get(String name) throws IOException {
-    return read(name).map(PlainBucket::text);
+    return read(name).map(found -> new String(found.asByteArray(), UTF_8));
   }
 
   @Override
@@ -87,10 +87,6 @@ public final class PlainBucket implements Bucket, AutoCloseable {
 
   private Optional<ResponseBytes<GetObjectResponse>> read(String name) throws IOException {
     return request(() -> s3.getObjectAsBytes(get -> get.bucket(NAME).key(name)));
-  }
-
-  private static String text(ResponseBytes<?> object) {
-    return new String(object.asByteArray(), UTF_8);
   }
 
   /** Returns the response; empty if the object is missing, or if a write's condition is false. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftlessons.emptypage.archive.Archive;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
@@ -12,16 +11,12 @@ import java.util.concurrent.Executors;
 
 /** Publishes snapshots on a thread of its own, so Raft never waits for the bucket. */
 final class Uploader {
-  private volatile Snapshot newest = DataDirectory.NO_SNAPSHOT;
+  volatile Snapshot newest = SavedState.NO_SNAPSHOT; // only the main loop writes this field
   private int publishedIndex;
 
   Uploader(Archive archive) {
     var thread = Executors.newSingleThreadScheduledExecutor();
     var unused = thread.scheduleWithFixedDelay(() -> publish(archive), 1, 1, SECONDS);
-  }
-
-  void offer(Snapshot snapshot) {
-    newest = snapshot;
   }
 
   private void publish(Archive archive) {

@@ -8,7 +8,6 @@ import io.raftlessons.emptypage.node.Main;
 import io.raftlessons.emptypage.node.PlainBucket;
 import io.raftlessons.emptypage.server.Server;
 import io.raftlessons.runtime.FreePorts;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,12 +56,7 @@ class ByHandTest {
             "-Dport=" + port,
             Main.class.getName());
     builder.command().addAll(List.of(arguments));
-    // An editor may have compiled the student's classes into the directories of the tests.
-    List<String> classPath =
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-            .filter(entry -> !entry.matches(".*(test-classes.?|-tests.jar)"))
-            .toList();
-    builder.environment().put("CLASSPATH", String.join(File.pathSeparator, classPath));
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(data.resolve("output").toFile()));
@@ -105,6 +98,10 @@ class ByHandTest {
       initAndRunAMajority();
       assertThat(call(1, "POST", "book", "order-17")).isEqualTo("book");
       assertThat(call(0, "GET", "", "")).isEqualTo("pen");
+
+      Files.writeString(data.resolve("cluster-id"), "another");
+      java("run", "2");
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("s2 belongs to"));
     }
   }
 

@@ -4,8 +4,8 @@ import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.archive.Bucket;
 import io.raftlessons.emptypage.run.SnapshotBucket;
 import io.raftlessons.emptypage.run.SnapshotText;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -149,7 +149,7 @@ public final class ArchiveFolders {
         throw new IOException(
             "it has objects such as " + objects.get(0) + ", but no confirmed snapshot");
       }
-      return DataDirectory.NO_SNAPSHOT;
+      return SavedState.NO_SNAPSHOT;
     }
     if (confirmed.folder() == 0) {
       return SnapshotText.parse(bucket.get(WHOLE + digits(confirmed.index())).orElse(""));

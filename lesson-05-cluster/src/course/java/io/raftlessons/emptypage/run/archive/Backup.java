@@ -8,8 +8,8 @@ import io.raftlessons.emptypage.run.HttpApi;
 import io.raftlessons.emptypage.run.HttpCalls;
 import io.raftlessons.emptypage.run.LocalCluster;
 import io.raftlessons.emptypage.run.SnapshotText;
-import io.raftlessons.emptypage.server.DataDirectory;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -109,7 +109,7 @@ public final class Backup implements Finale.Uploads {
 
   private void replaceDirectories() throws IOException {
     List<String> running = cluster.running();
-    Snapshot newest = DataDirectory.NO_SNAPSHOT;
+    Snapshot newest = SavedState.NO_SNAPSHOT;
     try {
       for (String name : running) {
         Answer answer = requestSnapshot("PUT", name);
@@ -150,7 +150,7 @@ public final class Backup implements Finale.Uploads {
               .filter(answer -> answer.status() == 200) // the server may have been killed
               .map(Answer::text);
       Snapshot newest =
-          snapshot.isEmpty() ? DataDirectory.NO_SNAPSHOT : SnapshotText.parse(snapshot.get());
+          snapshot.isEmpty() ? SavedState.NO_SNAPSHOT : SnapshotText.parse(snapshot.get());
       if (newest.index() > archive.publishedIndex()) {
         archive.publish(newest);
         failing = false;

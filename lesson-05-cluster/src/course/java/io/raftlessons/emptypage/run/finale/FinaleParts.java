@@ -4,6 +4,7 @@ import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.run.ClusterData;
 import io.raftlessons.emptypage.run.Finale;
+import io.raftlessons.emptypage.run.LabServer;
 import io.raftlessons.emptypage.run.LocalCluster;
 import io.raftlessons.emptypage.run.Program;
 import io.raftlessons.emptypage.run.Service;
@@ -22,13 +23,13 @@ public final class FinaleParts implements Finale {
   private static final Program OURS = new Program(5, true);
 
   @Override
-  public Service service(Implementation classes, Service.Host host, RandomGenerator random) {
+  public Service service(Implementation classes, LabServer server, RandomGenerator random) {
     Ingress.Factory ours = OURS.ingress();
     return new StoreService(
-        host,
+        server,
         classes.store().orElseThrow(),
-        new IngressDriver(host, random, classes.ingress().orElse(ours)),
-        new IngressDriver(host, random, ours));
+        new IngressDriver(server, random, classes.ingress().orElse(ours)),
+        new IngressDriver(server, random, ours));
   }
 
   @Override

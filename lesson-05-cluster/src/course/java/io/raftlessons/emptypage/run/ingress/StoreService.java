@@ -1,117 +1,106 @@
 package io.raftlessons.emptypage.run.ingress;
 
-import io.raftlessons.emptypage.ingress.Ingress;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlessons.emptypage.node.Forwarder;
+import io.raftlessons.emptypage.node.Node;
 import io.raftlessons.emptypage.run.Answer;
 import io.raftlessons.emptypage.run.CallOptions;
 import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.LabServer;
 import io.raftlessons.emptypage.run.Service;
-import io.raftlessons.emptypage.run.ingress.Forwarded.Reply;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The service of lesson 5, around the student's {@link Store}. An ingress sends attempts to the
- * servers. The leader passes them to its store, and the other servers refuse them.
+ * Extends the small program's {@link Node} for the console: serves callers that name their own
+ * client, and rejects an idempotency key that belongs to another request.
  *
  * <p>This class remembers no answers. A retry reaches the store again, which must recognize it.
  */
-public final class StoreService implements Service {
-  /** Marks the store's commands, so that none looks like a no-op or a configuration. */
-  private static final String PREFIX = "store ";
-
-  /** Marks the commands that add a name to the {@link SessionTable}. */
-  private static final String REGISTER = "session ";
+public final class StoreService extends Node implements Service {
+  // The replies that this class adds
+  static final String OUTDATED = "OUTDATED"; // the client has used a higher number
+  static final String KEY_IN_USE = "KEY_IN_USE";
+  static final String NO_SESSION = "NO_SESSION"; // a full store has no session for a read
 
   /** Marks the message {@code SEEN CLIENT NUMBER}. */
   private static final String SEEN = "SEEN ";
 
   /** The sessions without a key up to which a full store still registers a session for a read. */
-  static final int MAX_SESSIONS_WHEN_FULL = 1_000;
+  private static final int MAX_SESSIONS_WHEN_FULL = 1_000;
 
   /** The rounds of {@link #retry} after which the leader passes a repeated request on again. */
   private static final int REPEAT_ROUNDS = 5;
 
-  /** The rounds after which the leader forgets a request that nobody repeats. */
-  private static final int FORGET_ROUNDS = 100;
-
   private static final int MAX_KNOWN_CLIENTS = 10_000;
 
-  /** The length of a queue of attempts. The oldest attempt of a full queue gets no reply. */
-  private static final int MAX_WAITING = 256;
+  private record Passed(int client, int number, int term) {}
 
-  /** A request that this server has passed to its store, in a term and a round of retries. */
-  private record Asked(int number, int term, long round, Queue<Forwarded> attempts) {}
-
-  private final Host host;
-  private final Store store;
-  private final SessionTable sessions = new SessionTable();
-
-  /** Handles the calls that name no client. */
+  private final LabServer lab;
   private final IngressDriver ingress;
 
   /** Handles the calls that name a client. Its ingress is always ours. */
   private final IngressDriver clientIngress;
 
-  /** The attempts that wait until their sessions are in the table. */
-  private final Queue<Forwarded> unregistered = new ArrayDeque<>();
+  /** The registered sessions, without their digests. Each key keeps its first request. */
+  private final Set<String> owners = new HashSet<>();
 
-  /** The request of each client that waits for an answer of this server's store. */
-  private final Map<Integer, Asked> asked = new HashMap<>();
+  /** The round in which the store has received each recent request that has no answer. */
+  private final Map<Passed, Long> passed = new HashMap<>();
 
   /** The highest number that this server has seen of each client, in the order of last use. */
   private final Map<Integer, Integer> highest = new LinkedHashMap<>(16, 0.75f, true);
 
   private long round;
 
-  /** The length of the snapshot when it was last measured. */
-  private int size;
-
-  /** Whether the state has changed after {@link #size} was measured. */
+  /** Whether the state may have changed after the last snapshot has measured it. */
   private boolean changed;
 
   public StoreService(
-      Host host,
+      LabServer lab,
       Function<StoreOutside, Store> constructor,
       IngressDriver ingress,
       IngressDriver clientIngress) {
-    this.host = host;
+    super(lab, ingress, clientIngress);
+    this.lab = lab;
     this.ingress = ingress;
     this.clientIngress = clientIngress;
-    store = constructor.apply(new RealOutside());
+    store = constructor.apply(this);
   }
 
   @Override
   public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
     boolean writes = !request.method().equals("GET");
     // A read needs no key. An ingress may assume that equal keys mean equal requests.
+    String text = String.join(" ", request.method(), request.key(), request.value());
     String key =
         writes && !options.idempotencyKey().isEmpty()
-            ? SessionTable.withDigest(options.idempotencyKey(), request)
+            ? options.idempotencyKey() + "/" + UUID.nameUUIDFromBytes(text.getBytes(UTF_8))
             : "";
-    String session = SessionTable.nameOfKey(key);
+    String session = Forwarder.sessionOf(key);
     // A retry passes the limit, because its first copy may have been applied.
     boolean isRetry =
         key.isEmpty()
             ? highest.getOrDefault(request.client(), -1) == request.number()
-            : sessions.id(session).isPresent();
-    if (size > MAX_STATE_CHARS && writes && !isRetry) {
+            : owners.contains(owner(session));
+    if (stateChars > MAX_STATE_CHARS && writes && !isRetry) {
       answer.complete(STATE_FULL);
-    } else if (!key.isEmpty() && sessions.conflicts(session)) {
+    } else if (!key.isEmpty() && isRetry && !clients.containsKey(session)) {
       answer.complete(Answer.KEY_IN_USE);
     } else if (request.client() == HttpApi.NO_CLIENT) {
       ingress.call(request, new CallOptions(key, options.lostAnswers()), answer);
     } else if (isCurrent(request.client(), request.number())) {
-      if (host.leaderTerm() == 0) {
+      if (!isLeader()) {
         announce(request.client(), request.number());
       }
       clientIngress.call(request, options, answer);
@@ -121,63 +110,63 @@ public final class StoreService implements Service {
   }
 
   @Override
-  public void tick() {
-    ingress.tick();
-    clientIngress.tick();
-  }
-
-  @Override
   public void retry() {
     round++;
+    passed.values().removeIf(old -> round - old >= REPEAT_ROUNDS);
     if (changed) {
-      size = snapshot().length();
+      stateChars = snapshot().length();
       changed = false;
-    }
-    asked.values().removeIf(old -> round - old.round() > FORGET_ROUNDS);
-    if (host.leaderTerm() == 0) {
-      while (!unregistered.isEmpty()) {
-        handle(unregistered.remove());
-      }
     }
   }
 
   @Override
   public void receive(int from, String text) {
-    String[] words = text.split(" ", 3);
-    if (text.startsWith(Forwarded.MARK)) {
-      handle(Forwarded.parse(from, text));
-    } else if (text.startsWith(SEEN)) {
+    if (text.startsWith(SEEN)) {
+      String[] words = text.split(" ", 3);
       isCurrent(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
     } else {
-      ingress.receive(Reply.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
-      clientIngress.receive(Reply.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
+      super.receive(from, text);
     }
   }
 
-  /** Refuses an attempt only before the store has seen it, so a refused one never takes effect. */
-  private void handle(Forwarded attempt) {
-    String session = attempt.session();
-    OptionalInt client =
-        session.isEmpty() ? OptionalInt.of(attempt.request().client()) : sessions.id(session);
-    if (host.leaderTerm() == 0) {
-      reply(attempt, Reply.REFUSED, Integer.toString(host.leaderHint().orElse(Ingress.NOBODY)));
-    } else if (client.isEmpty() && isRefusedRead(attempt.request())) {
-      reply(attempt, Reply.NO_SESSION, "");
-    } else if (client.isEmpty()) {
-      enqueue(unregistered, attempt);
-      host.propose(REGISTER + session);
-    } else if (sessions.conflicts(session)) {
-      reply(attempt, Reply.KEY_IN_USE, "");
+  @Override
+  protected void handle(Forwarded attempt) {
+    boolean isNew = !attempt.session().isEmpty() && !clients.containsKey(attempt.session());
+    if (!isLeader()) {
+      reply(attempt, "REFUSED", "" + lab.leaderHint());
+    } else if (isNew && owners.contains(owner(attempt.session()))) {
+      reply(attempt, KEY_IN_USE, "");
+    } else if (isNew && isRefusedRead(attempt.request())) {
+      reply(attempt, NO_SESSION, "");
     } else {
-      ask(client.getAsInt(), attempt);
+      super.handle(attempt);
     }
   }
 
   /** Returns whether a read gets no new session. Reads pass the limit of {@link #submit}. */
   private boolean isRefusedRead(Request request) {
     return request.method().equals("GET")
-        && size > MAX_STATE_CHARS
-        && sessions.countWithoutKey() >= MAX_SESSIONS_WHEN_FULL;
+        && stateChars > MAX_STATE_CHARS
+        && owners.stream().filter(name -> name.startsWith("n")).count() >= MAX_SESSIONS_WHEN_FULL;
+  }
+
+  /** Passes a request to the store, unless it is outdated or the store has just received it. */
+  @Override
+  protected void ask(Request request) {
+    Passed now = new Passed(request.client(), request.number(), lab.leaderTerm());
+    if (isCurrent(request.client(), request.number()) && passed.putIfAbsent(now, round) == null) {
+      super.ask(request);
+    }
+  }
+
+  @Override
+  public void answer(int client, int number, String value) {
+    passed.remove(new Passed(client, number, lab.leaderTerm()));
+    if (isCurrent(client, number)
+        && asked.stream().anyMatch(each -> each.request().client() == client)) {
+      announce(client, number);
+      super.answer(client, number, value);
+    }
   }
 
   /**
@@ -185,112 +174,42 @@ public final class StoreService implements Service {
    * recognize a retry when the store is full, and to refuse a lower number as a later leader.
    */
   private void announce(int client, int number) {
-    if (client < SessionTable.FIRST_ID) {
-      host.broadcast(SEEN + client + " " + number);
+    if (client < FIRST_CLIENT) {
+      lab.broadcast(SEEN + client + " " + number);
     }
   }
 
-  /** Passes a request to the store of a leader, unless the store has just received it. */
-  private void ask(int client, Forwarded attempt) {
-    Request request = attempt.request();
-    if (!isCurrent(client, request.number())) {
-      reply(attempt, Reply.OUTDATED, "");
-      return;
-    }
-    Asked last = asked.get(client);
-    Queue<Forwarded> attempts = last == null ? new ArrayDeque<>() : last.attempts();
-    enqueue(attempts, attempt);
-    if (last == null || last.term() != host.leaderTerm() || round - last.round() >= REPEAT_ROUNDS) {
-      asked.put(client, new Asked(request.number(), host.leaderTerm(), round, attempts));
-      store.request(
-          new Request(client, request.number(), request.method(), request.key(), request.value()));
-    }
-  }
-
-  private static void enqueue(Queue<Forwarded> queue, Forwarded attempt) {
-    queue.add(attempt);
-    if (queue.size() > MAX_WAITING) {
-      queue.remove();
-    }
-  }
-
-  private void reply(Forwarded attempt, Reply kind, String text) {
-    host.send(attempt.from(), attempt.reply(kind, text));
-  }
-
-  /**
-   * Notes a client's number, and ends the client's open request if that has a lower number. Returns
-   * false if the client has used a higher number.
-   */
+  /** Notes a number, and returns whether it is the client's highest. Ends attempts below that. */
   private boolean isCurrent(int client, int number) {
-    boolean current = highest.merge(client, number, Math::max) == number;
+    int current = highest.merge(client, number, Math::max);
     if (highest.size() > MAX_KNOWN_CLIENTS) {
       highest.remove(highest.keySet().iterator().next());
     }
-    Asked last = asked.get(client);
-    if (last != null && last.number() < number) {
-      asked.remove(client);
-      last.attempts().forEach(attempt -> reply(attempt, Reply.OUTDATED, ""));
-    }
-    return current;
+    take(asked, each -> each.request().client() == client && each.request().number() < current)
+        .forEach(attempt -> reply(attempt, OUTDATED, ""));
+    return current == number;
   }
 
   @Override
   public void apply(String command) {
-    if (command.startsWith(PREFIX)) {
-      changed = true;
-      store.apply(command.substring(PREFIX.length()));
-    } else if (command.startsWith(REGISTER)) {
-      changed = true;
-      sessions.register(command.substring(REGISTER.length()));
-      List<Forwarded> ready =
-          unregistered.stream().filter(each -> sessions.id(each.session()).isPresent()).toList();
-      unregistered.removeAll(ready);
-      ready.forEach(this::handle);
+    changed = true;
+    super.apply(command);
+  }
+
+  @Override
+  protected void register(String session) {
+    if (owners.add(owner(session))) {
+      super.register(session);
     }
-  }
-
-  @Override
-  public void readable(int id) {
-    store.readable(id);
-  }
-
-  @Override
-  public String snapshot() {
-    return sessions.snapshot(store.snapshot());
   }
 
   @Override
   public void restore(String snapshot) {
-    size = snapshot.length();
-    store.restore(sessions.restore(snapshot));
+    owners.clear();
+    super.restore(snapshot);
   }
 
-  /** No method calls the store, so that calls to the store never overlap. */
-  private final class RealOutside implements StoreOutside {
-    @Override
-    public boolean isLeader() {
-      return host.leaderTerm() != 0;
-    }
-
-    @Override
-    public void propose(String command) {
-      host.propose(PREFIX + command);
-    }
-
-    @Override
-    public void read(int id) {
-      host.read(id);
-    }
-
-    @Override
-    public void answer(int client, int number, String value) {
-      Asked last = asked.get(client);
-      if (isCurrent(client, number) && last != null && last.number() == number) {
-        asked.remove(client);
-        announce(client, number);
-        last.attempts().forEach(attempt -> reply(attempt, Reply.ANSWERED, value));
-      }
-    }
+  private static String owner(String session) {
+    return session.contains("/") ? session.substring(0, session.lastIndexOf('/')) : session;
   }
 }

@@ -1,7 +1,7 @@
-package io.raftlessons.emptypage.server;
+package io.raftlessons.emptypage.run;
 
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
-import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
 import io.raftlessons.runtime.MapDbVolume;
@@ -9,16 +9,14 @@ import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import org.mapdb.DB;
 
 /** The open files of one server. Only the classes that have written the files can read them. */
-public record DataDirectory(DB db, SavedState state) implements AutoCloseable {
-  public static final Snapshot NO_SNAPSHOT = new Snapshot(0, 0, Set.of(0, 1, 2), "");
+record DataDirectory(DB db, SavedState state) implements AutoCloseable {
   private static final String FILE = "raft.db";
 
   /** Opens the files. Only a new server may lack them: any other would forget its vote. */
-  public static DataDirectory open(Path path, Class<?> storage, Class<?> file, boolean isNew)
+  static DataDirectory open(Path path, Class<?> storage, Class<?> file, boolean isNew)
       throws IOException {
     if (!isNew && !Files.exists(path.resolve(FILE))) {
       throw new IOException(path.resolve(FILE) + " is missing. A server needs its own files");
@@ -27,9 +25,9 @@ public record DataDirectory(DB db, SavedState state) implements AutoCloseable {
     try {
       RealDisk disk = new RealDisk(path);
       db = MapDbVolume.open(disk, FILE);
-      Storage log = (Storage) Parts.create(storage, db);
-      SnapshotFile snapshots = (SnapshotFile) Parts.create(file, disk);
-      return new DataDirectory(db, new SavedState(log, snapshots, NO_SNAPSHOT));
+      Storage log = (Storage) OwnClass.construct(storage, db);
+      SnapshotFile snapshots = (SnapshotFile) OwnClass.construct(file, disk);
+      return new DataDirectory(db, new SavedState(log, snapshots));
     } catch (IOException | RuntimeException | AssertionError e) { // MapDB throws all three
       if (db != null) {
         db.close();

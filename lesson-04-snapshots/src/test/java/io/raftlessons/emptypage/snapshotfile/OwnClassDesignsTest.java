@@ -1,0 +1,103 @@
+package io.raftlessons.emptypage.snapshotfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.emptypage.lab.RaftLesson;
+import io.raftlessons.emptypage.lab.Variant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Checks that the tests of chapters 3, 7 and 10 tell typical mistakes from other right designs. */
+@Tag("slow")
+class OwnClassDesignsTest {
+  /** Runs the mistakes side by side, because those of a network fail only after a timeout. */
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  @AfterEach
+  void cleanUp() {
+    threads.shutdownNow();
+    System.clearProperty("raft.exercises");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void mistakesFailWithTheirHarmAndOtherDesignsPass(OwnClass own) throws Exception {
+    String text = TextFile.readString(Variant.directory(4).resolve(own.command() + ".txt"));
+    List<String> blocks = new ArrayList<>(Stream.of(text.split("(?m)^== ")).skip(1).toList());
+    // macOS has only one loopback address, so no test there can reach a server on a second one.
+    blocks.removeIf(block -> OS.MAC.isCurrentOs() && block.startsWith("allInterfaces"));
+    List<Callable<Object>> mistakes = new ArrayList<>();
+    OwnClassTests tests = new OwnClassTests(own);
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      for (String block : blocks) {
+        String ours = Variant.oneLine(TextFile.readString(own.solutionFile()));
+        String source = Variant.parse(RaftLesson.FIGURE_2, block, Map.of()).edit(ours);
+        var files = Map.of(own.solutionFile().getFileName().toString(), source);
+        var type =
+            OwnClass.load(compiler.compile(files, IllegalStateException::new), own.plainName());
+        Matcher fails = Pattern.compile("(?m)^fails (\\w+): (.+)").matcher(block);
+        if (fails.find()) {
+          mistakes.add(
+              () ->
+                  assertThat(tests.failures(type, fails.group(1)))
+                      .as(block)
+                      .anyMatch(message -> message.contains(fails.group(2))));
+        } else {
+          assertThat(tests.failures(type)).as(block).isEmpty();
+        }
+      }
+    }
+    assertThat(mistakes).hasSizeBetween(6, blocks.size() - 2);
+    for (Future<?> run : threads.invokeAll(mistakes)) {
+      run.get();
+    }
+  }
+
+  @Test
+  void studentPassesOurTestsAndTheTestOfChapter3(@TempDir Path root) throws IOException {
+    System.setProperty("raft.exercises", root.toString());
+    OwnClass own = OwnClass.NETWORK;
+    OwnClassTests tests = new OwnClassTests(own);
+    Files.createDirectories(own.file().getParent());
+    Files.writeString(own.file(), "throw new UnsupportedOperationException(" + OwnClass.UNWRITTEN);
+    assertThatThrownBy(tests::assertPass).hasMessageContaining("MyNetwork.java first");
+    Files.writeString(own.file(), "class {");
+    assertThatThrownBy(tests::assertPass).hasMessageContaining("MyNetwork.java:1");
+
+    Files.writeString(own.file(), TextFile.readString(own.solutionFile()).replace("PlainN", "MyN"));
+    String steps = listing("TestServer first") + "//";
+    Files.writeString(own.testFile(), listing("package io.").replace("// Your steps", steps));
+    List<String> report = new ArrayList<>();
+    assertThat(tests.check(report::add)).as("%s", report).isTrue();
+    assertThat(report).contains("passed  stoppedLeaderIsReplaced");
+  }
+
+  private static String listing(String start) throws IOException {
+    String chapter = TextFile.readString(Path.of("../lesson-01-election/chapters/03-network.md"));
+    int from = chapter.indexOf(start);
+    return chapter.substring(from, chapter.indexOf("```", from));
+  }
+}
