@@ -132,7 +132,7 @@ class NetworkTest {
           .withFailMessage(
               "Without a deadline of a few seconds, calls to a frozen server fill the memory (rule 5).")
           .isNotEmpty()
-          .allMatch(deadline -> deadline.timeRemaining(TimeUnit.SECONDS) < 30);
+          .allMatch(deadline -> deadline.timeRemaining(TimeUnit.SECONDS) < 10);
       Deadline later = peer.deadlines.get(0).offset(2, TimeUnit.SECONDS);
       sendUntil(
           sender,

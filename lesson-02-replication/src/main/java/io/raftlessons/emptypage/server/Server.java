@@ -44,7 +44,7 @@ public class Server implements ReadOutside {
   private final int[] unansweredBytes = new int[ReadServer.MAX_SERVERS]; // by receiver
   private StateMachine machine;
   private Runnable compaction = () -> {};
-  private int ticksToCompaction; // 0 if no compaction is planned
+  protected int ticksToCompaction; // 0 if no compaction is planned
 
   @SuppressWarnings("NullAway.Init") // Raft and the machine need this object, so start sets them
   public Server(int me, BiConsumer<Integer, Packet> network, SavedState disk, Random random) {
@@ -140,9 +140,7 @@ public class Server implements ReadOutside {
     }
   }
 
-  /**
-   * Slows down for a silent server, whose snapshots would fill the memory before their deadline.
-   */
+  /** Limits a silent server to MAX_PACKET_BYTES in 100 ticks, or its packets fill the memory. */
   protected void transmit(int to, Packet.Builder body) {
     if (unansweredBytes[to] < MAX_PACKET_BYTES) {
       Packet packet = body.setFrom(me).build();

@@ -132,6 +132,7 @@ public final class LabServer extends Server {
   /** Replaces all applied entries by a snapshot at once. Returns false if Raft saves none. */
   boolean compact() {
     if (lastApplied > disk.snapshot().index()) {
+      ticksToCompaction = 0; // the planned snapshot is older
       call(() -> raftAs(SnapshotServer.class).compact(lastApplied, service.snapshot()));
     }
     return disk.snapshot().index() >= lastApplied;

@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
 
 /** Carries the attempts of an ingress to the nodes. A subclass takes the outcomes of the calls. */
 public abstract class Forwarder implements Ingress.IngressOutside {
-  protected static final int TIMEOUT_TICKS = 500;
-  protected static final int MAX_SESSIONS = 50_000;
+  protected static final int TIMEOUT_TICKS = 500; // of one call
+  protected static final int MAX_SESSIONS = 50_000; // of one ingress
   private static final int MAX_ATTEMPTS = 10_000; // the reply to an older attempt is lost
 
   /** The names of this ingress's sessions. The leader finds the store's client id by the name. */

@@ -86,7 +86,7 @@ final class HttpFront extends Forwarder {
 
   private void call(Call call, Node node, CompletableFuture<Answer> answer) {
     boolean isRetry = node.clients.containsKey(sessionOf(call.idempotencyKey()));
-    if (node.stateChars > Node.MAX_STATE_CHARS && !call.method().equals("GET") && !isRetry) {
+    if (!call.value().isEmpty() && !isRetry && node.snapshot().length() > Node.MAX_STATE_CHARS) {
       answer.complete(new Answer(507, "the store is full, and takes no new writes"));
     } else if (sessions.size() >= MAX_SESSIONS) {
       answer.complete(new Answer(507, "this server has too many sessions. Restart it"));

@@ -136,7 +136,10 @@ public final class Main {
   /** Opens a server's files. Only a new server may lack them: any other would forget its vote. */
   private static SavedState open(int me, boolean isNew) throws IOException {
     Path path = DATA.resolve("s" + me).resolve(FORMAT);
-    RealDisk disk = new RealDisk(isNew ? path : existing(path));
+    if (!isNew) {
+      existing(path.resolve("raft.db"));
+    }
+    RealDisk disk = new RealDisk(path);
     try {
       var file = new PlainSnapshotFile(disk);
       if (!isNew && file.read().isEmpty()) {
@@ -150,7 +153,7 @@ public final class Main {
 
   private static Path existing(Path path) throws IOException {
     if (!Files.exists(path)) {
-      throw new IOException(path + " is missing. A server needs the files that init has created");
+      throw new IOException(path + " is missing. For a new cluster, run init with a new -Ddata");
     }
     return path;
   }

@@ -21,13 +21,12 @@ public class Node implements StateMachine, Store.StoreOutside {
 
   public static final int FIRST_CLIENT = 2_000_000_000; // callers of lab may choose lower ids
   private static final String SESSIONS = "\0sessions-1 "; // begins a snapshot that has sessions
-  private static final int MAX_WAITING = 1_024; // an older attempt gets no reply
+  private static final int MAX_WAITING = 1_024; // attempts in a queue; older ones get no reply
 
   /** The client id of each session. It is replicated state (RegisterClient, thesis 6.3). */
   protected final Map<String, Integer> clients = new LinkedHashMap<>();
 
   protected Store store;
-  protected int stateChars; // the length of the last snapshot
   protected final List<Forwarded> asked = new ArrayList<>(); // these wait for the store
   private final List<Forwarded> unregistered = new ArrayList<>(); // these wait for a client id
   private final Server server;
@@ -135,14 +134,11 @@ public class Node implements StateMachine, Store.StoreOutside {
   @Override
   public String snapshot() {
     String head = clients.isEmpty() ? "" : SESSIONS + String.join(" ", clients.keySet()) + "\n";
-    String state = head + store.snapshot();
-    stateChars = state.length();
-    return state;
+    return head + store.snapshot();
   }
 
   @Override
   public void restore(String state) {
-    stateChars = state.length();
     clients.clear();
     int end = state.startsWith(SESSIONS) ? state.indexOf('\n') : -1;
     Stream.of(state.substring(0, end + 1).split("[ \n]")).skip(1).forEach(this::register);

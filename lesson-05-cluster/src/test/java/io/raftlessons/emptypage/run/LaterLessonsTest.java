@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.ingress.Ingress.Attempt;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
+import io.raftlessons.emptypage.lesson5.PlainRaft;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.run.finale.Caller;
 import io.raftlessons.emptypage.run.finale.ChaosHistory;
@@ -19,6 +21,8 @@ import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.replication.history.Operation;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +90,32 @@ class LaterLessonsTest {
     cluster.start(away);
     assertThat(answer(cluster.request(away, "GET", "key1", "")).text()).isEqualTo("value1");
     assertThat(cluster.server(away).disk().saved().log()).hasSizeLessThan(Server.SNAPSHOT_ENTRIES);
+  }
+
+  @Test
+  void forcedSnapshotCancelsThePlannedOlderOne() throws Exception {
+    List<Object> indexes = new ArrayList<>();
+    Implementation.Constructor recording =
+        (me, servers, saved, snapshot, outside) -> {
+          var raft = new PlainRaft(me, servers, saved, snapshot, outside);
+          InvocationHandler spy =
+              (proxy, method, arguments) -> {
+                if (me == 0 && method.getName().equals("compact")) {
+                  indexes.add(arguments[0]);
+                }
+                return method.invoke(raft, arguments);
+              };
+          Class<?> type = raft.getClass();
+          return (RaftServer)
+              Proxy.newProxyInstance(type.getClassLoader(), type.getInterfaces(), spy);
+        };
+    var cluster = new OneThreadCluster(new Program(4, true), Implementation.of(recording));
+    for (int i = 0; i < Server.SNAPSHOT_ENTRIES + 2; i++) {
+      cluster.request(0, "PUT", "k", "v");
+    }
+    cluster.server(0).compact();
+    cluster.tick(50);
+    assertThat(indexes).hasSize(1);
   }
 
   @Test

@@ -63,7 +63,10 @@ public final class StoreService extends Node implements Service {
 
   private long round;
 
-  /** Whether the state may have changed after the last snapshot has measured it. */
+  /** The length of the snapshot when it was last measured. */
+  private int stateChars;
+
+  /** Whether the state may have changed after that measurement. */
   private boolean changed;
 
   public StoreService(
@@ -205,6 +208,7 @@ public final class StoreService extends Node implements Service {
 
   @Override
   public void restore(String snapshot) {
+    stateChars = snapshot.length();
     owners.clear();
     super.restore(snapshot);
   }
