@@ -11,9 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.sim.SimDisk.CrashMode;
@@ -24,10 +22,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests damaged snapshots, full disks and disks that fail. */
 class FileSnapshotStoreDamageTest {
@@ -35,8 +32,11 @@ class FileSnapshotStoreDamageTest {
   private static final String META = "n/snapshots/3-20-5/meta.json";
 
   private final TestDisk test = new TestDisk(1);
-  private final Logger log = (Logger) LoggerFactory.getLogger(FileSnapshotStore.class);
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+
+  @AutoClose
+  private final CapturedLog log =
+      new CapturedLog(FileSnapshotStore.class).muted().atLevel(Level.WARN);
+
   private FileSnapshotStore store;
 
   FileSnapshotStoreDamageTest() throws IOException {
@@ -51,17 +51,6 @@ class FileSnapshotStoreDamageTest {
   void publishOldAndNewSnapshot() throws IOException {
     publish(store, meta(10), content(700, 10));
     publish(store, meta(20), content(700, 20));
-    lines.start();
-    log.addAppender(lines);
-    log.setAdditive(false);
-    log.setLevel(Level.WARN);
-  }
-
-  @AfterEach
-  void restoreLogging() {
-    log.setAdditive(true);
-    log.setLevel(Level.ERROR);
-    log.detachAppender(lines);
   }
 
   @Test
@@ -108,7 +97,7 @@ class FileSnapshotStoreDamageTest {
   }
 
   private void assertMetaDamaged(String reason) throws IOException {
-    lines.list.clear();
+    log.clear();
     FileSnapshotStore again = open();
     assertThat(ids(again)).containsExactly("3-10-5");
     assertThat(again.damaged())
@@ -118,7 +107,7 @@ class FileSnapshotStoreDamageTest {
               assertThat(damaged.id()).isEqualTo("3-20-5");
               assertThat(damaged.reason()).contains(reason);
             });
-    assertThat(lines.list)
+    assertThat(log.events())
         .as("warnings in the log")
         .singleElement()
         .satisfies(
@@ -199,7 +188,7 @@ class FileSnapshotStoreDamageTest {
         .withMessageContaining(META + " has format 2")
         .withMessageContaining("start that release");
     assertThatExceptionOfType(UnknownFormatException.class).isThrownBy(store::list);
-    assertThat(lines.list).as("warnings about damage").isEmpty();
+    assertThat(log.events()).as("warnings about damage").isEmpty();
   }
 
   @Test

@@ -3,46 +3,30 @@ package io.raftlessons.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.core.Role;
 import io.raftlessons.replication.Applied;
+import io.raftlessons.runtime.CapturedLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests three servers of which one does not finish a sync. The election timeout is 150 ms. */
 class HungDiskTest {
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftlessons.core.SyncWatch");
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final ManualCluster group = ManualCluster.running(3);
   private final Raft first = group.leader();
 
+  @AutoClose
+  private final CapturedLog log =
+      new CapturedLog("io.raftlessons.core.SyncWatch").muted().atLevel(Level.INFO);
+
   HungDiskTest() throws IOException {}
 
-  @BeforeEach
-  void captureLog() {
-    log.start();
-    logger.addAppender(log);
-    logger.setAdditive(false);
-    logger.setLevel(Level.INFO);
-  }
-
-  @AfterEach
-  void releaseLog() {
-    logger.detachAppender(log);
-    logger.setAdditive(true);
-    logger.setLevel(Level.ERROR);
-  }
-
   private List<String> lines() {
-    return log.list.stream().map(ILoggingEvent::toString).toList();
+    return log.events().stream().map(ILoggingEvent::toString).toList();
   }
 
   /** Proposes 1,024 commands with 20 MiB. Returns the last one, which has to wait for room. */

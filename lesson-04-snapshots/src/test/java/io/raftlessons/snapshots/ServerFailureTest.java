@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.core.RaftConfig;
 import io.raftlessons.core.Role;
 import io.raftlessons.core.Standing;
@@ -19,6 +16,7 @@ import io.raftlessons.replication.InmemStore;
 import io.raftlessons.replication.RaftException;
 import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.StateMachine.Command;
+import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.runtime.InmemTransport;
 import java.io.InputStream;
 import java.util.Collections;
@@ -31,15 +29,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.slf4j.LoggerFactory;
 
 /** Tests what a program learns if its state machine makes the server stop. */
 @Timeout(60)
 class ServerFailureTest {
   private static final byte[] COMMAND = new byte[1];
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftlessons");
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private CapturedLog log;
   private final InmemTransport transport = new InmemTransport("a");
 
   /** Applies the commands. */
@@ -70,13 +66,12 @@ class ServerFailureTest {
     Raft.bootstrapCluster(store, store, snapshots, Configurations.ofVoters(List.of("a")));
     raft = Raft.create(RaftConfig.defaults("a"), new Machine(), store, store, snapshots, transport);
     await().until(() -> raft.state() == Role.LEADER);
-    log.start();
-    logger.addAppender(log);
+    log = new CapturedLog("io.raftlessons");
   }
 
   @AfterEach
   void stop() throws Exception {
-    logger.detachAppender(log);
+    log.close();
     raft.shutdown().get(30, TimeUnit.SECONDS);
     transport.close();
   }
@@ -114,8 +109,8 @@ class ServerFailureTest {
     await().until(() -> !statuses.isEmpty());
     assertThat(statuses).last().extracting(Standing.Status::failure).isEqualTo(raft.failure());
     assertThat(raft.stats()).containsEntry("failure", cause.toString());
-    await().until(() -> !log.list.isEmpty());
-    assertThat(log.list)
+    await().until(() -> !log.events().isEmpty());
+    assertThat(log.events())
         .filteredOn(event -> event.getLevel() == Level.ERROR)
         .singleElement()
         .satisfies(

@@ -9,6 +9,7 @@ import io.raftlessons.core.Role;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.replication.InmemLogStore;
 import io.raftlessons.replication.StateMachine;
+import io.raftlessons.runtime.ChildJvm;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.InmemStableStore;
@@ -41,13 +42,8 @@ class StartAndStopTest {
   void serversStartAndStopManyTimes(int processors) throws Exception {
     Path output = directory.resolve("output");
     Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:ActiveProcessorCount=" + processors,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Child.class.getName())
+        new ChildJvm("-XX:ActiveProcessorCount=" + processors, "-XX:TieredStopAtLevel=1")
+            .running(Child.class)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

@@ -1,5 +1,6 @@
 package io.raftlessons.runtime;
 
+import static io.raftlessons.runtime.Latches.awaitUninterrupted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -114,13 +115,5 @@ class CallbackThreadsTest {
     latch.countDown();
     await().atMost(SOON).until(() -> ran.size() == 4);
     assertThat(ran).containsExactly("of another executor", "first", "second", "third");
-  }
-
-  private static void awaitUninterrupted(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -6,15 +6,13 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.wire.Envelope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -22,26 +20,12 @@ import org.slf4j.LoggerFactory;
 /** Which streams both transports refuse, and what they log about it. */
 @Timeout(120)
 abstract class HandshakeContract extends NetworkFixture {
-  private final List<Logger> loggers =
-      List.of(
-          (Logger) LoggerFactory.getLogger(PeerLink.class),
-          (Logger) LoggerFactory.getLogger(PeerService.class),
-          (Logger) LoggerFactory.getLogger(TcpListener.class));
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  @AutoClose
+  private final CapturedLog log =
+      new CapturedLog(PeerLink.class, PeerService.class, TcpListener.class);
 
   /** Opens a stream with a header, and returns why the transport ends the stream. */
   abstract StreamEnd answer(NetworkTransport transport, StreamHeader hello) throws Exception;
-
-  @BeforeEach
-  void record() {
-    log.start();
-    loggers.forEach(logger -> logger.addAppender(log));
-  }
-
-  @AfterEach
-  void stopRecording() {
-    loggers.forEach(logger -> logger.detachAppender(log));
-  }
 
   @Test
   void serverOfAnotherClusterIsRefusedAndLogsThatOnce() {
@@ -62,7 +46,7 @@ abstract class HandshakeContract extends NetworkFixture {
         .containsOnlyKeys("b")
         .containsEntry(
             "b", "FAILED_PRECONDITION: server b belongs to another cluster: cafe, not beef");
-    assertThat(List.copyOf(log.list)).filteredOn(e -> e.getLevel() == Level.WARN).hasSize(1);
+    assertThat(warnings()).hasSize(1);
     assertThat(received).isEmpty();
     assertThat(stat(a, "peer.b.connects")).isZero();
   }
@@ -99,10 +83,7 @@ abstract class HandshakeContract extends NetworkFixture {
   }
 
   final List<String> warnings() {
-    return List.copyOf(log.list).stream()
-        .filter(event -> event.getLevel() == Level.WARN)
-        .map(ILoggingEvent::getFormattedMessage)
-        .toList();
+    return log.warnings();
   }
 
   @Test
@@ -113,12 +94,7 @@ abstract class HandshakeContract extends NetworkFixture {
     await().atMost(SOON).until(() -> a.refusals().containsKey("c"));
     assertThat(a.refusals().get("c")).contains("this is server b, not c");
     // The transport logs the refusal after it has noted it.
-    await()
-        .atMost(SOON)
-        .until(
-            () ->
-                List.copyOf(log.list).stream()
-                    .anyMatch(e -> e.getFormattedMessage().contains("this is server b, not c")));
+    await().atMost(SOON).until(() -> !linesWith("this is server b, not c").isEmpty());
   }
 
   @Test
@@ -243,7 +219,7 @@ abstract class HandshakeContract extends NetworkFixture {
     String address = gone.advertisedAddress();
     gone.close();
     NetworkTransport a = start("a");
-    Logger links = loggers.get(0);
+    Logger links = (Logger) LoggerFactory.getLogger(PeerLink.class);
     Level before = links.getLevel();
     links.setLevel(Level.DEBUG);
     try {
@@ -260,9 +236,7 @@ abstract class HandshakeContract extends NetworkFixture {
   }
 
   private List<ILoggingEvent> linesWith(String text) {
-    return List.copyOf(log.list).stream()
-        .filter(line -> line.getFormattedMessage().contains(text))
-        .toList();
+    return log.events().stream().filter(line -> line.getFormattedMessage().contains(text)).toList();
   }
 
   /**

@@ -1,13 +1,11 @@
 package io.raftlessons.runtime;
 
+import static io.raftlessons.runtime.Latches.awaitUninterrupted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Server;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** What both transports promise about messages, queues and addresses. */
 @Timeout(120)
@@ -551,11 +548,9 @@ abstract class NetworkTransportContract extends NetworkFixture {
   @Test
   void lostMessagesAreLoggedOncePerReceiverAndReason() throws IOException {
     NetworkTransport a = create(options("a").build());
-    Logger logger = (Logger) LoggerFactory.getLogger(a.getClass());
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try (a) {
+    CapturedLog log = new CapturedLog(a.getClass());
+    try (log;
+        a) {
       a.send(message("a", "b", 1));
       a.send(message("a", "b", 2));
       a.start();
@@ -565,11 +560,8 @@ abstract class NetworkTransportContract extends NetworkFixture {
               .build());
       a.send(message("a", "b", 3));
       a.send(message("a", "b", 4));
-    } finally {
-      logger.detachAppender(log);
     }
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(log.messages())
         .satisfiesExactly(
             first ->
                 assertThat(first)
@@ -581,19 +573,13 @@ abstract class NetworkTransportContract extends NetworkFixture {
   @ValueSource(strings = {"0.0.0.0:7001", "[::]:7001"})
   void transportThatAdvertisesAllAddressesStartsWithAWarning(String all) throws IOException {
     NetworkTransport a = create(options("a").advertisedAddress(all).build());
-    Logger logger = (Logger) LoggerFactory.getLogger(a.getClass());
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try (a) {
+    CapturedLog log = new CapturedLog(a.getClass());
+    try (log;
+        a) {
       a.start();
       assertThat(a.advertisedAddress()).isEqualTo(all);
-    } finally {
-      logger.detachAppender(log);
     }
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .anySatisfy(line -> assertThat(line).contains(all, "other machines"));
+    assertThat(log.messages()).anySatisfy(line -> assertThat(line).contains(all, "other machines"));
   }
 
   @Test
@@ -731,13 +717,5 @@ abstract class NetworkTransportContract extends NetworkFixture {
     assertThatThrownBy(b::start).isInstanceOf(IOException.class);
     b.close();
     assertThatThrownBy(b::start).isInstanceOf(IllegalStateException.class);
-  }
-
-  private static void awaitUninterrupted(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

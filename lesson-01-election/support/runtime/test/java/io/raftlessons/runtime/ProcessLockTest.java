@@ -36,14 +36,8 @@ class ProcessLockTest {
   @BeforeEach
   void startOtherProcess() throws IOException {
     other =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                OtherProcess.class.getName(),
-                directory.toString(),
-                copy.toString())
+        new ChildJvm("-XX:TieredStopAtLevel=1")
+            .running(OtherProcess.class, directory.toString(), copy.toString())
             .redirectErrorStream(true)
             .start();
   }

@@ -77,15 +77,7 @@ class RealHostTest {
     AtomicBoolean called = new AtomicBoolean();
     AtomicBoolean late = new AtomicBoolean();
     CountDownLatch release = new CountDownLatch(1);
-    host.callbacks()
-        .execute(
-            () -> {
-              try {
-                release.await();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+    host.callbacks().execute(() -> Latches.awaitUninterrupted(release));
     host.callbacks().execute(() -> called.set(true));
     release.countDown();
     host.close();

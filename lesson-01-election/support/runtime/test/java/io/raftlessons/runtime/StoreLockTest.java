@@ -64,12 +64,8 @@ class StoreLockTest {
   }
 
   private Process otherProcess() throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            StoreLockTest.class.getName(),
-            directory.toString())
+    return new ChildJvm()
+        .running(StoreLockTest.class, directory.toString())
         .redirectErrorStream(true)
         .start();
   }

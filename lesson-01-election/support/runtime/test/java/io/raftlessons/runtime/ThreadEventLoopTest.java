@@ -1,5 +1,6 @@
 package io.raftlessons.runtime;
 
+import static io.raftlessons.runtime.Latches.awaitUninterrupted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -261,13 +262,5 @@ class ThreadEventLoopTest {
     await().atMost(SOON).until(() -> !seen.isEmpty());
     assertThat(seen.get(0).isDaemon()).isTrue();
     assertThat(seen.get(0).getName()).isEqualTo("loop-under-test");
-  }
-
-  private static void awaitUninterrupted(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

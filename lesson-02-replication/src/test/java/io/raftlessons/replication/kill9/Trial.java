@@ -1,5 +1,6 @@
 package io.raftlessons.replication.kill9;
 
+import io.raftlessons.runtime.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,16 +35,9 @@ record Trial(long acknowledged, String problem) {
   static Trial run(Kill9Store store, Path directory, int perAppend, long record, long nanos)
       throws IOException, InterruptedException {
     Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Kill9Child.class.getName(),
-                store.label(),
-                directory.toString(),
-                Integer.toString(perAppend))
+        new ChildJvm("-Xmx256m", "-XX:+UseSerialGC")
+            .running(
+                Kill9Child.class, store.label(), directory.toString(), Integer.toString(perAppend))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     long acknowledged;
