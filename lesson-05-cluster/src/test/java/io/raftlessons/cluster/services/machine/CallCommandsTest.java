@@ -41,7 +41,7 @@ class CallCommandsTest {
   @Bugs("J04-wake")
   @Test
   void callerContinuesWithTheOutputOfTheCallee() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, call(1, "Greeter/greet"));
     String callee = replica.takeReady().get(0);
     replica.tell(caller, suspension(1));
@@ -67,7 +67,7 @@ class CallCommandsTest {
 
   @Test
   void callerGetsTheTerminalErrorOfTheCallee() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, call(1, "Greeter/greet"));
     String callee = replica.takeReady().get(0);
     replica.kill(callee);
@@ -77,7 +77,7 @@ class CallCommandsTest {
 
   @Test
   void killEndsCalleesButNotMessages() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, call(1, "Greeter/relay"));
     String callee = replica.takeReady().get(0);
     replica.start(callee);
@@ -95,7 +95,7 @@ class CallCommandsTest {
 
   @Test
   void messageWithADelayBeginsLater() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, send(1, "Greeter/greet", replica.time + 500));
     assertThat(replica.takeReady()).isEmpty();
     replica.passTo(replica.nextDue);
@@ -104,7 +104,7 @@ class CallCommandsTest {
 
   @Test
   void callOfAnUnknownServiceIsRepeatedUntilItIsRegistered() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     assertThat(replica.tell(caller, call(1, "Later/add")).getText())
         .isEqualTo("no registered service has the handler Later/add");
     assertThat(replica.statusOf(caller).getLastError()).contains("Later/add");
@@ -121,7 +121,7 @@ class CallCommandsTest {
         .isEqualTo(fromClient);
     assertThat(replica.machine.find("Greeter", "", "greet", "order 7")).contains(fromClient);
 
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     Frame call =
         Frame.of(
             MessageType.CALL,
@@ -142,8 +142,8 @@ class CallCommandsTest {
 
   @Test
   void attachWaitsForTheOutput() {
-    String other = begin("Greeter/greet");
-    String waiting = begin("Greeter/relay");
+    String other = replica.begin("Greeter/greet");
+    String waiting = replica.begin("Greeter/relay");
     replica.tell(waiting, attach(1, other));
     assertThat(replica.takeNotified(waiting)).isEmpty();
     replica.finish(other, "Hello");
@@ -158,8 +158,8 @@ class CallCommandsTest {
 
   @Test
   void outputOfARunningInvocationIsVoid() {
-    String other = begin("Greeter/greet");
-    String asking = begin("Greeter/relay");
+    String other = replica.begin("Greeter/greet");
+    String asking = replica.begin("Greeter/relay");
     replica.tell(asking, getOutput(1, other));
     assertThat(completion(replica.takeNotified(asking).get(0)).hasVoid()).isTrue();
     replica.finish(other, "Hello");
@@ -179,7 +179,7 @@ class CallCommandsTest {
     String text = "sign_1" + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
     replica.events.clear();
 
-    String other = begin("Greeter/greet");
+    String other = replica.begin("Greeter/greet");
     replica.tell(other, completeAwakeable(text, "yes"), completeAwakeable(text, "no"));
     List<Frame> notified = replica.takeNotified(waiting);
     assertThat(notified).hasSize(1);
@@ -190,7 +190,7 @@ class CallCommandsTest {
 
   @Test
   void wrongAwakeableIdEndsTheInvocation() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, completeAwakeable("sign_1abc", "yes"));
     assertThat(replica.outputOf(id).getFailure().getMessage())
         .isEqualTo("\"sign_1abc\" is not an awakeable id");
@@ -198,8 +198,8 @@ class CallCommandsTest {
 
   @Test
   void namedSignalReachesTheOtherInvocation() {
-    String waiting = begin("Greeter/greet");
-    String other = begin("Greeter/greet");
+    String waiting = replica.begin("Greeter/greet");
+    String other = replica.begin("Greeter/greet");
     replica.tell(
         other,
         Frame.of(
@@ -216,11 +216,11 @@ class CallCommandsTest {
 
   @Test
   void promiseHasOneResultForAllHandlersOfAWorkflow() {
-    String run = begin("Signup/me/run");
+    String run = replica.begin("Signup/me/run");
     replica.tell(run, peekPromise(1, "link"), getPromise(2, "link"));
     assertThat(completion(replica.takeNotified(run).get(0)).hasVoid()).isTrue();
 
-    String click = begin("Signup/me/click");
+    String click = replica.begin("Signup/me/click");
     replica.tell(click, completePromise(1, "link", "first"));
     assertThat(completion(replica.takeNotified(run).get(0)).getValue()).isEqualTo(value("first"));
     replica.tell(click, completePromise(2, "link", "second"));
@@ -241,7 +241,7 @@ class CallCommandsTest {
   @Test
   void handlerThatStartsAWorkflowAgainGetsError409AndNoOutputOfTheFirstCall() {
     String run = replica.call("Signup/me/run");
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, call(1, "Signup/me/run"));
     List<Frame> notified = replica.takeNotified(caller);
     assertThat(completion(notified.get(0)).getInvocationId()).isEqualTo(run);
@@ -253,13 +253,6 @@ class CallCommandsTest {
     replica.tell(caller, call(3, "Signup/me/run"));
     assertThat(completion(replica.takeNotified(caller).get(1)).getFailure().getCode())
         .isEqualTo(409);
-  }
-
-  private String begin(String target) {
-    String id = replica.call(target);
-    replica.start(id);
-    replica.events.clear();
-    return id;
   }
 
   private static Frame getOutput(int completion, String invocation) {

@@ -75,8 +75,7 @@ class CallKeysTest {
   void handlerThatRepeatsACallWhoseOutputWasDeletedGetsError410() {
     done(call("Counter/a/add", "k"));
     fillOutputs();
-    String caller = replica.call("Greeter/relay");
-    replica.start(caller);
+    String caller = replica.callAndStart("Greeter/relay");
     replica.events.clear();
     replica.tell(caller, keyedCall("k"));
     Frame result = replica.takeNotified(caller).get(1);
@@ -137,8 +136,7 @@ class CallKeysTest {
     assertThat(call("Counter/a/add", "new").getStatus()).isEqualTo(Status.BUSY);
     assertThat(call("Signup/me/run", "").getText()).contains("idempotency-retention");
     assertThat(call("Counter/a/add", "old").getId()).isEqualTo(first);
-    String caller = replica.call("Greeter/relay");
-    replica.start(caller);
+    String caller = replica.callAndStart("Greeter/relay");
     assertThat(replica.tell(caller, keyedCall("one")).getStatus()).isEqualTo(Status.OK);
     replica.room.setRefuseKeysOfHandlers(true);
     assertThat(replica.tell(caller, keyedCall("two")).getText()).contains("idempotency keys");

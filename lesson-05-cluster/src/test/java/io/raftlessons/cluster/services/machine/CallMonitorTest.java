@@ -6,9 +6,6 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.sleep;
 import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.cluster.router.VirtualLoop;
 import io.raftlessons.cluster.services.monitor.CallMonitor;
 import io.raftlessons.cluster.services.monitor.CallReport.Counts;
@@ -19,36 +16,22 @@ import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.PutDeployment;
 import io.raftlessons.cluster.services.wire.Service;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.runtime.CapturedLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Lets a monitor watch one partition, whose leader and services are the test. */
 class CallMonitorTest {
   private static final HandlerName GREET = new HandlerName("Greeter", "greet");
 
-  private final Logger logger =
-      (Logger) LoggerFactory.getLogger(CallMonitor.class.getPackageName());
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  @AutoClose private final CapturedLog log = new CapturedLog(CallMonitor.class.getPackageName());
   private final Replica replica = new Replica();
   private final VirtualLoop loop = new VirtualLoop();
   private boolean leads = true;
   private CallMonitor monitor = newMonitor();
-
-  @BeforeEach
-  void listen() {
-    log.start();
-    logger.addAppender(log);
-  }
-
-  @AfterEach
-  void stopListening() {
-    logger.detachAppender(log);
-  }
 
   private CallMonitor newMonitor() {
     CallMonitor created =
@@ -94,7 +77,7 @@ class CallMonitorTest {
 
   private List<String> lines() {
     pass(1);
-    return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return log.messages();
   }
 
   @Test

@@ -30,7 +30,7 @@ class ClockJumpsTest {
   @ValueSource(longs = {NIGHT, -NIGHT})
   void newSleepLastsAsLongAsAsked(long lag) throws IOException {
     jump(lag);
-    String id = begin();
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, ServiceMessages.sleep(1, now() + 1_000), ServiceMessages.suspension(1));
     assertReadyAfter(id, 1_000);
   }
@@ -48,7 +48,7 @@ class ClockJumpsTest {
   @ValueSource(longs = {NIGHT, -NIGHT})
   void retryBeginsOnceAfterItsDelay(long lag) throws IOException {
     jump(lag);
-    String id = begin();
+    String id = replica.begin("Greeter/greet");
     replica.fail(id, "refused");
     assertReadyAfter(id, 500);
     pass(HOUR);
@@ -57,7 +57,7 @@ class ClockJumpsTest {
 
   @Test
   void backwardJumpAtMostDoublesARetryDelay() {
-    String id = begin();
+    String id = replica.begin("Greeter/greet");
     replica.fail(id, "refused");
     jump(-NIGHT);
     pass(1_000);
@@ -126,13 +126,6 @@ class ClockJumpsTest {
 
   private ServiceReply call(Invoke.Builder options) {
     return replica.apply(replica.invoke("Greeter/greet", options.build()));
-  }
-
-  private String begin() {
-    String id = replica.call("Greeter/greet");
-    replica.start(id);
-    replica.takeReady();
-    return id;
   }
 
   private long now() {

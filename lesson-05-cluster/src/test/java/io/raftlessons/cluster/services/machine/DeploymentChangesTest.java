@@ -43,8 +43,7 @@ class DeploymentChangesTest {
 
   @Test
   void queuedPausedAndFailedCallsWithoutStepsDoNotPreventARemoval() {
-    String failed = replica.call("Counter/a/add");
-    replica.start(failed);
+    String failed = replica.callAndStart("Counter/a/add");
     replica.fail(failed, "connection refused");
     String queued = replica.call("Counter/a/add");
     String paused = replica.call("Greeter/greet");
@@ -60,8 +59,7 @@ class DeploymentChangesTest {
 
   @Test
   void callThatIsRunningOrHasAStepKeepsItsDeployment() {
-    String id = replica.call("Greeter/greet");
-    replica.start(id);
+    String id = replica.callAndStart("Greeter/greet");
     replica.register("dp_2");
     assertThat(remove("dp_1").getText()).contains(id + " needs deployment dp_1");
     replica.tell(id, run(1), error("the bank is closed"));

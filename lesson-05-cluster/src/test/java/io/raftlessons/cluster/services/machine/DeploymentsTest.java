@@ -22,8 +22,7 @@ class DeploymentsTest {
 
   @Test
   void newDeploymentTakesNewCallsAndRunningCallsStay() {
-    String running = replica.call("Greeter/greet");
-    replica.start(running);
+    String running = replica.callAndStart("Greeter/greet");
     replica.tell(running, run(1));
     assertThat(replica.register("dp_2").getDeployment().getServices(0).getRevision()).isEqualTo(2);
 
@@ -35,8 +34,7 @@ class DeploymentsTest {
 
   @Test
   void callThatHasNotGotAnywhereIsRetriedWithTheNewDeployment() {
-    String id = replica.call("Greeter/greet");
-    replica.start(id);
+    String id = replica.callAndStart("Greeter/greet");
     replica.fail(id, "connection refused");
     replica.register("dp_2");
     replica.passTo(replica.nextDue);
@@ -156,8 +154,7 @@ class DeploymentsTest {
 
   @Test
   void stateOfAnObjectStaysWhenItsServiceIsRegisteredAgain() {
-    String id = replica.call("Counter/a/add");
-    replica.start(id);
+    String id = replica.callAndStart("Counter/a/add");
     replica.tell(id, setState("count", "1"));
     replica.finish(id, "1");
     replica.register("dp_2");

@@ -29,7 +29,7 @@ class FailedAttemptsTest {
 
   @Test
   void nextAttemptWaitsLongerAfterEachFailure() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     for (long delay : List.of(500, 1_000, 2_000, 4_000)) {
       replica.tell(id, error("the database is away"));
       assertThat(replica.nextDue).isEqualTo(replica.time + delay);
@@ -43,7 +43,7 @@ class FailedAttemptsTest {
 
   @Test
   void serviceCanChooseTheDelay() {
-    String id = begin("Greeter/flaky");
+    String id = replica.begin("Greeter/flaky");
     Error error = Error.newBuilder().setCode(500).setNextRetryDelay(250).build();
     replica.tell(id, Frame.of(MessageType.ERROR, error));
     assertThat(replica.nextDue).isEqualTo(replica.time + 250);
@@ -78,7 +78,7 @@ class FailedAttemptsTest {
         .getHandlersBuilder(0)
         .setRetryPolicy(RetryPolicy.newBuilder().setMaxAttempts(2).setKill(true));
     replica.register(deployment.build());
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, error("the database is away"));
     replica.passTo(replica.nextDue);
     replica.start(id);
@@ -90,7 +90,7 @@ class FailedAttemptsTest {
   /** Nothing else would wake the invocation, and the lock of its object would never be free. */
   @Test
   void suspensionBeforeTheEndOfAnOwnStepIsAFailedAttempt() {
-    String id = begin("Counter/a/add");
+    String id = replica.begin("Counter/a/add");
     replica.tell(id, run(1), suspension(1));
     assertThat(replica.statusOf(id).getLastError())
         .isEqualTo("the service has suspended the call before its own step had a result");
@@ -103,7 +103,7 @@ class FailedAttemptsTest {
   @ParameterizedTest
   @CsvSource({"0x0402, GetLazyState", "0x0406, GetLazyStateKeys", "0x0450, 0x0450"})
   void unsupportedCommandEndsTheInvocationWithItsName(String type, String name) {
-    String id = begin("Counter/a/add");
+    String id = replica.begin("Counter/a/add");
     replica.tell(id, new Frame(Integer.decode(type), 0, ByteString.EMPTY), output("1"), END);
     assertThat(replica.outputOf(id).getFailure().getCode()).isEqualTo(501);
     assertThat(replica.outputOf(id).getFailure().getMessage())
@@ -112,7 +112,7 @@ class FailedAttemptsTest {
 
   @Test
   void messageThatServicesMustNotSendFailsTheAttempt() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     assertThat(replica.tell(id, new Frame(0x8011, 0, ByteString.EMPTY)).getText())
         .isEqualTo("a service must not send the message RunCompletion");
     assertThat(replica.statusOf(id).getFailures()).isEqualTo(1);
@@ -120,7 +120,7 @@ class FailedAttemptsTest {
 
   @Test
   void messageThatCannotBeReadFailsTheAttempt() {
-    String id = begin("Counter/a/add");
+    String id = replica.begin("Counter/a/add");
     ByteString damaged = setState("a", "b").content().substring(2);
     assertThat(replica.tell(id, new Frame(MessageType.SET_STATE, 0, damaged)).getText())
         .startsWith("the service sent a message that cannot be read");
@@ -130,7 +130,7 @@ class FailedAttemptsTest {
   /** The machine would throw on every replica if the caller of a handler got such an output. */
   @Test
   void outputThatCannotBeReadFailsTheAttemptAndNotTheCaller() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, call(1, "Greeter/greet"));
     String callee = replica.takeReady().get(0);
     replica.start(callee);
@@ -146,7 +146,7 @@ class FailedAttemptsTest {
 
   @Test
   void handlerWithoutAKeyHasNoState() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, setState("a", "b"));
     assertThat(replica.outputOf(id).getFailure().getMessage())
         .isEqualTo("Greeter has no keys, so its handlers cannot use SetState");
@@ -154,7 +154,7 @@ class FailedAttemptsTest {
 
   @Test
   void endWithoutAnOutputEndsTheInvocationWithAnError() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, END);
     assertThat(replica.outputOf(id).getFailure().getMessage())
         .isEqualTo("the service has ended without an output");
@@ -162,7 +162,7 @@ class FailedAttemptsTest {
 
   @Test
   void messageOfAnEndedInvocationIsRefused() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.finish(id, "Hello");
     assertThat(replica.tell(id, output("again"), END).getStatus()).isEqualTo(Status.NOT_FOUND);
     assertThat(replica.textOf(id)).isEqualTo("Hello");
@@ -170,7 +170,7 @@ class FailedAttemptsTest {
 
   @Test
   void commandIsAcknowledgedIfTheServiceRequestsIt() {
-    String id = begin("Counter/a/add");
+    String id = replica.begin("Counter/a/add");
     Frame set = setState("a", "b");
     replica.tell(id, set, new Frame(set.type(), 0x8000, set.content()));
     assertThat(replica.events)
@@ -182,12 +182,5 @@ class FailedAttemptsTest {
                         MessageType.COMMAND_ACK,
                         CommandAck.newBuilder().setCommandIndex(2).build())),
                 3));
-  }
-
-  private String begin(String target) {
-    String id = replica.call(target);
-    replica.start(id);
-    replica.events.clear();
-    return id;
   }
 }

@@ -188,8 +188,7 @@ class InterruptedOperationsTest {
 
   private static String startWorkflow(Replica replica) {
     RuleLevel.LATEST.writeTo(replica.room.setRetention(3_600_000));
-    String id = replica.call("Signup/me/run");
-    replica.start(id);
+    String id = replica.callAndStart("Signup/me/run");
     replica.tell(id, ServiceMessages.run(1));
     return id;
   }

@@ -35,7 +35,7 @@ class JournalRulesTest {
 
   @Test
   void j1ResultOfAClosureIsSentWhenItIsInTheJournal() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, run(1));
     assertThat(replica.takeNotified(id)).isEmpty();
 
@@ -47,7 +47,7 @@ class JournalRulesTest {
 
   @Test
   void j2ReplayRepeatsEveryByteAndTheStateContainsOwnWrites() {
-    String id = begin("Counter/visits/add");
+    String id = replica.begin("Counter/visits/add");
     // Field 99 is unknown to this server.
     Frame unknownField =
         new Frame(MessageType.RUN, 0, run(1).content().concat(ByteString.fromHex("9a0603616263")));
@@ -70,7 +70,7 @@ class JournalRulesTest {
   @Bugs("J03")
   @Test
   void j3SecondResultOfAClosureIsDropped() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, run(1), proposal(1, "first"));
     var notified = replica.takeNotified(id);
     HarmlessFailure.throwIf(
@@ -95,7 +95,7 @@ class JournalRulesTest {
   @Bugs("J04")
   @Test
   void j4SuspensionIsOverIfTheResultHasArrivedAfterTheLastEntryThatWasSent() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     // The leader has ended its half of the stream, so the service does not get the result.
     replica.requestEnded = true;
     replica.tell(id, run(1), proposal(1, "a"));
@@ -120,7 +120,7 @@ class JournalRulesTest {
   @Bugs("J04-cancel")
   @Test
   void j4CancellationThatTheServiceHasSeenDoesNotWakeItAgain() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.signal(id, CANCEL.toByteString());
     replica.takeReady();
 
@@ -144,7 +144,7 @@ class JournalRulesTest {
 
   @Test
   void j5MessagesOfAnOlderAttemptAreDropped() {
-    String id = begin("Counter/visits/add");
+    String id = replica.begin("Counter/visits/add");
     replica.fail(id, "connection reset");
     assertThat(replica.apply(replica.told(id, 1, 1, setState("count", "1"))).getStatus())
         .isEqualTo(Status.INVALID);
@@ -163,7 +163,7 @@ class JournalRulesTest {
 
   @Test
   void j6CommandsOfAnOlderLeaderAreDropped() {
-    String id = begin("Counter/visits/add");
+    String id = replica.begin("Counter/visits/add");
     replica.lead(2);
     replica.start(id);
     replica.epoch = 1;
@@ -178,10 +178,10 @@ class JournalRulesTest {
 
   @Test
   void j6NewLeaderGetsAllInvocationsThatCanRun() {
-    String running = begin("Greeter/greet");
-    String suspended = begin("Greeter/greet");
+    String running = replica.begin("Greeter/greet");
+    String suspended = replica.begin("Greeter/greet");
     replica.tell(suspended, sleep(1, replica.time + 60_000), suspension(1));
-    String failed = begin("Greeter/greet");
+    String failed = replica.begin("Greeter/greet");
     replica.fail(failed, "connection reset");
     replica.events.clear();
 
@@ -191,7 +191,7 @@ class JournalRulesTest {
 
   @Test
   void j7FailuresCountSinceTheLastStoredEntry() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, run(1));
     long stored = replica.time;
     for (int failures = 1; failures <= 3; failures++) {
@@ -204,14 +204,6 @@ class JournalRulesTest {
     replica.tell(id, proposal(1, "paid"), run(2));
     replica.tell(id, error("the printer is off"));
     assertThat(replica.statusOf(id).getFailures()).isEqualTo(1);
-  }
-
-  /** Calls a handler and starts the first attempt. */
-  private String begin(String target) {
-    String id = replica.call(target);
-    replica.start(id);
-    replica.events.clear();
-    return id;
   }
 
   private static List<Frame> journal(AttemptStart start) {

@@ -363,8 +363,7 @@ class LimitsTest {
   }
 
   private String begin(String target) {
-    String id = replica.call(target);
-    replica.start(id);
+    String id = replica.callAndStart(target);
     return id;
   }
 

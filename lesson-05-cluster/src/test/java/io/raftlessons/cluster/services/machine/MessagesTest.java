@@ -331,8 +331,7 @@ class MessagesTest {
   @Test
   void invocationsOfTheRaftGroupGoOnInThePartitions() throws IOException {
     Replica earlier = new Replica();
-    String caller = earlier.call(a);
-    earlier.start(caller);
+    String caller = earlier.callAndStart(a);
     earlier.tell(caller, setState("s", "1"), call(1, b), suspension(1));
     List<String> keys = IntStream.range(0, 9).mapToObj(number -> "key-" + number).toList();
     List<String> ids =

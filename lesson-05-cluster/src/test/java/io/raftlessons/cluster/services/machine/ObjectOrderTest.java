@@ -34,8 +34,7 @@ class ObjectOrderTest {
 
   @Test
   void j11SuspendedCallKeepsTheLock() {
-    String first = replica.call("Counter/a/add");
-    replica.start(first);
+    String first = replica.callAndStart("Counter/a/add");
     replica.tell(first, sleep(1, replica.time + 100), suspension(1));
     String second = replica.call("Counter/a/add");
     assertThat(replica.statusOf(second).getStatus().name()).isEqualTo("INBOXED");
@@ -52,8 +51,7 @@ class ObjectOrderTest {
   @Test
   void j11TimersFireWhenLogTimeHasReachedThem() {
     replica.time = 1_000;
-    String id = replica.call("Greeter/greet");
-    replica.start(id);
+    String id = replica.callAndStart("Greeter/greet");
     replica.tell(id, sleep(1, 5_000), suspension(1));
     assertThat(replica.nextDue).isEqualTo(5_000);
     replica.takeReady();
@@ -67,8 +65,7 @@ class ObjectOrderTest {
 
   @Test
   void j11TimerThatIsStillInTheFutureIsReportedAgain() {
-    String id = replica.call("Greeter/greet");
-    replica.start(id);
+    String id = replica.callAndStart("Greeter/greet");
     replica.tell(id, sleep(1, 5_000));
     replica.nextDue = 0;
     // The clock of the leader was ahead of log time.
@@ -129,8 +126,7 @@ class ObjectOrderTest {
 
   @Test
   void endedCallLeavesNoTimer() {
-    String id = replica.call("Greeter/greet");
-    replica.start(id);
+    String id = replica.callAndStart("Greeter/greet");
     replica.tell(id, sleep(1, 1L << 40), run(2));
     assertThat(replica.nextDue).isEqualTo(1L << 40);
     replica.finish(id, "the closure was faster");

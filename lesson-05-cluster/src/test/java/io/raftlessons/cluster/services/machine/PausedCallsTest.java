@@ -36,7 +36,7 @@ class PausedCallsTest {
   @Test
   void callPausesAfterItsLastAttemptUntilItIsResumed() {
     replica.register(oneAttempt());
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.fail(id, "the bank does not answer");
     assertThat(activity(id)).isEqualTo("paused");
     assertThat(replica.nextDue).isEqualTo(Long.MAX_VALUE);
@@ -59,8 +59,7 @@ class PausedCallsTest {
             .setPutDeployment(PutDeployment.newBuilder().setDeployment(oneAttempt()).setLimits(1)));
     old.lead(1);
 
-    String id = old.call("Greeter/greet");
-    old.start(id);
+    String id = old.callAndStart("Greeter/greet");
     old.fail(id, "the bank does not answer");
     assertThat(old.statusOf(id).getNotBefore()).isEqualTo(old.time + 60_000);
     assertThat(old.control(id, Action.PAUSE, "").getStatus()).isEqualTo(Status.BUSY);
@@ -76,7 +75,7 @@ class PausedCallsTest {
 
   @Test
   void pauseStopsTheAttemptAndResultsDoNotContinueTheCall() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, sleep(1, replica.time + 1_000));
     replica.control(id, Action.PAUSE, "");
     assertThat(replica.events).contains(new ServiceEvent.Stopped(id));
@@ -90,7 +89,7 @@ class PausedCallsTest {
 
   @Test
   void suspendedCallCanBePausedAndResumed() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, sleep(1, replica.time + 1_000), suspension(1));
     replica.control(id, Action.PAUSE, "");
     replica.passTo(replica.time + 2_000);
@@ -101,7 +100,7 @@ class PausedCallsTest {
 
   @Test
   void callContinuesInAnotherDeployment() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.tell(id, run(1));
     replica.register("dp_2");
     assertThat(replica.control(id, Action.RESUME, "dp_3").getText())
@@ -117,7 +116,7 @@ class PausedCallsTest {
 
   @Test
   void resumeEndsTheDelayAfterAFailure() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.fail(id, "connection reset");
     replica.control(id, Action.RESUME, "");
     assertThat(replica.takeReady()).containsExactly(id);
@@ -128,7 +127,7 @@ class PausedCallsTest {
 
   @Test
   void cancellationResumesAPausedCallSoThatItCanCleanUp() {
-    String id = begin("Greeter/greet");
+    String id = replica.begin("Greeter/greet");
     replica.control(id, Action.PAUSE, "");
     replica.signal(id, CANCEL.toByteString());
     assertThat(replica.takeReady()).containsExactly(id);
@@ -136,7 +135,7 @@ class PausedCallsTest {
 
   @Test
   void purgedCallIsForgottenWithItsWorkflow() {
-    String id = begin("Signup/me/run");
+    String id = replica.begin("Signup/me/run");
     assertThat(replica.control(id, Action.PURGE, "").getText())
         .isEqualTo("invocation " + id + " has not ended; cancel or kill it first");
     replica.finish(id, "done");
@@ -148,7 +147,7 @@ class PausedCallsTest {
 
   @Test
   void endedCallKeepsItsJournalItsCallerAndItsErrorAsLongAsItsOutput() {
-    String caller = begin("Greeter/relay");
+    String caller = replica.begin("Greeter/relay");
     replica.tell(caller, call(1, "Greeter/greet"));
     String id = replica.takeReady().get(0);
     replica.start(id);
@@ -179,7 +178,7 @@ class PausedCallsTest {
 
   @Test
   void callThatHasNotBegunCannotBePaused() {
-    begin("Counter/a/add");
+    replica.begin("Counter/a/add");
     String waiting = replica.call("Counter/a/add");
     assertThat(activity(waiting)).isEqualTo("waiting");
     ServiceReply refused = replica.control(waiting, Action.PAUSE, "");
@@ -188,12 +187,5 @@ class PausedCallsTest {
 
   private String activity(String id) {
     return replica.machine.invocation(id).orElseThrow().activity();
-  }
-
-  private String begin(String target) {
-    String id = replica.call(target);
-    replica.start(id);
-    replica.events.clear();
-    return id;
   }
 }

@@ -109,8 +109,7 @@ class RecordedServicesTest {
         }
       }
     } else if (notification.type() == PROMISE) {
-      String click = replica.call("Signup/me/click");
-      replica.start(click);
+      String click = replica.callAndStart("Signup/me/click");
       replica.tell(
           click,
           ServiceMessages.completePromise(
@@ -123,8 +122,7 @@ class RecordedServicesTest {
   /** Gives the object the state that the recorded service was sent. */
   private void setState(Start recorded) {
     for (StateEntry entry : recorded.getStateMapList()) {
-      String id = replica.call("Counter/" + recorded.getKey() + "/add");
-      replica.start(id);
+      String id = replica.callAndStart("Counter/" + recorded.getKey() + "/add");
       replica.tell(
           id,
           ServiceMessages.setState(entry.getKey().toStringUtf8(), entry.getValue().toStringUtf8()));

@@ -188,6 +188,20 @@ final class Replica {
                 .setHandler(parts[parts.length - 1]));
   }
 
+  /** Calls a handler, starts the first attempt, and returns the id of the invocation. */
+  String callAndStart(String target) {
+    String id = call(target);
+    start(id);
+    return id;
+  }
+
+  /** Does the same as {@link #callAndStart}, and then forgets all events. */
+  String begin(String target) {
+    String id = callAndStart(target);
+    events.clear();
+    return id;
+  }
+
   /** Starts an attempt, which must be possible. */
   AttemptStart start(String id) {
     AttemptStart start = machine.start(id).orElseThrow();

@@ -136,8 +136,7 @@ class StepRetriesTest {
   }
 
   private String beginStep() {
-    String id = replica.call("Counter/a/add");
-    replica.start(id);
+    String id = replica.callAndStart("Counter/a/add");
     replica.tell(id, run(1));
     return id;
   }

@@ -28,8 +28,7 @@ class WaitTest {
   }
 
   private String started(String target, Frame... frames) {
-    String id = replica.call(target);
-    replica.start(id);
+    String id = replica.callAndStart(target);
     replica.tell(id, frames);
     return id;
   }
