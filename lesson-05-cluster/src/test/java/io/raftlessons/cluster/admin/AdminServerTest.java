@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.http.AdminJson;
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.http.LocalHttp;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,8 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 class AdminServerTest {
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http = LocalHttp.http11Client();
   private final FakeNode node = new FakeNode();
   private NodeMetrics metrics;
   private AdminServer admin;
@@ -44,9 +44,8 @@ class AdminServerTest {
   }
 
   private HttpResponse<String> send(String method, String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + admin.port() + path);
     HttpRequest request =
-        HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build();
+        LocalHttp.request(admin.port(), path).method(method, BodyPublishers.noBody()).build();
     return http.send(request, BodyHandlers.ofString());
   }
 

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.NotLeader;
@@ -141,18 +142,11 @@ class MemberAdminTest {
 
   private HttpResponse<InputStream> post(String path, String... headers)
       throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:%d%s".formatted(admin.port(), path));
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri)
+        LocalHttp.request(admin.port(), path, headers)
             .header("content-type", "application/x-protobuf")
             .POST(BodyPublishers.noBody());
-    for (int i = 0; i < headers.length; i += 2) {
-      request.header(headers[i], headers[i + 1]);
-    }
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .build()
-        .send(request.build(), BodyHandlers.ofInputStream());
+    return LocalHttp.http11Client().send(request.build(), BodyHandlers.ofInputStream());
   }
 
   private int status(String path, String... headers) throws IOException, InterruptedException {

@@ -3,23 +3,16 @@ package io.raftlessons.cluster.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.cluster.http.HttpSecurity;
-import io.raftlessons.cluster.services.invoker.Discovery;
-import io.raftlessons.cluster.services.invoker.JettyServiceClient;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.cluster.text.OddTexts;
-import io.raftlessons.runtime.EventLoop;
-import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.StringNode;
 
@@ -27,55 +20,16 @@ import tools.jackson.databind.node.StringNode;
 class OddAdminTextTest {
   private static final int LENGTH = 3_000;
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final JettyServiceClient client = new JettyServiceClient();
-  private final NodeMetrics metrics = new NodeMetrics(new FakeNode());
-  private final AdminServer admin =
-      AdminServer.start(
-          "127.0.0.1",
-          0,
-          HttpSecurity.NONE,
-          new FakeNode(),
-          metrics,
-          new ServiceAdmin(
-              new LocalPartitions(1).calls(new DirectLoop()),
-              new Discovery(client),
-              Optional::empty));
+  private final HttpClient http = LocalHttp.http11Client();
 
-  /** Runs each task at once. */
-  private static final class DirectLoop implements EventLoop {
-    @Override
-    public long now() {
-      return 0;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public Timer schedule(long delayNanos, Runnable task) {
-      return () -> {};
-    }
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    admin.close();
-    metrics.close();
-    client.close();
-  }
+  @AutoClose
+  private final ServiceAdminFixture admin =
+      new ServiceAdminFixture(new LocalPartitions(1), Optional::empty);
 
   private void assertAnswered(String method, String path, String body) throws Exception {
     HttpResponse<String> answer =
         http.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + admin.port() + path))
-                .header("content-type", "application/json")
-                .timeout(Duration.ofSeconds(5))
-                .method(method, BodyPublishers.ofString(body))
-                .build(),
+            LocalHttp.json(method, admin.port(), path, body).timeout(Duration.ofSeconds(5)).build(),
             BodyHandlers.ofString());
     assertThat(answer.statusCode())
         .as("%.100s %.100s: %s", path, body, answer.body())

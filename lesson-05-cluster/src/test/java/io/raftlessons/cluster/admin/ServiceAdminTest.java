@@ -3,19 +3,14 @@ package io.raftlessons.cluster.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.group.Place;
-import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.services.invoker.CannedService;
-import io.raftlessons.cluster.services.invoker.Discovery;
-import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.LocalPartitions;
 import io.raftlessons.cluster.services.machine.ServiceMessages;
 import io.raftlessons.cluster.services.wire.Deployment;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.Service;
-import io.raftlessons.runtime.EventLoop;
-import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -25,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,55 +31,18 @@ import tools.jackson.databind.json.JsonMapper;
 class ServiceAdminTest {
   private static final String SELECT = "SELECT id, target FROM sys_invocation_status WHERE ";
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http = LocalHttp.http11Client();
   private final LocalPartitions partitions = new LocalPartitions(3);
-  private final JettyServiceClient client = new JettyServiceClient();
   private Optional<String> obstacle = Optional.empty();
-  private final NodeMetrics metrics = new NodeMetrics(new FakeNode());
-  private final AdminServer admin =
-      AdminServer.start(
-          "127.0.0.1",
-          0,
-          HttpSecurity.NONE,
-          new FakeNode(),
-          metrics,
-          new ServiceAdmin(
-              partitions.calls(new DirectLoop()), new Discovery(client), () -> obstacle));
 
-  /** Runs each task at once. */
-  private static final class DirectLoop implements EventLoop {
-    @Override
-    public long now() {
-      return 0;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public Timer schedule(long delayNanos, Runnable task) {
-      return () -> {};
-    }
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    admin.close();
-    metrics.close();
-    client.close();
-  }
+  @AutoClose
+  private final ServiceAdminFixture admin = new ServiceAdminFixture(partitions, () -> obstacle);
 
   private HttpResponse<String> send(String method, String path, String body, String... headers)
       throws Exception {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + admin.port() + path))
+        LocalHttp.request(admin.port(), path, headers)
             .method(method, BodyPublishers.ofString(body));
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
     return http.send(request.build(), BodyHandlers.ofString());
   }
 

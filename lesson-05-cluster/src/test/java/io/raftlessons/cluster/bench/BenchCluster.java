@@ -3,16 +3,18 @@ package io.raftlessons.cluster.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.cluster.Main;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.launcher.Commands.Result;
+import io.raftlessons.runtime.ChildJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,16 +58,8 @@ final class BenchCluster implements AutoCloseable {
    */
   Process upInAnotherProcess() throws IOException {
     ProcessBuilder up =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx128m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "io.raftlessons.cluster.Main",
-            "up",
-            "--detach");
+        new ChildJvm("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+            .running(Main.class, "up", "--detach");
     up.environment().putAll(commands.environment);
     return up.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
   }
@@ -140,12 +134,9 @@ final class BenchCluster implements AutoCloseable {
 
   /** Registers services at a node, as soon as they answer. */
   void register(String uri) {
+    int port = commands.port(1, Listener.ADMIN);
     HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + commands.port(1, Listener.ADMIN) + "/deployments"))
-            .header("content-type", "application/json")
-            .POST(BodyPublishers.ofString("{\"uri\":\"" + uri + "\"}"))
-            .build();
+        LocalHttp.json("POST", port, "/deployments", "{\"uri\":\"" + uri + "\"}").build();
     HttpClient http = HttpClient.newHttpClient();
     await()
         .atMost(TIMEOUT)

@@ -10,7 +10,6 @@ import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.http.AdminHttp.AnswerException;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -46,7 +45,7 @@ class AdminHttpTest {
 
   @BeforeEach
   void start() throws IOException {
-    node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node = LocalHttp.server();
     node.setExecutor(threads);
     node.start();
   }
@@ -179,13 +178,7 @@ class AdminHttpTest {
   }
 
   private void answer(int status, String body) {
-    node.createContext(
-        "/members",
-        exchange -> {
-          exchange.sendResponseHeaders(status, body.length());
-          exchange.getResponseBody().write(body.getBytes());
-          exchange.close();
-        });
+    node.createContext("/members", exchange -> LocalHttp.answer(exchange, status, body));
   }
 
   private AnswerException error() {

@@ -16,7 +16,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -48,13 +47,7 @@ class AnyAddressClientTest {
   private void serve(HttpServer server) {
     node = server;
     node.createContext(
-        "/",
-        exchange -> {
-          byte[] target = exchange.getRequestURI().toString().getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(200, target.length);
-          exchange.getResponseBody().write(target);
-          exchange.close();
-        });
+        "/", exchange -> LocalHttp.answer(exchange, 200, exchange.getRequestURI().toString()));
     node.start();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.idempotency.KeyRules;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.log.wire.Room;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
@@ -56,8 +56,7 @@ final class IngressFixture implements AutoCloseable {
   final ThreadLoop loop = new ThreadLoop();
 
   // Without an upgrade to HTTP/2, which would end the answer to a refused body differently.
-  private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient client = LocalHttp.http11Client();
 
   IngressFixture() {
     this(64, 64, DEADLINE);
@@ -154,14 +153,10 @@ final class IngressFixture implements AutoCloseable {
   }
 
   private HttpRequest request(String path, String method, BodyPublisher body, String... headers) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ingress.port() + path))
-            .timeout(Duration.ofSeconds(30))
-            .method(method, body);
-    for (int i = 0; i < headers.length; i += 2) {
-      request.header(headers[i], headers[i + 1]);
-    }
-    return request.build();
+    return LocalHttp.request(ingress.port(), path, headers)
+        .timeout(Duration.ofSeconds(30))
+        .method(method, body)
+        .build();
   }
 
   Socket connect() throws IOException {

@@ -1,13 +1,12 @@
 package io.raftlessons.cluster.integration;
 
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -58,13 +57,10 @@ final class Ingresses {
   /** Makes one attempt at one node. */
   Attempt post(int node, String path, String body, Optional<String> idempotencyKey)
       throws InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + cluster.port(node, Listener.INGRESS) + "/" + path);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri)
+        LocalHttp.json("POST", cluster.port(node, Listener.INGRESS), "/" + path, body)
             .timeout(LONGEST)
-            .header("content-type", "application/json")
-            .header("x-deadline-ms", DEADLINE_MILLIS)
-            .POST(BodyPublishers.ofString(body));
+            .header("x-deadline-ms", DEADLINE_MILLIS);
     idempotencyKey.ifPresent(key -> request.header("idempotency-key", key));
     try {
       return attempt(http.send(request.build(), BodyHandlers.ofString()));

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.integration.SdkServices.Closure;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.services.machine.Placement;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -40,8 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class RegisteredServicesTest {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final HttpClient HTTP = LocalHttp.http11Client();
 
   @TempDir static Path temporary;
 
@@ -75,25 +74,16 @@ class RegisteredServicesTest {
   private static HttpResponse<String> register(int node, String body)
       throws IOException, InterruptedException {
     return HTTP.send(
-        HttpRequest.newBuilder(uri(node, Listener.ADMIN, "/deployments"))
-            .header("content-type", "application/json")
-            .POST(BodyPublishers.ofString(body))
-            .build(),
+        LocalHttp.json("POST", cluster.port(node, Listener.ADMIN), "/deployments", body).build(),
         BodyHandlers.ofString());
-  }
-
-  private static URI uri(int node, Listener listener, String path) {
-    return URI.create("http://127.0.0.1:" + cluster.port(node, listener) + path);
   }
 
   /** Calls a handler through a node. */
   private static CompletableFuture<HttpResponse<String>> call(
       int node, String path, String... headers) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri(node, Listener.INGRESS, path)).POST(BodyPublishers.noBody());
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
+        LocalHttp.request(cluster.port(node, Listener.INGRESS), path, headers)
+            .POST(BodyPublishers.noBody());
     return HTTP.sendAsync(request.build(), BodyHandlers.ofString());
   }
 
@@ -270,7 +260,7 @@ class RegisteredServicesTest {
 
   /** Returns the node that runs the handlers of an object. It need not lead the Raft group. */
   private static int leaderOfObject(String service, String key) throws Exception {
-    HttpRequest request = HttpRequest.newBuilder(uri(1, Listener.ADMIN, "/cluster")).build();
+    HttpRequest request = LocalHttp.request(cluster.port(1, Listener.ADMIN), "/cluster").build();
     JsonNode partitions =
         new JsonMapper()
             .readTree(HTTP.send(request, BodyHandlers.ofString()).body())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.integration.StandaloneNodes.Program;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.log.RuleLevel;
@@ -12,10 +13,8 @@ import io.raftlessons.cluster.released.UpgradeOrigins;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -114,31 +113,22 @@ class RollingUpgradeTest {
   }
 
   private static void register(StandaloneNodes nodes, String uri) {
+    int port = nodes.commands.port(3, Listener.ADMIN);
     HttpRequest request =
-        HttpRequest.newBuilder(admin(nodes, 3, "/deployments"))
-            .header("content-type", "application/json")
-            .POST(BodyPublishers.ofString("{\"uri\":\"" + uri + "\"}"))
-            .build();
+        LocalHttp.json("POST", port, "/deployments", "{\"uri\":\"" + uri + "\"}").build();
     awaitSuccess(nodes, request);
   }
 
   /** Adds 1 to a counter, always with the same idempotency key, and returns the answer. */
   private static String addOnce(StandaloneNodes nodes, String... headers) {
     int port = nodes.commands.port(1, Listener.INGRESS);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/Counter/once/add"))
-            .header("content-type", "application/json")
-            .header("idempotency-key", "once")
-            .POST(BodyPublishers.ofString("1"));
-    return awaitSuccess(nodes, (headers.length == 0 ? request : request.headers(headers)).build());
+    HttpRequest.Builder request = LocalHttp.json("POST", port, "/Counter/once/add", "1", headers);
+    return awaitSuccess(nodes, request.header("idempotency-key", "once").build());
   }
 
   private static void awaitReady(StandaloneNodes nodes, int node) {
-    awaitSuccess(nodes, HttpRequest.newBuilder(admin(nodes, node, "/health?ready")).build());
-  }
-
-  private static URI admin(StandaloneNodes nodes, int node, String path) {
-    return URI.create("http://127.0.0.1:" + nodes.commands.port(node, Listener.ADMIN) + path);
+    int port = nodes.commands.port(node, Listener.ADMIN);
+    awaitSuccess(nodes, LocalHttp.request(port, "/health?ready").build());
   }
 
   /** Repeats a request until it succeeds, and returns the body of the answer. */

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +66,7 @@ public final class SdkServices implements AutoCloseable {
     log = Files.createDirectories(directory).resolve("log");
     build = buildOnce();
     port = FreePorts.next();
-    results = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    results = LocalHttp.server();
     results.createContext("/", asked::add);
     results.createContext("/discover", HttpExchange::close); // A registration is no closure.
     results.start();
@@ -174,10 +172,7 @@ public final class SdkServices implements AutoCloseable {
     }
 
     void returns(String result) throws IOException {
-      byte[] bytes = result.getBytes(StandardCharsets.UTF_8);
-      exchange.sendResponseHeaders(200, bytes.length);
-      exchange.getResponseBody().write(bytes);
-      exchange.close();
+      LocalHttp.answer(exchange, 200, result);
     }
   }
 

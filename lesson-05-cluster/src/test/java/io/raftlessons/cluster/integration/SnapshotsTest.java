@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,9 +187,6 @@ class SnapshotsTest {
   }
 
   private String admin(int node, String path) throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + cluster.port(node, Listener.ADMIN) + path);
-    return HttpClient.newHttpClient()
-        .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
-        .body();
+    return LocalHttp.get(cluster.port(node, Listener.ADMIN), path);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import static io.raftlessons.cluster.launcher.Commands.assertFails;
 import static io.raftlessons.cluster.launcher.ScriptedCluster.changed;
 import static io.raftlessons.cluster.launcher.ScriptedCluster.failed;
 import static io.raftlessons.cluster.launcher.ScriptedCluster.leaderLost;
@@ -8,14 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import io.raftlessons.cluster.operator.wire.AddServerRequest;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,12 +54,6 @@ class ChangeCommandsTest {
     assertThat(result.err()).isEmpty();
     assertThat(result.code()).isZero();
     assertThat(result.out()).contains(message);
-  }
-
-  private static void assertFails(Result result, String... messages) {
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.err()).startsWith("error: ").contains(messages);
-    assertThat(result.err().lines()).hasSize(1);
   }
 
   @Test
@@ -203,8 +197,7 @@ class ChangeCommandsTest {
   /** A node that is cut off, or that has too many requests, answers 503. */
   @Test
   void nextNodeIsAskedAfterOneThatCannotAnswerNow() throws IOException {
-    HttpServer busy =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    HttpServer busy = LocalHttp.server();
     busy.createContext(
         "/",
         exchange -> {

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import static io.raftlessons.cluster.launcher.Commands.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.config.ClusterIdentity;
@@ -34,12 +35,6 @@ class ClusterCommandTest {
   void prepare() throws IOException {
     data = temporary.resolve("raft-data");
     cluster = new Commands(data);
-  }
-
-  private void assertFails(Result result, String message) {
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.err().strip()).startsWith("error: ").contains(message);
-    assertThat(result.err().strip().lines()).hasSize(1);
   }
 
   private void identity(String name, int format) throws IOException {

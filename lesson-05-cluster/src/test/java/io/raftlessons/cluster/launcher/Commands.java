@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.runtime.FreePorts;
@@ -67,6 +69,13 @@ public final class Commands {
   /** Runs a command. Another thread may read its output while it is running. */
   Result printingTo(StringWriter out, String... arguments) {
     return run("", out, arguments);
+  }
+
+  /** Asserts that a command has failed with one line that contains all the messages. */
+  static void assertFails(Result result, String... messages) {
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).startsWith("error: ").contains(messages);
+    assertThat(result.err().lines()).hasSize(1);
   }
 
   public int port(int node, Listener listener) {

@@ -6,11 +6,9 @@ import com.sun.net.httpserver.Filter;
 import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +38,7 @@ class DoctorCommandTest {
   void start(@TempDir Path data) throws IOException {
     commands = new Commands(data);
     for (int node = 1; node <= 3; node++) {
-      HttpServer server =
-          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      HttpServer server = LocalHttp.server();
       server.start();
       answer(server, "/health", HEALTH);
       nodes.put(node, server);
@@ -54,14 +51,7 @@ class DoctorCommandTest {
   }
 
   private static HttpContext answer(HttpServer server, String path, String body) {
-    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    return server.createContext(
-        path,
-        exchange -> {
-          exchange.sendResponseHeaders(200, bytes.length);
-          exchange.getResponseBody().write(bytes);
-          exchange.close();
-        });
+    return server.createContext(path, exchange -> LocalHttp.answer(exchange, 200, body));
   }
 
   private int port(int node) {

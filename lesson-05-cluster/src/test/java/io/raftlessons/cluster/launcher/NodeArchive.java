@@ -4,14 +4,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.Main;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,14 +147,8 @@ public record NodeArchive(String classPath, String options) {
     Process node = builder.redirectOutput(output.toFile()).start();
     try {
       HttpClient http = HttpClient.newHttpClient();
-      HttpRequest request =
-          HttpRequest.newBuilder(
-                  URI.create(
-                      "http://127.0.0.1:%d/Counter/first/add"
-                          .formatted(commands.port(1, Listener.INGRESS))))
-              .header("content-type", "application/json")
-              .POST(BodyPublishers.ofString("1"))
-              .build();
+      int port = commands.port(1, Listener.INGRESS);
+      HttpRequest request = LocalHttp.json("POST", port, "/Counter/first/add", "1").build();
       await()
           .atMost(LIMIT)
           .failFast("the node has ended, see " + output, () -> !node.isAlive())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
-import java.net.URI;
+import io.raftlessons.cluster.http.LocalHttp;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -47,11 +47,10 @@ final class ReadmeExamples {
   static void check(ThreeNodes cluster) throws Exception {
     List<Example> examples = examples();
     assertThat(examples).isNotEmpty();
-    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    HttpClient http = LocalHttp.http11Client();
     for (Example example : examples) {
       int port = cluster.port(nodeAt(example.port()), Listener.INGRESS);
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + example.path()));
+      HttpRequest.Builder request = LocalHttp.request(port, example.path());
       if (example.body() != null) {
         request
             .header("content-type", "application/x-www-form-urlencoded") // as "curl -d" does

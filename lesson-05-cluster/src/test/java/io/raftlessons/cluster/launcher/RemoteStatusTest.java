@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.cluster.http.LocalHttp;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -49,21 +49,13 @@ class RemoteStatusTest {
   }
 
   private static HttpServer server() throws IOException {
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    HttpServer server = LocalHttp.server();
     server.start();
     return server;
   }
 
   private static void answer(HttpServer server, int status, String body) {
-    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    server.createContext(
-        "/cluster",
-        exchange -> {
-          exchange.sendResponseHeaders(status, bytes.length);
-          exchange.getResponseBody().write(bytes);
-          exchange.close();
-        });
+    server.createContext("/cluster", exchange -> LocalHttp.answer(exchange, status, body));
   }
 
   private static URI url(HttpServer server) {

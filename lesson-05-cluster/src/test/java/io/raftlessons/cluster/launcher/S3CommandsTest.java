@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.launcher;
 
+import static io.raftlessons.cluster.launcher.Commands.assertFails;
 import static io.raftlessons.snapshots.TestSnapshots.content;
 import static io.raftlessons.snapshots.TestSnapshots.meta;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,12 +53,6 @@ class S3CommandsTest {
     data = temporary.resolve("raft-data");
     cluster = new Commands(data);
     cluster.useS3();
-  }
-
-  private void assertFails(Result result, String... messages) {
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.err().strip()).startsWith("error: ").contains(messages);
-    assertThat(result.err().strip().lines()).hasSize(1);
   }
 
   @Test

@@ -1,15 +1,13 @@
 package io.raftlessons.cluster.launcher;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.config.ConfigLoader;
+import io.raftlessons.cluster.http.LocalHttp;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +45,7 @@ class TestClientsTest {
 
   @BeforeEach
   void start() throws IOException {
-    node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    node = LocalHttp.server();
     node.createContext("/Counter/", this::add);
     node.start();
   }
@@ -72,10 +70,7 @@ class TestClientsTest {
       }
     }
     String text = faulty && fault == Fault.OTHER_SERVICE ? "null" : Long.toString(earlier);
-    byte[] answer = text.getBytes(UTF_8);
-    exchange.sendResponseHeaders(faulty && fault == Fault.LOST_ANSWERS ? 503 : 200, answer.length);
-    exchange.getResponseBody().write(answer);
-    exchange.close();
+    LocalHttp.answer(exchange, faulty && fault == Fault.LOST_ANSWERS ? 503 : 200, text);
   }
 
   private TestClients startClients() {

@@ -6,9 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.raftlessons.cluster.Main;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands.Result;
+import io.raftlessons.runtime.ChildJvm;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -177,12 +178,8 @@ class ThreeNodesTest {
 
   /** Sends a request, and repeats it while a busy machine does not answer in time. */
   private HttpResponse<String> call(int node, String path, String body) {
-    URI uri =
-        URI.create(
-            "http://127.0.0.1:%d/KeyValue/%s"
-                .formatted(cluster.port(node, Listener.INGRESS), path));
     HttpRequest request =
-        HttpRequest.newBuilder(uri)
+        LocalHttp.request(cluster.port(node, Listener.INGRESS), "/KeyValue/" + path)
             .header("idempotency-key", UUID.randomUUID().toString())
             .POST(BodyPublishers.ofString(body))
             .build();
@@ -214,13 +211,7 @@ class ThreeNodesTest {
   }
 
   private Process foreground() throws IOException {
-    ProcessBuilder command =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Main.class.getName(),
-            "up");
+    ProcessBuilder command = new ChildJvm().running(Main.class, "up");
     command.environment().putAll(cluster.commands().environment);
     command.redirectErrorStream(true);
     command.redirectOutput(temporary.resolve("output").toFile());

@@ -1,6 +1,5 @@
 package io.raftlessons.cluster.launcher;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -12,10 +11,9 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +62,7 @@ class UsersTextTest {
 
   @BeforeEach
   void serve() throws IOException {
-    admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    admin = LocalHttp.server();
     admin.createContext("/", this::answer);
     admin.start();
     commands = new Commands(data);
@@ -73,11 +71,8 @@ class UsersTextTest {
 
   private void answer(HttpExchange exchange) throws IOException {
     boolean isView = exchange.getRequestURI().getPath().equals("/cluster");
-    byte[] body =
-        (isView ? VIEW.replace("PORT", "" + admin.getAddress().getPort()) : ANSWER).getBytes(UTF_8);
-    exchange.sendResponseHeaders(isView ? 200 : status, body.length);
-    exchange.getResponseBody().write(body);
-    exchange.close();
+    String body = isView ? VIEW.replace("PORT", "" + admin.getAddress().getPort()) : ANSWER;
+    LocalHttp.answer(exchange, isView ? 200 : status, body);
   }
 
   @AfterEach

@@ -9,6 +9,7 @@ import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
@@ -23,10 +24,6 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,11 +71,7 @@ class NodeProcessTest {
     try (NodeProcess node =
         new NodeProcess(
             config(), bootstrap ? FirstMembers.together() : List.of(), false, List.of())) {
-      URI uri =
-          URI.create(
-              "http://127.0.0.1:" + cluster.port(2, Listener.ADMIN) + "/cluster?details_after=0");
-      HttpClient http = HttpClient.newHttpClient();
-      String body = http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+      String body = LocalHttp.get(cluster.port(2, Listener.ADMIN), "/cluster?details_after=0");
       assertThat(node.failure()).isEmpty();
       return JSON.readTree(body);
     }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.runtime.ChildJvm;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -41,13 +41,8 @@ class OutputQueueTest {
   }
 
   private final Process talker =
-      new ProcessBuilder(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-XX:TieredStopAtLevel=1",
-              "-Dlogback.configurationFile=logback.xml",
-              "-cp",
-              System.getProperty("java.class.path"),
-              Talker.class.getName())
+      new ChildJvm("-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=logback.xml")
+          .running(Talker.class)
           .start();
 
   OutputQueueTest() throws IOException {}

@@ -3,7 +3,7 @@ package io.raftlessons.cluster.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import io.raftlessons.runtime.ChildJvm;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -26,13 +26,8 @@ class StopWatchdogTest {
   @Test
   void lastLineOfAStopThatRunsOutOfTimeNamesItsStep() throws Exception {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=logback.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Hanging.class.getName())
+        new ChildJvm("-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=logback.xml")
+            .running(Hanging.class)
             .start();
     try {
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);

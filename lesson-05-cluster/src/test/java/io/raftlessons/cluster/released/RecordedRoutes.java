@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.released;
 
+import io.raftlessons.cluster.http.LocalHttp;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,8 +38,7 @@ final class RecordedRoutes {
   private static final Pattern DEPLOYMENT = Pattern.compile("dp_1000000[0-9a-f]{16}");
   private static final Set<String> HEADERS = Set.of("content-type", "allow", "retry-after");
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http = LocalHttp.http11Client();
   private final Map<String, Integer> ports;
   private final String service;
 

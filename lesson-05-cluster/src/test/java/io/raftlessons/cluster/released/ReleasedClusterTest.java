@@ -3,10 +3,10 @@ package io.raftlessons.cluster.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.config.Settings.Listener;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.released.ReleasedData.Exchange;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -59,8 +59,7 @@ class ReleasedClusterTest {
     List<Exchange> repeated = new ArrayList<>();
     for (Exchange read : reads) {
       int port = cluster.port(1 + repeated.size() % 3, Listener.INGRESS);
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + read.path())).build();
+      HttpRequest request = LocalHttp.request(port, read.path()).build();
       HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
       repeated.add(
           new Exchange(

@@ -8,6 +8,7 @@ import io.raftlessons.cluster.config.Reads;
 import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.ingress.Ingress;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.cluster.node.Node;
@@ -37,10 +38,8 @@ import io.raftlessons.snapshots.SnapshotConfig;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Entry;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -242,10 +241,8 @@ final class ReopenedCluster implements AutoCloseable {
     for (Exchange exchange : exchanges) {
       int port = ingresses.get(repeated.size() % ingresses.size()).port();
       HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + exchange.path()))
-              .timeout(TIMEOUT)
-              .header("content-type", "application/json")
-              .method(exchange.method(), BodyPublishers.ofString(exchange.body()));
+          LocalHttp.json(exchange.method(), port, exchange.path(), exchange.body())
+              .timeout(TIMEOUT);
       if (!exchange.idempotencyKey().isEmpty()) {
         request.header("idempotency-key", exchange.idempotencyKey());
       }

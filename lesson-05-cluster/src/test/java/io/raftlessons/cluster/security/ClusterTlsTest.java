@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.config.TlsFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
+import io.raftlessons.runtime.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +19,6 @@ import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Tests which files a node refuses, and how it says so. */
 class ClusterTlsTest {
@@ -126,21 +123,15 @@ class ClusterTlsTest {
 
   @Test
   void keyThatOthersCanReadIsReported() throws IOException {
-    Logger logger = (Logger) LoggerFactory.getLogger(SecurityFiles.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try {
+    try (CapturedLog log = new CapturedLog(SecurityFiles.class)) {
       read("test", "node-1");
-      assertThat(log.list).isEmpty();
+      assertThat(log.events()).isEmpty();
       Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
       read("test", "node-1");
-      assertThat(log.list)
+      assertThat(log.events())
           .singleElement()
           .asString()
           .contains("every user of this machine can read " + key);
-    } finally {
-      logger.detachAppender(log);
     }
   }
 

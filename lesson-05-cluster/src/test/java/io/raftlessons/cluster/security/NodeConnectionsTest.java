@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -19,6 +15,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.raftlessons.cluster.operator.NodeCalls;
 import io.raftlessons.cluster.operator.OperatorClient;
+import io.raftlessons.runtime.CapturedLog;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
 import io.raftlessons.runtime.PeerTls;
@@ -43,6 +40,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,22 +61,18 @@ class NodeConnectionsTest {
 
   @TempDir Path temporary;
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftlessons.runtime");
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  @AutoClose private final CapturedLog log = new CapturedLog("io.raftlessons.runtime");
   private final List<GrpcTransport> open = new ArrayList<>();
   private TestAuthority authority;
 
   @BeforeEach
   void prepare() throws IOException {
     authority = new TestAuthority(temporary, CLUSTER);
-    log.start();
-    logger.addAppender(log);
   }
 
   @AfterEach
   void close() {
     open.forEach(GrpcTransport::close);
-    logger.detachAppender(log);
   }
 
   private static GrpcOptions.Builder options(String id) {
@@ -111,19 +105,12 @@ class NodeConnectionsTest {
     return Envelope.newBuilder().setFrom(from).setTo(to).setCluster(FINGERPRINT).build();
   }
 
-  private List<String> warnings() {
-    return List.copyOf(log.list).stream()
-        .filter(event -> event.getLevel() == Level.WARN)
-        .map(ILoggingEvent::getFormattedMessage)
-        .toList();
-  }
-
   private void awaitWarning(String begin, String reason) {
     await()
         .atMost(SOON)
         .untilAsserted(
             () ->
-                assertThat(warnings())
+                assertThat(log.warnings())
                     .anySatisfy(line -> assertThat(line).startsWith(begin).contains(reason)));
   }
 
@@ -140,7 +127,7 @@ class NodeConnectionsTest {
     one.send(message("node-1", "node-2"));
     await().atMost(SOON).until(() -> received.size() == 1);
     assertThat(received).containsExactly(message("node-1", "node-2"));
-    assertThat(warnings()).isEmpty();
+    assertThat(log.warnings()).isEmpty();
   }
 
   @Test
@@ -228,7 +215,7 @@ class NodeConnectionsTest {
             .endsWith("this server uses TLS");
       }
     }
-    assertThat(warnings()).hasSize(1);
+    assertThat(log.warnings()).hasSize(1);
   }
 
   /**
@@ -340,7 +327,7 @@ class NodeConnectionsTest {
         await().atMost(SOON).until(() -> connectsAgain(one, two));
       }
       assertThat(one.refusals()).isEmpty();
-      assertThat(warnings()).isEmpty();
+      assertThat(log.warnings()).isEmpty();
     }
   }
 
@@ -360,7 +347,7 @@ class NodeConnectionsTest {
       client.getOutputStream().write('P');
       client.getInputStream().readAllBytes();
     }
-    assertThat(warnings()).singleElement().asString().contains("it does not use TLS");
+    assertThat(log.warnings()).singleElement().asString().contains("it does not use TLS");
   }
 
   @Test
@@ -389,7 +376,7 @@ class NodeConnectionsTest {
         relay.breakConnections();
       }
     }
-    assertThat(warnings()).isEmpty();
+    assertThat(log.warnings()).isEmpty();
   }
 
   /** Relays connections to a port, and can break them. */

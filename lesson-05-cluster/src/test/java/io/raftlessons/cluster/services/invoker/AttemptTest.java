@@ -10,9 +10,6 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.raftlessons.cluster.group.CallException.Outcome;
 import io.raftlessons.cluster.services.invoker.ScriptedClient.ScriptedStream;
@@ -20,9 +17,9 @@ import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.ServiceCommand;
+import io.raftlessons.runtime.CapturedLog;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests one attempt against a service that keeps to the protocol, and against others. */
 class AttemptTest {
@@ -139,29 +136,17 @@ class AttemptTest {
 
   @Test
   void silentServiceIsShownWithAHintAtTheNodeVersion() {
-    Logger log = (Logger) LoggerFactory.getLogger(Attempt.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    Level before = log.getLevel();
-    log.setLevel(Level.WARN);
-    log.setAdditive(false);
-    log.addAppender(lines);
-    try {
+    try (CapturedLog log = new CapturedLog(Attempt.class).muted().atLevel(Level.WARN)) {
       ScriptedStream stream = test.callAndAccept();
       test.pass(Duration.ofSeconds(9));
-      assertThat(lines.list).isEmpty();
+      assertThat(log.messages()).isEmpty();
       test.pass(Duration.ofSeconds(2));
       assertThat(test.status(stream.id).getLastError()).contains("has not answered");
       assertThat(test.status(stream.id).getFailures()).isZero();
-      assertThat(lines.list)
+      assertThat(log.messages())
           .singleElement()
-          .extracting(ILoggingEvent::getFormattedMessage)
           .asString()
           .contains("has not answered /invoke/Greeter/greet for 10 s", "Node 22");
-    } finally {
-      log.detachAppender(lines);
-      log.setAdditive(true);
-      log.setLevel(before);
     }
   }
 

@@ -10,13 +10,12 @@ import static io.raftlessons.cluster.services.machine.ServiceMessages.suspension
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.MessageType;
 import io.raftlessons.cluster.services.protocol.wire.Failure;
 import io.raftlessons.cluster.services.protocol.wire.OutputCommand;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.stream.Stream;
 
@@ -38,7 +37,7 @@ public final class CannedService implements AutoCloseable {
   volatile int status = 200;
 
   public CannedService() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server = LocalHttp.server();
     server.createContext("/", this::answer);
     server.start();
   }
