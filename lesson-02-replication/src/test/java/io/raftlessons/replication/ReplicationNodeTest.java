@@ -291,9 +291,8 @@ class ReplicationNodeTest {
    */
   @Test
   void failedReadOfTheLogStoreStopsTheServer() throws IOException {
-    InmemLogStore stored = new InmemLogStore();
-    stored.write(1, List.of(entry(1, 1), entry(2, 1)));
-    BrokenStore store = new BrokenStore(stored);
+    BrokenStore store = new BrokenStore();
+    store.write(1, List.of(entry(1, 1), entry(2, 1)));
     NodeFixture f = new NodeFixture(1, bounds(MIB, MIB, 1), StepObserver.NONE, 1, store);
     store.broken = true;
     f.host.advance(300);
@@ -301,50 +300,15 @@ class ReplicationNodeTest {
     assertThat(f.node.failure()).get().asString().contains("the index is broken");
   }
 
-  private static final class BrokenStore implements LogStore {
-    private final LogStore store;
+  private static final class BrokenStore extends InmemLogStore {
     boolean broken;
-
-    BrokenStore(LogStore store) {
-      this.store = store;
-    }
-
-    @Override
-    public long firstIndex() throws IOException {
-      return store.firstIndex();
-    }
-
-    @Override
-    public long lastIndex() throws IOException {
-      return store.lastIndex();
-    }
 
     @Override
     public List<Entry> read(long from, long maxBytes) throws IOException {
       if (broken) {
         throw new IllegalStateException("the index is broken");
       }
-      return store.read(from, maxBytes);
-    }
-
-    @Override
-    public void write(long from, List<Entry> entries) throws IOException {
-      store.write(from, entries);
-    }
-
-    @Override
-    public void sync() throws IOException {
-      store.sync();
-    }
-
-    @Override
-    public void deletePrefix(long index) throws IOException {
-      store.deletePrefix(index);
-    }
-
-    @Override
-    public void close() throws IOException {
-      store.close();
+      return super.read(from, maxBytes);
     }
   }
 }

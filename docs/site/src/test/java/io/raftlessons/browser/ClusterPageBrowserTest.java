@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the cluster page in Chromium. The nodes are admin servers in this JVM. */
 @Tag("slow")
 class ClusterPageBrowserTest {
-  private static Chromium chromium;
+  @AutoClose private static Chromium chromium;
 
   private final List<String> complaints = new ArrayList<>();
   private PageNodes nodes = new PageNodes(HttpSecurity.NONE);
@@ -30,11 +30,6 @@ class ClusterPageBrowserTest {
   @BeforeAll
   static void start() {
     chromium = Chromium.start();
-  }
-
-  @AfterAll
-  static void stop() {
-    chromium.close();
   }
 
   @AfterEach

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class PlayPageBrowserTest {
   private static final String FILE =
       ScriptSuite.root().resolve("docs/play.html").toUri().toString();
 
-  private static Chromium chromium;
+  @AutoClose private static Chromium chromium;
 
   private final List<String> complaints = new ArrayList<>();
   private @Nullable PlayServer server;
@@ -70,11 +70,6 @@ class PlayPageBrowserTest {
   @BeforeAll
   static void start() {
     chromium = Chromium.start();
-  }
-
-  @AfterAll
-  static void stop() {
-    chromium.close();
   }
 
   private void open(LessonPlay lesson, String name, ColorScheme scheme, int width, int height)

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,12 +21,9 @@ class ThreadEventLoopTest {
   private static final long MILLI = 1_000_000;
 
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-  private final ThreadEventLoop loop = new ThreadEventLoop("loop-under-test", failures::add);
 
-  @AfterEach
-  void close() {
-    loop.close();
-  }
+  @AutoClose
+  private final ThreadEventLoop loop = new ThreadEventLoop("loop-under-test", failures::add);
 
   @Test
   void tasksOfAThreadRunInOrderAndNeverOverlap() throws InterruptedException {

@@ -9,17 +9,12 @@ import io.raftlessons.cluster.partition.PartitionStatus.Mode;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class NodeHistoryTest {
   private final FakeNode node = new FakeNode();
-  private final NodeHistory history = new NodeHistory(node, () -> 1_000);
-
-  @AfterEach
-  void close() {
-    history.close();
-  }
+  @AutoClose private final NodeHistory history = new NodeHistory(node, () -> 1_000);
 
   /** Returns what has happened since the last call. */
   private List<String> news() {

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,12 +60,7 @@ class RegisteredRoutesTest {
                   .addHandlers(Handler.newBuilder().setName("add")))
           .build();
 
-  private final IngressFixture ingress = new IngressFixture(DEPLOYMENT);
-
-  @AfterEach
-  void close() {
-    ingress.close();
-  }
+  @AutoClose private final IngressFixture ingress = new IngressFixture(DEPLOYMENT);
 
   @Test
   void stalledPartitionWithAllMemoryForBodiesDoesNotDelayOtherBodies() throws IOException {

@@ -11,12 +11,13 @@ import io.raftlessons.cluster.services.wire.Service;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the headers for the retention of keys in a cluster that keeps keys for 90 minutes. */
 class RetentionHeadersTest {
+  @AutoClose
   private final IngressFixture ingress =
       new IngressFixture(
           Deployment.newBuilder()
@@ -27,11 +28,6 @@ class RetentionHeadersTest {
                       .addHandlers(Handler.newBuilder().setName("pay"))
                       .addHandlers(Handler.newBuilder().setName("keep").setRetention(86_400_000)))
               .build());
-
-  @AfterEach
-  void close() {
-    ingress.close();
-  }
 
   private HttpResponse<String> post(String path, String retention) {
     return ingress.send(

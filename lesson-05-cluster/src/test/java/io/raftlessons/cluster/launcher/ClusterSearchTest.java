@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSearchTest {
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<Future<ClusterIdentity>> searches = new ArrayList<>();
+  private final List<AutoCloseable> open = new ArrayList<>();
+
+  /** The number of requests that each node has sent, by the number of the node. */
+  private final AtomicIntegerArray requests = new AtomicIntegerArray(4);
+
+  @AfterEach
+  void stopSearches() throws Exception {
+    threads.shutdownNow();
+    assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    for (AutoCloseable resource : open) {
+      resource.close();
+    }
+  }
+
   /** Answers as a node whose cluster's fingerprint is the port. */
   private static final class Nodes extends NodeCalls {
     Nodes() {
@@ -98,36 +115,24 @@ class ClusterSearchTest {
         IntStream.rangeClosed(1, 3)
             .mapToObj(node -> "127.0.0.1:" + ports.port(node, Listener.NODE))
             .collect(Collectors.joining(","));
-    ExecutorService threads = Executors.newCachedThreadPool();
-    List<Future<ClusterIdentity>> searches = new ArrayList<>();
-    List<AutoCloseable> open = new ArrayList<>();
-    AtomicIntegerArray asked = new AtomicIntegerArray(4);
-    try {
-      for (int node : List.of(3, 2, 1)) {
-        NodeCalls calls = counting(asked, node);
-        CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
-        open.addAll(List.of(calls, claim));
-        searches.add(threads.submit(search(node, addresses, calls, claim)::findOrCreate));
-        if (lastIsAhead && node == 3) {
-          assertThat(searches.get(0).get().bootstrapped()).as("alone, it creates one").isFalse();
-        }
-      }
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  searches.stream().anyMatch(Future::isDone)
-                      && IntStream.rangeClosed(1, 3)
-                          .allMatch(
-                              node -> searches.get(3 - node).isDone() || asked.get(node) > 150));
-      assertThat(searches).filteredOn(Future::isDone).singleElement().satisfies(Future::get);
-    } finally {
-      threads.shutdownNow();
-      assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-      for (AutoCloseable resource : open) {
-        resource.close();
+    for (int node : List.of(3, 2, 1)) {
+      NodeCalls calls = counting(node);
+      CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
+      open.addAll(List.of(calls, claim));
+      searches.add(threads.submit(search(node, addresses, calls, claim)::findOrCreate));
+      if (lastIsAhead && node == 3) {
+        assertThat(searches.get(0).get().bootstrapped()).as("alone, it creates one").isFalse();
       }
     }
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                searches.stream().anyMatch(Future::isDone)
+                    && IntStream.rangeClosed(1, 3)
+                        .allMatch(
+                            node -> searches.get(3 - node).isDone() || requests.get(node) > 150));
+    assertThat(searches).filteredOn(Future::isDone).singleElement().satisfies(Future::get);
   }
 
   private static ClusterConfig expectingThree(int node, String creator, String addresses) {
@@ -155,42 +160,30 @@ class ClusterSearchTest {
         IntStream.rangeClosed(1, 3)
             .mapToObj(n -> "127.0.0.1:%1$d,localhost:%1$d".formatted(ports.port(n, Listener.NODE)))
             .collect(Collectors.joining(","));
-    ExecutorService threads = Executors.newCachedThreadPool();
-    List<Future<ClusterIdentity>> searches = new ArrayList<>();
-    List<AutoCloseable> open = new ArrayList<>();
-    AtomicIntegerArray asked = new AtomicIntegerArray(4);
-    try {
-      for (int node : List.of(1, 2, 3)) {
-        assertThat(searches).as("before node-%d starts", node).noneMatch(Future::isDone);
-        NodeCalls calls = counting(asked, node);
-        CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
-        open.addAll(List.of(calls, claim));
-        ClusterConfig config = expectingThree(node, creator, addresses);
-        searches.add(
-            threads.submit(
-                new ClusterSearch(config, calls, claim, Duration.ofMillis(5))::findOrCreate));
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .until(() -> asked.get(node) > 150 || searches.stream().anyMatch(Future::isDone));
-      }
-      assertThat(searches.get(0).get(1, TimeUnit.MINUTES).bootstrapped()).isFalse();
-      assertThat(searches).filteredOn(Future::isDone).hasSize(1);
-    } finally {
-      threads.shutdownNow();
-      assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-      for (AutoCloseable resource : open) {
-        resource.close();
-      }
+    for (int node : List.of(1, 2, 3)) {
+      assertThat(searches).as("before node-%d starts", node).noneMatch(Future::isDone);
+      NodeCalls calls = counting(node);
+      CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
+      open.addAll(List.of(calls, claim));
+      ClusterConfig config = expectingThree(node, creator, addresses);
+      searches.add(
+          threads.submit(
+              new ClusterSearch(config, calls, claim, Duration.ofMillis(5))::findOrCreate));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> requests.get(node) > 150 || searches.stream().anyMatch(Future::isDone));
     }
+    assertThat(searches.get(0).get(1, TimeUnit.MINUTES).bootstrapped()).isFalse();
+    assertThat(searches).filteredOn(Future::isDone).hasSize(1);
   }
 
   /** Returns real calls that count the requests of a node. */
-  private static NodeCalls counting(AtomicIntegerArray asked, int node) {
+  private NodeCalls counting(int node) {
     return new NodeCalls(Optional.empty()) {
       @Override
       public <Q extends Message, A extends Message> Iterator<A> call(
           String address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
-        asked.incrementAndGet(node);
+        requests.incrementAndGet(node);
         return super.call(address, method, request, limit);
       }
     };

@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -27,18 +27,13 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests the routes of the page. {@code ClusterPageBrowserTest} tests the page itself. */
 class ClusterPageTest {
   private static final JsonMapper JSON = new JsonMapper();
-  private PageNodes nodes;
+  @AutoClose private PageNodes nodes;
 
   private final HttpClient http = HttpClient.newHttpClient();
 
   @BeforeEach
   void start() {
     nodes = new PageNodes(new HttpSecurity(Optional.empty(), Optional.of(PageNodes.TOKEN)));
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.close();
   }
 
   private HttpRequest.Builder request(String path) {

@@ -6,7 +6,7 @@ import io.raftlessons.site.javascript.SiteFiles;
 import io.raftlessons.site.raft.RaftProgram;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * It needs the program {@code raft}, which {@code SiteBuild} builds.
  */
 class InterpreterBrowserTest {
-  private static Chromium chromium;
+  @AutoClose private static Chromium chromium;
   private static Page page;
 
   @BeforeAll
@@ -24,11 +24,6 @@ class InterpreterBrowserTest {
     chromium = Chromium.start();
     page = chromium.browser().newPage();
     page.addScriptTag(new Page.AddScriptTagOptions().setPath(SiteFiles.script(RaftProgram.NAME)));
-  }
-
-  @AfterAll
-  static void closeBrowser() {
-    chromium.close();
   }
 
   @ParameterizedTest

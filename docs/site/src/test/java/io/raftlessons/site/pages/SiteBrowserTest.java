@@ -37,8 +37,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,7 @@ class SiteBrowserTest {
   /** Ten times what the slowest test takes on an idle machine, because .ci/run keeps it busy. */
   private static final double TIMEOUT_MILLIS = 240_000;
 
-  private static Chromium chromium;
+  @AutoClose private static Chromium chromium;
 
   /** Errors of scripts, violations of the security policy, and requests to other hosts. */
   private final List<String> problems = new ArrayList<>();
@@ -72,11 +72,6 @@ class SiteBrowserTest {
         .exists();
     PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
     chromium = Chromium.start();
-  }
-
-  @AfterAll
-  static void closeBrowser() {
-    chromium.close();
   }
 
   @BeforeEach

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ class StorageBrowserTest {
           "raft-in-five-lessons:last-task",
           "{\"program\":\"lesson-1\",\"id\":\"1.2\"}");
 
-  private static Chromium chromium;
+  @AutoClose private static Chromium chromium;
 
   private final List<String> scriptErrors = new ArrayList<>();
   private BrowserContext context;
@@ -71,11 +71,6 @@ class StorageBrowserTest {
         .exists();
     PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
     chromium = Chromium.start();
-  }
-
-  @AfterAll
-  static void closeBrowser() {
-    chromium.close();
   }
 
   @BeforeEach

@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests which requests the server of a play answers. */
 class PlayServerTest {
-  private PlayServer server;
+  @AutoClose private PlayServer server;
   private URI address;
 
   @BeforeEach
@@ -20,11 +20,6 @@ class PlayServerTest {
     LessonPlay lesson = new ElectionPlay();
     server = PlayCommand.start(lesson, "", 0);
     address = URI.create(server.get());
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   /** Sends a request as text, because Java's HTTP client does not allow another Host header. */
