@@ -927,6 +927,7 @@
           prints the one of .ci/run.
         -->
         <errorprone.excluded>target|src/exercise</errorprone.excluded>
+        <errorprone.options>-XepDisableWarningsInGeneratedCode</errorprone.options>
       </properties>
       <build>
         <directory>${project.basedir}/${errorprone.output}</directory>
@@ -943,7 +944,7 @@
                   javac takes all options of the plugin as one argument, so they are in one line.
                   Two checks are off: arrays in records, and Javadoc without a summary.
                 -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(${errorprone.excluded})(/.*)? -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlessons -XepOpt:NullAway:UnannotatedSubPackages=io.raftlessons.wire,io.raftlessons.replication.keyvalue.wire</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options} -XepExcludedPaths:.*/(${errorprone.excluded})(/.*)? -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlessons -XepOpt:NullAway:UnannotatedSubPackages=io.raftlessons.wire,io.raftlessons.replication.keyvalue.wire</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
