@@ -120,24 +120,26 @@ public final class TestTimeLimit implements BeforeEachCallback, InvocationInterc
     return String.valueOf(frame.getFileName()).startsWith("My");
   }
 
-  /** Measures the processor time of a thread, and for how long it has used none. */
-  private static final class Watch {
+  /** Measures the processor time of a thread from now on, and for how long it has used none. */
+  public static final class Watch {
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final long thread;
+    private final long usedBefore;
     private long used;
     private long usedSince = System.nanoTime();
 
-    Watch(Thread thread) {
+    public Watch(Thread thread) {
       this.thread = thread.getId();
+      usedBefore = threads.getThreadCpuTime(this.thread);
     }
 
-    boolean isOver(long limit) {
+    public boolean isOver(long limit) {
       long now = threads.getThreadCpuTime(thread); // -1 if this JVM cannot measure the time
       if (now != used) {
         used = now;
         usedSince = now < 0 ? usedSince : System.nanoTime();
       }
-      return used > limit || System.nanoTime() - usedSince > limit;
+      return used - usedBefore > limit || System.nanoTime() - usedSince > limit;
     }
   }
 

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.emptypage.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -86,6 +89,27 @@ class RunCommandTest {
                 .distinct())
         .hasSize(4)
         .allMatch(process -> ProcessHandle.of(Long.parseLong(process)).isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void serversThatStartSlowlyAreNotTakenForStuckAndGetTimeToElect() throws Exception {
+    String slowly =
+        "while (busy++ < 110) java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);";
+    String network =
+        Files.readString(OwnClass.NETWORK.solutionFile())
+            .replace("Server server;", "Server server; long busy;")
+            .replace("channels.get(to);", "channels.get(to);" + slowly);
+    String raft = Files.readString(Variant.solutionFiles(2).get(0)).replace("PlainR", "MyR");
+    var files = Map.of("MyRaft.java", raft, "MyNetwork.java", network.replace("PlainN", "MyN"));
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      var classes = compiler.compile(files, IllegalStateException::new);
+      var typed = new BufferedReader(new StringReader("quit\n"));
+      var command = new RunCommand(2, List.of("--port", "0"));
+      boolean elected =
+          command.run(() -> classes, root, typed, new PrintStream(printed, true, UTF_8));
+      assertThat(elected).as("%s", printed).isTrue();
+    }
   }
 
   @Test

@@ -395,6 +395,9 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Returns the leader with the highest term. Waits for one while a majority runs. */
   public synchronized Optional<String> awaitLeader(Duration timeout) throws InterruptedException {
+    if (leader().isEmpty() && hasMajority()) {
+      awaitConnections(); // Raft gets no ticks before that, so the election has not begun
+    }
     await(timeout, () -> leader().isPresent() || !hasMajority());
     return leader();
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.testrun.TestTimeLimit;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.network.Network;
 import io.raftlessons.emptypage.server.MainLoop;
@@ -55,6 +56,7 @@ public final class ServerProcess {
 
   private static final int PING_TICKS = 10;
   private static final int STUCK_SECONDS = 5;
+  private static final int LONGEST_CALL_SECONDS = 60; // ends an endless loop that mostly waits
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   /** The limit of a request in lesson 5. The ingress answers earlier, unless its ticks are late. */
@@ -247,19 +249,28 @@ public final class ServerProcess {
     }
   }
 
-  /** Stops the process if the main loop stands still, for example in an endless loop. */
+  /** Stops the process if the main loop stands still. Waiting for a processor does not count. */
   private void watch(Thread main) {
-    AtomicLong seen = new AtomicLong(-1);
     Runnable check =
-        () -> {
-          long now = ticks.get();
-          if (seen.getAndSet(now) == now) {
-            stop(FailureText.stuck(STUCK_SECONDS, main.getStackTrace(), raft));
+        new Runnable() {
+          private TestTimeLimit.Watch watch = new TestTimeLimit.Watch(main);
+          private long seenTicks;
+          private int seconds;
+
+          @Override
+          public void run() {
+            if (seenTicks != ticks.get()) {
+              seenTicks = ticks.get();
+              seconds = 0;
+              watch = new TestTimeLimit.Watch(main);
+            } else if (++seconds == LONGEST_CALL_SECONDS
+                || watch.isOver(SECONDS.toNanos(STUCK_SECONDS))) {
+              stop(FailureText.stuck(seconds, main.getStackTrace(), raft));
+            }
           }
         };
     Future<?> unused =
-        Executors.newSingleThreadScheduledExecutor()
-            .scheduleWithFixedDelay(check, 0, STUCK_SECONDS, SECONDS);
+        Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(check, 1, 1, SECONDS);
   }
 
   private static void stop(String reason) {
