@@ -11,7 +11,7 @@ import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueMachine.Limits;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.replication.keyvalue.wire.Request;
-import java.lang.management.ManagementFactory;
+import io.raftlessons.runtime.Heap;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,27 +86,19 @@ class HeapBytesTest {
     // A reading from before the test would include objects of earlier tests that are freed later.
     long withMachine = settledUse();
     machine = null;
-    long measured = withMachine - used();
+    long measured = withMachine - Heap.liveBytes();
     assertThat(estimate).isCloseTo(measured, withinPercentage(15));
     return measured;
   }
 
   /** Waits until collections free no more, because other threads release objects between them. */
   private static long settledUse() {
-    AtomicLong last = new AtomicLong(used());
+    AtomicLong last = new AtomicLong(Heap.liveBytes());
     await()
         .atMost(Duration.ofMinutes(1))
         .during(Duration.ofMillis(500))
-        .until(() -> last.getAndSet(used()) - last.get() < 100_000);
+        .until(() -> last.getAndSet(Heap.liveBytes()) - last.get() < 100_000);
     return last.get();
-  }
-
-  private static long used() {
-    // The serial collector frees all garbage only at every fourth full collection.
-    for (int i = 0; i < 4; i++) {
-      System.gc();
-    }
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
   private long open() {

@@ -3,12 +3,12 @@ package io.raftlessons.cluster.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.idempotency.KeyTable.Key;
+import io.raftlessons.runtime.Heap;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -83,20 +83,15 @@ class KeyTableTest {
   @Test
   void keyNeedsNoMoreHeapThanTheTableClaims() {
     int count = 200_000;
-    long before = usedHeap();
+    long before = Heap.liveBytes();
     KeyTable table = KeyTable.UNUSED.advance(0, DAY);
     for (int number = 0; number < count; number++) {
       table = table.with(key(number, Expiry.since(0)));
     }
     // The margin is for what other threads of the test JVM allocate or free meanwhile.
-    assertThat((usedHeap() - before) / count).isLessThan(KeyTable.KEY_BYTES + 16);
+    assertThat((Heap.liveBytes() - before) / count).isLessThan(KeyTable.KEY_BYTES + 16);
     KeyTable filled = table;
     assertThat(IntStream.range(0, count).map(number -> number * 97).limit(count / 97))
         .allMatch(number -> filled.get(key(number, Expiry.NEVER).hash()) != null);
-  }
-
-  private static long usedHeap() {
-    ManagementFactory.getMemoryMXBean().gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

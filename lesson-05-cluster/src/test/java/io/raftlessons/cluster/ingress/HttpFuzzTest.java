@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.ingress.HttpFuzzer.Good;
+import io.raftlessons.runtime.Heap;
 import io.raftlessons.sim.SimRandom;
 import java.io.IOException;
 import java.net.Socket;
@@ -51,7 +52,7 @@ class HttpFuzzTest {
     try (IngressFixture http =
         new IngressFixture(CONNECTIONS, CALLS, Duration.ofSeconds(10), Duration.ofSeconds(5))) {
       fuzz(http, seed, WARM_UP); // Creates the objects that live as long as the ingress.
-      long heap = usedHeap();
+      long heap = Heap.liveBytes();
       long start = System.nanoTime();
       Map<String, Long> counts = fuzz(http, seed + 1, requests);
       log.info(
@@ -61,7 +62,10 @@ class HttpFuzzTest {
       allCallsAreFree(http);
       await()
           .untilAsserted(
-              () -> assertThat(usedHeap() - heap).as("growth of the heap").isLessThan(HEAP_GROWTH));
+              () ->
+                  assertThat(Heap.liveBytes() - heap)
+                      .as("growth of the heap")
+                      .isLessThan(HEAP_GROWTH));
       assertThat(threads("ingress")).isLessThanOrEqualTo(16);
     }
     await().untilAsserted(() -> assertThat(threads("ingress")).isZero());
@@ -120,11 +124,5 @@ class HttpFuzzTest {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().startsWith(name))
         .count();
-  }
-
-  private static long usedHeap() {
-    System.gc();
-    Runtime runtime = Runtime.getRuntime();
-    return runtime.totalMemory() - runtime.freeMemory();
   }
 }
