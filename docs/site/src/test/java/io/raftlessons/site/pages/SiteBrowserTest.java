@@ -348,10 +348,10 @@ class SiteBrowserTest {
     click("Start your own Raft");
     for (Chapter chapter : Chapter.values()) {
       assertShows(chapter);
-      chapter.next().ifPresent(next -> page.click("a[rel=next]:visible"));
+      chapter.next().ifPresent(next -> follow("a[rel=next]:visible"));
     }
     assertThat(page.locator("a[rel=next]")).hasCount(0);
-    page.click("a[rel=prev]");
+    follow("a[rel=prev]");
     assertShows(Chapter.ARCHIVE);
   }
 
@@ -359,7 +359,7 @@ class SiteBrowserTest {
   void verdictOfStage2LeadsToTheChapterOnCrashesWithTheSameFile() throws IOException {
     open(page, EMPTY_PAGE);
     write(plainRaft());
-    page.click("a[rel=next]:visible");
+    follow("a[rel=next]:visible");
     click("Run Stage 2");
     assertVerdictLeadsToChapterAfter(Chapter.COMMIT);
     assertThat(page.locator("#run")).hasText("Run Stage 3");
@@ -858,7 +858,7 @@ class SiteBrowserTest {
   void javadocLoadsAllItsFilesAndLeadsToTheBuilderAndBackToTheCourse() {
     open(page, "index.html");
     click("Javadoc");
-    page.click("a:has-text('RaftBuilder')");
+    follow("a:has-text('RaftBuilder')");
     assertThat(page.locator("h1")).containsText("RaftBuilder");
     click("Course");
     assertThat(page.locator(".hero")).isVisible();
@@ -907,7 +907,16 @@ class SiteBrowserTest {
 
   /** Clicks the first visible control with this text. */
   private void click(String label) {
-    page.locator(":is(a, button, summary):visible:text-is('" + label + "')").first().click();
+    follow(":is(a, button, summary):visible:text-is('" + label + "')");
+  }
+
+  /**
+   * Clicks the first match, and waits for the page that the click may open. A page that is still
+   * loading lacks its style sheet and the actions of its buttons.
+   */
+  private void follow(String selector) {
+    page.locator(selector).first().click();
+    page.waitForLoadState();
   }
 
   /** Replaces the text of the editor, as pasting does. */
