@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Runs all work of a server of type S on one thread, so Raft needs no lock. */
 public final class MainLoop<S> {
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long TICK_NANOS = Math.max(1, Integer.getInteger("tick", 10)) * 1_000_000L;
 
   private final BlockingQueue<Consumer<S>> inbox = new ArrayBlockingQueue<>(1_024);
 

@@ -48,7 +48,7 @@ public final class Main {
 
   private static final String USAGE =
       """
-      Usage: java [-Ddata=target/by-hand] [-Dport=8001] ...Main COMMAND
+      Usage: java [-Ddata=target/by-hand] [-Dport=8001] [-Dtick=MILLIS] ...Main COMMAND
         init     creates the files of all servers, from the bucket's snapshot if it has one
         run N    runs server 0, 1 or 2. The cluster needs 7 free ports, from -Dport on
         show N   prints what a stopped server has saved""";

@@ -54,6 +54,7 @@ class ByHandTest {
             "-Xmx256m",
             "-Ddata=" + data,
             "-Dport=" + port,
+            "-Dtick=30",
             Main.class.getName());
     builder.command().addAll(List.of(arguments));
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
