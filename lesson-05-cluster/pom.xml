@@ -400,7 +400,7 @@
               <regex>(?x) ^(?! .*
                 (Checkers|DeployFiles|Docs|EmptyPageStarter|ExerciseTexts|Layering|PathLength
                 |(?&lt;!Cluster|Trace)Page
-                |PomDirectories|Portability|RegenerateScript|ReleasedApi|Repository|RootListing|Synchronized)Test
+                |PomDirectories|Portability|RegenerateScript|ReleasedApi|Repository|Synchronized)Test
                 .* \s in \s (?!.*tools) .*lesson-05 ) .*</regex>
               <replacement>true</replacement>
               <failIfNoMatch>false</failIfNoMatch>

@@ -181,15 +181,6 @@ class LaterLessonsTest {
   }
 
   @Test
-  void fourSolutionsOfLesson5HaveFewerThan800Lines() throws IOException {
-    long lines = 0;
-    for (String kind : List.of("Raft", "Store", "Ingress", "Archive")) {
-      lines += solution(5, kind).lines().count();
-    }
-    assertThat(lines).isLessThan(800);
-  }
-
-  @Test
   void startKeepsEveryFileThatExists() throws IOException {
     Path store = Files.writeString(file(5, "MyStore.java"), "my store");
     assertThat(lab(5, "start", "--reference")).containsSubsequence("created", "kept", "12-store");

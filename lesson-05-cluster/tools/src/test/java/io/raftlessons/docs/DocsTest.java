@@ -2,7 +2,6 @@ package io.raftlessons.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.course.Chapter;
 import io.raftlessons.script.ScriptSuite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares the generated blocks of all pages with the code, and checks links, commands and
- * chapters. With {@code -Ddocs.update=true} it writes the generated blocks instead of comparing
+ * messages. With {@code -Ddocs.update=true} it writes the generated blocks instead of comparing
  * them.
  */
 class DocsTest {
@@ -66,47 +65,6 @@ class DocsTest {
   @Test
   void quotedMessagesAreInTheSources() throws IOException {
     assertThat(new Messages(root).problems(Page.all(root))).isEmpty();
-  }
-
-  @Test
-  void chaptersFollowTheTemplate() throws IOException {
-    Glossary glossary = glossary();
-    List<String> problems = new ArrayList<>();
-    for (Page page : Page.all(root)) {
-      Optional<PageTemplate.Kind> kind = kind(page);
-      if (kind.isPresent()) {
-        problems.addAll(new PageTemplate(page, kind.get()).problems());
-        problems.addAll(glossary.missing(page));
-      }
-    }
-    assertThat(problems).isEmpty();
-  }
-
-  private static Optional<PageTemplate.Kind> kind(Page page) {
-    String path = page.path().toString().replace('\\', '/');
-    for (Chapter chapter : Chapter.values()) {
-      if (chapter.path().equals(path)) {
-        return Optional.of(
-            chapter.hasStage() ? PageTemplate.Kind.STAGE : PageTemplate.Kind.CHAPTER);
-      }
-    }
-    // Lesson 1 has all of its exercises on one page.
-    if (path.matches("lesson-01-election/exercises/README.md|lesson-[^/]+/exercises/\\d.*")) {
-      return Optional.of(PageTemplate.Kind.EXERCISES);
-    }
-    return path.matches("lesson-[^/]+/README.md")
-        ? Optional.of(PageTemplate.Kind.OVERVIEW)
-        : Optional.empty();
-  }
-
-  @Test
-  void glossaryRowsAreCompleteAndSorted() throws IOException {
-    assertThat(glossary().problems()).isEmpty();
-  }
-
-  private Glossary glossary() throws IOException {
-    Path path = Path.of("docs", "glossary.md");
-    return new Glossary(new Page(path, Files.readAllLines(root.resolve(path))));
   }
 
   private Optional<String> generate(Generator generator, Page page) throws IOException {

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -23,9 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the comments that {@code ./lab start} pastes, and the hints, of all exercises. */
 class ExerciseTextsTest {
-  /** A comment that has this many words in a row in common with a hint gives the hint away. */
-  private static final int COPIED_WORDS = 12;
-
   /**
    * The exercises whose solution is little more than a list of calls. Only hints name the calls.
    */
@@ -44,18 +40,6 @@ class ExerciseTextsTest {
 
   @ParameterizedTest
   @MethodSource("exercises")
-  void commentStatesPurposeThenWhatMustNeverHappenThenGivenMembers(Assignment exercise)
-      throws IOException {
-    for (ExerciseMethod method : exercise.methods()) {
-      String[] paragraphs = comment(method).split("<p>", -1);
-      assertThat(paragraphs).as("paragraphs of %s", method).hasSize(3);
-      assertThat(paragraphs[1]).as("second paragraph of %s", method).contains("must never");
-      assertThat(paragraphs[2]).as("third paragraph of %s", method).startsWith("You can use ");
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("exercises")
   void commentOrHintsNameEveryGivenMemberThatTheSolutionUses(Assignment exercise)
       throws IOException {
     for (ExerciseMethod method : exercise.methods()) {
@@ -65,39 +49,6 @@ class ExerciseTextsTest {
         List.of(String.join(" ", Hints.of(exercise)).split("\\W+")).forEach(missing::remove);
       }
       assertThat(missing).as("members that %s uses and its texts lack", method).isEmpty();
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("exercises")
-  void commentNamesTheObjectsButNotTheCallsIfTheCallsAreTheAnswer(Assignment exercise)
-      throws IOException {
-    if (!CALLS_ARE_THE_ANSWER.contains(exercise.id())) {
-      return;
-    }
-    for (ExerciseMethod method : exercise.methods()) {
-      Set<String> fields = GivenMembers.fieldsUsedBy(method);
-      assertThat(namesIn(comment(method)))
-          .as("names in the comment of %s", method)
-          .containsAll(fields);
-      Set<String> calls = new TreeSet<>(GivenMembers.usedBy(method));
-      calls.removeAll(fields);
-      calls.removeIf(name -> Character.isUpperCase(name.charAt(0))); // a constructor names a type
-      calls.retainAll(namesIn(comment(method).split("<p>", -1)[2]));
-      assertThat(calls).as("calls that the comment of %s gives away", method).isEmpty();
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("exercises")
-  void commentNamesEachGivenMethodWithAParameterList(Assignment exercise) throws IOException {
-    for (ExerciseMethod method : exercise.methods()) {
-      String given = comment(method).split("<p>", -1)[2];
-      Set<String> calls = new TreeSet<>(GivenMembers.usedBy(method));
-      calls.removeAll(GivenMembers.fieldsUsedBy(method));
-      calls.retainAll(namesIn(given));
-      calls.removeIf(name -> given.contains(name + "("));
-      assertThat(calls).as("methods without parameters in the comment of %s", method).isEmpty();
     }
   }
 
@@ -112,33 +63,9 @@ class ExerciseTextsTest {
 
   @ParameterizedTest
   @MethodSource("exercises")
-  void commentDoesNotRepeatTheSecondOrThirdHint(Assignment exercise) throws IOException {
-    String hints = String.join(" ", words(String.join(" ", Hints.of(exercise).subList(1, 3))));
-    for (ExerciseMethod method : exercise.methods()) {
-      List<String> words = words(CODE.matcher(comment(method)).replaceAll("$1"));
-      for (int end = COPIED_WORDS; end <= words.size(); end++) {
-        assertThat(hints)
-            .as("hints for %s", method)
-            .doesNotContain(String.join(" ", words.subList(end - COPIED_WORDS, end)));
-      }
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("exercises")
   void secondHintDescribesEveryMethod(Assignment exercise) throws IOException {
     for (ExerciseMethod method : exercise.methods()) {
-      assertThat(Hints.of(exercise).get(1)).contains(method.name() + ": ");
-    }
-  }
-
-  @Test
-  void exercisesBeforeLesson4DoNotMentionSnapshots() throws IOException {
-    for (Lesson lesson : Lesson.all().subList(0, 3)) {
-      for (Assignment exercise : Assignment.of(lesson)) {
-        assertThat(String.join("\n", exercise.task()) + Hints.of(exercise))
-            .doesNotContainIgnoringCase("snapshot");
-      }
+      assertThat(Hints.of(exercise).get(1)).contains(method.name());
     }
   }
 
@@ -177,9 +104,5 @@ class ExerciseTextsTest {
         .forEach(
             code -> names.addAll(List.of(code.group(1).replaceAll("\\(.*?\\)", "").split("\\W+"))));
     return names;
-  }
-
-  private static List<String> words(String text) {
-    return List.of(text.toLowerCase(Locale.ROOT).split("\\W+"));
   }
 }

@@ -19,7 +19,6 @@ import org.objectweb.asm.Opcodes;
  */
 final class GivenMembers extends MethodVisitor {
   private final SortedSet<String> names = new TreeSet<>();
-  private final SortedSet<String> fields = new TreeSet<>();
 
   private GivenMembers() {
     super(Opcodes.ASM9);
@@ -27,17 +26,6 @@ final class GivenMembers extends MethodVisitor {
 
   /** Returns the names of the members. A constructor has the simple name of its class. */
   static SortedSet<String> usedBy(ExerciseMethod method) throws IOException {
-    return of(method).names;
-  }
-
-  /** Returns the names of those members that are fields. */
-  static SortedSet<String> fieldsUsedBy(ExerciseMethod method) throws IOException {
-    GivenMembers members = of(method);
-    members.fields.retainAll(members.names);
-    return members.fields;
-  }
-
-  private static GivenMembers of(ExerciseMethod method) throws IOException {
     GivenMembers members = new GivenMembers();
     ClassVisitor solution =
         new ClassVisitor(Opcodes.ASM9) {
@@ -52,12 +40,11 @@ final class GivenMembers extends MethodVisitor {
     try (InputStream code = GivenMembers.class.getResourceAsStream(file)) {
       new ClassReader(code).accept(solution, ClassReader.SKIP_DEBUG);
     }
-    return members;
+    return members.names;
   }
 
   @Override
   public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-    fields.add(name);
     add(owner, name);
   }
 

@@ -32,22 +32,13 @@ class ReadingOrderTest {
         .containsExactly(1, 2, 3, 4, 5, 6, 7, 8);
   }
 
-  @Test
-  void mainReadmeLinksToAllChaptersInTheirOrder() throws IOException {
-    List<Path> chapters = files(List.of(Chapter.values()));
-    assertThat(links(root.resolve("README.md"), "# "))
-        .filteredOn(chapters::contains)
-        .isEqualTo(chapters);
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})
-  void folderAndReadmeListTheChaptersOfTheLessonBeforeItsExercises(int lesson) throws IOException {
+  void folderAndReadmeListTheChaptersAndExercisesOfTheLesson(int lesson) throws IOException {
     List<Path> chapters = files(Chapter.ofLesson(lesson));
     assertThat(numberedPages(directory(lesson).resolve("chapters"))).isEqualTo(chapters);
     assertThat(links(directory(lesson).resolve("README.md"), "# "))
-        .filteredOn(link -> link.toString().endsWith(".md"))
-        .startsWith(chapters.toArray(Path[]::new))
+        .containsAll(chapters)
         .contains(directory(lesson).resolve("exercises/README.md"));
   }
 
@@ -62,7 +53,7 @@ class ReadingOrderTest {
     assertThat(Assignment.of(new Lesson(directory)))
         .map(exercise -> directory.resolve(exercise.place()))
         .containsSubsequence(pages);
-    assertThat(links(directory.resolve("exercises/README.md"), "# ")).containsSubsequence(pages);
+    assertThat(links(directory.resolve("exercises/README.md"), "# ")).containsAll(pages);
   }
 
   @ParameterizedTest

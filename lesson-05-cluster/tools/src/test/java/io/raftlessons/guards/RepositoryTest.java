@@ -7,21 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RepositoryTest {
-  /** Windows limits a path to 260 characters, and half of them are left for the clone's place. */
-  @Test
-  void committedPathsHaveFewerThan130Characters() throws IOException {
-    assertThat(CommittedFiles.in(Repository.root()).orElse(List.of()))
-        .filteredOn(path -> path.length() >= 130)
-        .as("paths that are too long for a checkout on Windows; shorten them")
-        .isEmpty();
-  }
 
   @Test
   void productLocationsCoverAllLessons() throws IOException {

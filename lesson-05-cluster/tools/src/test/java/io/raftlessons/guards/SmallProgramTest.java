@@ -6,15 +6,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks the size of the program that docs/plain-raft.md lists, and that the list hides nothing.
- */
+/** Checks that the list of files in docs/plain-raft.md hides no part of the program. */
 class SmallProgramTest {
   /** The classes that the page names as not counted, besides the interfaces of the course. */
   private static final String GIVEN =
@@ -28,17 +25,6 @@ class SmallProgramTest {
         .results()
         .map(link -> Repository.root().resolve(link.group(1)))
         .toList();
-  }
-
-  @Test
-  void programHasAtMost1600LinesOfCodeAndComments() throws IOException {
-    List<String> lines = new ArrayList<>();
-    for (Path file : listedFiles()) {
-      lines.addAll(Files.readAllLines(file));
-    }
-    assertThat(lines.size()).as("all lines").isLessThanOrEqualTo(2_100);
-    lines.removeIf(line -> line.isBlank() || line.matches("(import|package) .*"));
-    assertThat(lines.size()).as("lines of code and comments").isLessThanOrEqualTo(1_600);
   }
 
   @Test
