@@ -41,7 +41,7 @@ final class Crashes {
         .until(() -> caughtUp.isDone() || servers.log(victim).contains(RESTORING));
     servers.kill(victim);
     String log = servers.log(victim);
-    assertThat(log).as("output of s%d, which should need a snapshot", victim).contains(RESTORING);
+    assertThat(log).as("output of s%s, which should need a snapshot", victim).contains(RESTORING);
     servers.start(victim);
     caughtUp.join();
     servers.get(victim, "/accounts/bob");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,7 @@ class LedgerBenchmark {
         load.fill(1);
         double ratio = restartSeconds(servers, load) / small;
         System.out.printf(
-            "restart with %d MiB against %d MiB: %.2f%n", LARGE_MIB, SMALL_MIB, ratio);
+            Locale.ROOT, "restart with %d MiB against %d MiB: %.2f%n", LARGE_MIB, SMALL_MIB, ratio);
         long elections = snapshotAndAddServer(servers, load);
         System.out.println("elections: " + elections);
         load.verifyDatabases();
@@ -61,10 +62,15 @@ class LedgerBenchmark {
             kills++;
           }
           System.out.printf(
-              "%d kills, %d of a leader, %d in a restore%n", kills, ofLeader, inRestore);
+              Locale.ROOT,
+              "%d kills, %d of a leader, %d in a restore%n",
+              kills,
+              ofLeader,
+              inRestore);
         }
         load.verifyDatabases();
-        System.out.printf("The databases are equal, with %d transfers.%n", load.confirmed());
+        System.out.printf(
+            Locale.ROOT, "The databases are equal, with %d transfers.%n", load.confirmed());
         assertThat(inRestore).as("kills during a restore").isPositive();
       }
     }
@@ -82,7 +88,7 @@ class LedgerBenchmark {
       servers.start(follower);
       servers.get(follower, "/accounts/bob");
       seconds[i] = (System.nanoTime() - start) / 1e9;
-      System.out.printf("restart: %.2f s%n", seconds[i]);
+      System.out.printf(Locale.ROOT, "restart: %.2f s%n", seconds[i]);
     }
     Arrays.sort(seconds);
     return seconds[RESTARTS / 2];
@@ -110,7 +116,10 @@ class LedgerBenchmark {
     long start = System.nanoTime();
     work.run();
     System.out.printf(
+        Locale.ROOT,
         "%s: %.1f s, with %d transfers meanwhile%n",
-        name, (System.nanoTime() - start) / 1e9, load.confirmed() - transfers);
+        name,
+        (System.nanoTime() - start) / 1e9,
+        load.confirmed() - transfers);
   }
 }

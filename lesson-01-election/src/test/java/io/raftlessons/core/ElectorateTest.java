@@ -18,7 +18,7 @@ class ElectorateTest {
     for (int n = 0; n <= voters; n++) {
       List<String> have = servers(voters).subList(voters - n, voters);
       assertThat(electorate.isQuorum(have::contains))
-          .as("%d of %d", n, voters)
+          .as("%s of %s", n, voters)
           .isEqualTo(n >= majority);
     }
   }

@@ -169,7 +169,7 @@ public final class FuzzedCore {
   private void voted(long term, String candidate) {
     String before = votes.putIfAbsent(term, candidate);
     assertThat(before == null || before.equals(candidate))
-        .as("this server voted twice in term %d: for %s and %s", term, before, candidate)
+        .as("this server voted twice in term %s: for %s and %s", term, before, candidate)
         .isTrue();
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -122,7 +123,7 @@ final class ElectionDemo {
   private String leader() {
     ElectionNode leader =
         await().atMost(SOON).until(this::agreed, Optional::isPresent).orElseThrow();
-    say.accept("%s leads in term %d".formatted(leader.id(), leader.term()));
+    say.accept(String.format(Locale.ROOT, "%s leads in term %d", leader.id(), leader.term()));
     return leader.id();
   }
 

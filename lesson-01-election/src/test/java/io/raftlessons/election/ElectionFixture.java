@@ -148,7 +148,7 @@ final class ElectionFixture {
   void assertTimerExpiresAt(long deadline, String cause) {
     assertThat(effects.wakeAt())
         .withFailMessage(
-            "%s moved the election timer by %d ms", cause, (effects.wakeAt() - deadline) / MS)
+            "%s moved the election timer by %s ms", cause, (effects.wakeAt() - deadline) / MS)
         .isEqualTo(deadline);
   }
 
@@ -156,7 +156,7 @@ final class ElectionFixture {
   void assertTimerRestarted(String cause) {
     assertThat(effects.wakeAt() - now)
         .withFailMessage(
-            "after %s, the election timer expires in %d ms, which is not from %d to %d ms",
+            "after %s, the election timer expires in %s ms, which is not from %s to %s ms",
             cause, (effects.wakeAt() - now) / MS, T / MS, 2 * T / MS)
         .isBetween(T, 2 * T - 1);
   }

@@ -54,7 +54,7 @@ final class ElectionGroup {
         String other = leaderOf.putIfAbsent(core.currentTerm(), core.self());
         assertThat(other)
             .withFailMessage(
-                "%s and %s both lead term %d, but a term may have only one leader.",
+                "%s and %s both lead term %s, but a term may have only one leader.",
                 other, core.self(), core.currentTerm())
             .isIn(null, core.self());
       }

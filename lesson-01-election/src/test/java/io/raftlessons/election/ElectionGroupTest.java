@@ -34,8 +34,8 @@ class ElectionGroupTest {
       group.run(20 * T);
       assertThat(group.leaders())
           .withFailMessage(
-              "%d servers started together and ran for 20 timeouts.\n"
-                  + "They have %d leaders, but should have one.",
+              "%s servers started together and ran for 20 timeouts.\n"
+                  + "They have %s leaders, but should have one.",
               servers, group.leaders().size())
           .hasSize(1);
     }

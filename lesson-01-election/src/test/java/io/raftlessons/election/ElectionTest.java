@@ -27,6 +27,7 @@ import io.raftlessons.course.Rule;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Envelope.BodyCase;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -138,7 +139,7 @@ class ElectionTest {
           List.of("s2", "s3"));
       assertThat(server.timer())
           .withFailMessage(
-              "s1 became a candidate. Its timer expires in %d ms, but should restart with 150 to 300 ms.",
+              "s1 became a candidate. Its timer expires in %s ms, but should restart with 150 to 300 ms.",
               server.timer() / 1_000_000)
           .isBetween(T, 2 * T - 1);
     }
@@ -174,7 +175,7 @@ class ElectionTest {
       assertThat(server.core.currentTerm())
           .withFailMessage(
               "The timer of s1 expired twice, without pre-votes.\n"
-                  + "It is in term %d, but should be in term 2.",
+                  + "It is in term %s, but should be in term 2.",
               server.core.currentTerm())
           .isEqualTo(2);
       expect(
@@ -406,8 +407,12 @@ class ElectionTest {
       }
       HarmlessFailure.throwIf(
           server.core.role() != Role.LEADER,
-          "The candidate has %d of %d votes, including its own (%s). It must become the leader."
-              .formatted(needed + 1, servers, members));
+          String.format(
+              Locale.ROOT,
+              "The candidate has %d of %d votes, including its own (%s). It must become the leader.",
+              needed + 1,
+              servers,
+              members));
     }
 
     @Test

@@ -135,7 +135,7 @@ class PreVoteTest {
       assertThat(second.getPreVote().getRound())
           .withFailMessage(
               "The timer of s1 expired twice. "
-                  + "It asked for pre-votes in round %d and then in round %d.\n"
+                  + "It asked for pre-votes in round %s and then in round %s.\n"
                   + "The second round should have a higher number.",
               first.getPreVote().getRound(), second.getPreVote().getRound())
           .isGreaterThan(first.getPreVote().getRound());
@@ -337,7 +337,7 @@ class PreVoteTest {
       server.receive(preVote("s2", term, term - 1, term - 1));
       assertThat(server.grantedPreVote())
           .withFailMessage(
-              "s1 is in term 4, and s2 asked for a pre-vote for term %d.\n"
+              "s1 is in term 4, and s2 asked for a pre-vote for term %s.\n"
                   + "s1 granted it, but should refuse.",
               term)
           .isFalse();

@@ -215,7 +215,7 @@ class VotingTest {
         long timeout = server.effects.wakeAt() - server.now;
         assertThat(timeout)
             .withFailMessage(
-                "s1 started and drew an election timeout of %d ms, but should draw 150 to 300 ms.",
+                "s1 started and drew an election timeout of %s ms, but should draw 150 to 300 ms.",
                 timeout / MS)
             .isBetween(T, 2 * T - 1);
         tenths[(int) ((timeout - T) * 10 / T)]++;
@@ -244,19 +244,19 @@ class VotingTest {
       assertThat(timeouts)
           .withFailMessage(
               "The timer of s1 expired 50 times.\n"
-                  + "It used %d different timeouts, but should draw a new one each time.",
+                  + "It used %s different timeouts, but should draw a new one each time.",
               timeouts.size())
           .hasSize(50);
       assertThat(timeouts.last())
           .withFailMessage(
               "The timer of s1 expired 50 times.\n"
-                  + "Its longest timeout was %d ms, but should be less than 300 ms.",
+                  + "Its longest timeout was %s ms, but should be less than 300 ms.",
               timeouts.last() / MS)
           .isLessThan(2 * T);
       assertThat(timeouts.first())
           .withFailMessage(
               "The timer of s1 expired 50 times.\n"
-                  + "Its shortest timeout was %d ms, but should be at least 150 ms.",
+                  + "Its shortest timeout was %s ms, but should be at least 150 ms.",
               timeouts.first() / MS)
           .isGreaterThanOrEqualTo(T);
     }
@@ -382,7 +382,7 @@ class VotingTest {
           "The voter refused the pre-vote, but this log is up to date.");
       assertThat(voter.grantedPreVote())
           .withFailMessage(
-              "The log of s1 ends at index 5 in term 2, the candidate's at index %d in term %d.\n"
+              "The log of s1 ends at index 5 in term 2, the candidate's at index %s in term %s.\n"
                   + "s1 should %s the pre-vote, but does not.",
               lastIndex, lastTerm, granted ? "grant" : "refuse")
           .isEqualTo(granted);
@@ -391,7 +391,7 @@ class VotingTest {
           granted && !voter.granted(), "The voter refused the vote, but this log is up to date.");
       assertThat(voter.granted())
           .withFailMessage(
-              "The log of s1 ends at index 5 in term 2, the candidate's at index %d in term %d.\n"
+              "The log of s1 ends at index 5 in term 2, the candidate's at index %s in term %s.\n"
                   + "s1 should %s the vote, but does not.",
               lastIndex, lastTerm, granted ? "grant" : "refuse")
           .isEqualTo(granted);

@@ -10,6 +10,7 @@ import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -81,8 +82,13 @@ public final class SegmentedLogStore implements LogStore {
               && maxBatchBytes <= 32 << 20;
       if (!sane) {
         throw new IllegalArgumentException(
-            "out of range: segments of %d, entries of %d, batches of %d bytes in '%s'"
-                .formatted(segmentBytes, maxEntryBytes, maxBatchBytes, directory));
+            String.format(
+                Locale.ROOT,
+                "out of range: segments of %d, entries of %d, batches of %d bytes in '%s'",
+                segmentBytes,
+                maxEntryBytes,
+                maxBatchBytes,
+                directory));
       }
     }
 
@@ -270,8 +276,12 @@ public final class SegmentedLogStore implements LogStore {
     for (Entry entry : entries) {
       if (entry.getSerializedSize() > options.maxEntryBytes()) {
         throw new IllegalArgumentException(
-            "entry %d has %d bytes, and Options.maxEntryBytes of this log store is %d"
-                .formatted(entry.getIndex(), entry.getSerializedSize(), options.maxEntryBytes()));
+            String.format(
+                Locale.ROOT,
+                "entry %d has %d bytes, and Options.maxEntryBytes of this log store is %d",
+                entry.getIndex(),
+                entry.getSerializedSize(),
+                options.maxEntryBytes()));
       }
     }
     if (entries.isEmpty() && from > last()) {

@@ -149,7 +149,7 @@ class AppendEntriesTest {
     long from = f.unsynced.remove().from();
     assertThat(from)
         .withFailMessage(
-            "Entry 3 is the first entry of the message that conflicts. The follower replaced its log from entry %d on,"
+            "Entry 3 is the first entry of the message that conflicts. The follower replaced its log from entry %s on,"
                 + " but it must keep the entries before the conflict.",
             from)
         .isEqualTo(3);
@@ -232,7 +232,7 @@ class AppendEntriesTest {
     assertThat(f.replication.commitIndex())
         .withFailMessage(
             "s1 has three entries, and got a heartbeat with prevLogIndex 1 and leaderCommit 3.\n"
-                + "Its commitIndex is %d, but should be 1.",
+                + "Its commitIndex is %s, but should be 1.",
             f.replication.commitIndex())
         .isEqualTo(1);
     f.append(4, 1, 1, 3, entry(2, 1));

@@ -18,6 +18,7 @@ import io.raftlessons.course.Rule;
 import io.raftlessons.wire.AppendEntries;
 import io.raftlessons.wire.Entry;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a leader counts an entry as committed (Figure 2, Rules for Leaders; §5.3, §5.4.2). */
@@ -29,8 +30,12 @@ class CommitTest {
   /** Checks the commit index. A leader that commits too little is slow, but loses nothing. */
   private static void assertCommits(ReplicationFixture f, long index, String situation) {
     String sentence =
-        "%s.\nThe leader committed up to entry %d, but it must commit up to entry %d."
-            .formatted(situation, commit(f), index);
+        String.format(
+            Locale.ROOT,
+            "%s.\nThe leader committed up to entry %d, but it must commit up to entry %d.",
+            situation,
+            commit(f),
+            index);
     HarmlessFailure.throwIf(commit(f) < index, sentence);
     assertThat(commit(f)).withFailMessage(sentence).isEqualTo(index);
   }
@@ -168,7 +173,7 @@ class CommitTest {
     f.hasAll("s2");
     assertThat(commit(f))
         .withFailMessage(
-            "Two of four servers have entry 1. The commitIndex is %d, but should stay 0.",
+            "Two of four servers have entry 1. The commitIndex is %s, but should stay 0.",
             commit(f))
         .isZero();
     f.hasAll("s2");
@@ -285,7 +290,7 @@ class CommitTest {
     assertThat(commit(s1))
         .withFailMessage(
             "s1 leads term 4, and three of five servers have entry 2 of term 2.\n"
-                + "Its commitIndex is %d, but should stay 0.",
+                + "Its commitIndex is %s, but should stay 0.",
             commit(s1))
         .isZero();
     assertThat(s1.handedOut)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.wire.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Models what a store must contain after a crash: the synced entries, or a state whose sync was in
@@ -76,8 +77,13 @@ final class LogModel {
     assertThat(isOld || isSuffixOf(found, written) || (split && isPart(found)))
         .withFailMessage(
             () ->
-                "found %s, but %s was synced and %s was written; deleted up to: %d"
-                    .formatted(ranges(found), ranges(synced), ranges(written), notNeeded))
+                String.format(
+                    Locale.ROOT,
+                    "found %s, but %s was synced and %s was written; deleted up to: %d",
+                    ranges(found),
+                    ranges(synced),
+                    ranges(written),
+                    notNeeded))
         .isTrue();
     written = new ArrayList<>(found);
     notNeeded = 0;

@@ -82,7 +82,7 @@ class LogRepairTest {
       assertThat(follower.log.get(i))
           .withFailMessage(
               "The leader has stopped repairing s2. "
-                  + "Entry %d of s2 differs, but should equal the leader's.",
+                  + "Entry %s of s2 differs, but should equal the leader's.",
               i)
           .isEqualTo(leader.log.get(i));
     }
@@ -137,7 +137,7 @@ class LogRepairTest {
     assertThat(rejections)
         .withFailMessage(
             "The leader repaired log (f) of Figure 7.\n"
-                + "It needed %d rejections, but should need at most 2.",
+                + "It needed %s rejections, but should need at most 2.",
             rejections)
         .isLessThanOrEqualTo(2);
   }

@@ -167,7 +167,7 @@ class RaftLogWritesTest {
         for (long index = log.persistedIndex() + 1; index <= log.lastIndex(); index++) {
           expected += log.get(index).getSerializedSize();
         }
-        assertThat(log.unpersistedBytes()).as("seed %d, step %d", seed, step).isEqualTo(expected);
+        assertThat(log.unpersistedBytes()).as("seed %s, step %s", seed, step).isEqualTo(expected);
       }
     }
   }

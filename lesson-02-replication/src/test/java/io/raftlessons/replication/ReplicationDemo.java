@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -104,7 +105,8 @@ final class ReplicationDemo {
   private void start(String id) throws IOException {
     MapDbStableStore stable = new MapDbStableStore(directory.resolve(id + ".hard-state.mapdb"));
     MapDbLogStore log = new MapDbLogStore(directory.resolve(id + ".log.mapdb"));
-    say.accept("%s starts with a log of %d entries".formatted(id, log.lastIndex()));
+    say.accept(
+        String.format(Locale.ROOT, "%s starts with a log of %d entries", id, log.lastIndex()));
     InmemTransport transport = new InmemTransport(id);
     for (Server peer : running.values()) {
       transport.connect(peer.transport());

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -254,6 +255,7 @@ final class ReplicationFixture {
   /** Describes the last AppendEntries and the state that it met, for the message of a failure. */
   String got() {
     return String.format(
+        Locale.ROOT,
         "%s had entries of the terms %s and commitIndex %d.\n"
             + "It got AppendEntries prevLog=%d:%d entries=%s leaderCommit=%d (index:term).",
         core.self(),
@@ -458,7 +460,7 @@ final class ReplicationFixture {
     List<AppendEntries> sent = sentTo(peer);
     assertThat(sent)
         .withFailMessage(
-            "In its last step, the leader sent %d AppendEntries to %s, but should send one.",
+            "In its last step, the leader sent %s AppendEntries to %s, but should send one.",
             sent.size(), peer)
         .hasSize(1);
     return sent.get(0);

@@ -109,7 +109,7 @@ class ReplicationFuzzTest {
         counts.count("committed");
       }
       for (int i = 0; i < committed.size(); i++) {
-        assertThat(f.log.termAt(i + 1)).as("committed entry %d", i + 1).isEqualTo(committed.get(i));
+        assertThat(f.log.termAt(i + 1)).as("committed entry %s", i + 1).isEqualTo(committed.get(i));
       }
       long before = 0;
       for (long term : f.terms()) {

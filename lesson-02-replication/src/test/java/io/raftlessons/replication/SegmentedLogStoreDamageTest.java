@@ -59,7 +59,7 @@ class SegmentedLogStoreDamageTest {
       for (int at = 0; at < end; at++) {
         storage.overwrite(path, at, (byte) (content[at] ^ (1 << (at % 8))));
         assertThatThrownBy(storage::open)
-            .as("byte %d of %s", at, path)
+            .as("byte %s of %s", at, path)
             .isInstanceOfSatisfying(
                 LogDamagedException.class,
                 e -> {
@@ -113,7 +113,7 @@ class SegmentedLogStoreDamageTest {
     for (int at = places.get(0); at < places.get(1); at++) {
       storage.overwrite(path, at, (byte) (content[at] ^ 0x01));
       assertThatThrownBy(() -> store.read(firstIndex, 1000))
-          .as("byte %d", at)
+          .as("byte %s", at)
           .isInstanceOf(LogDamagedException.class)
           .hasMessageContaining(path);
       storage.overwrite(path, at, content[at]);
@@ -220,7 +220,7 @@ class SegmentedLogStoreDamageTest {
       storage.overwrite(
           newest(), SegmentHeader.BYTES, new byte[newest.length - SegmentHeader.BYTES]);
       assertThatThrownBy(storage::open)
-          .as("forged at %d", at)
+          .as("forged at %s", at)
           .isInstanceOf(LogDamagedException.class)
           .hasMessageContaining("does not continue");
       storage.overwrite(path, 0, content);
@@ -265,7 +265,7 @@ class SegmentedLogStoreDamageTest {
     for (int at = start; at < end; at++) {
       storage.overwrite(path, at, (byte) (content[at] ^ 0x80));
       assertThatThrownBy(storage::open)
-          .as("byte %d", at)
+          .as("byte %s", at)
           .isInstanceOf(LogDamagedException.class)
           .hasMessageContaining("entries up to " + WHOLE.size());
       assertThat(storage.content(path))
@@ -309,7 +309,7 @@ class SegmentedLogStoreDamageTest {
       CRC32C crc = new CRC32C();
       crc.update(bytes, 8, bytes.length - 8);
       ByteBuffer.wrap(bytes).putInt(4, (int) crc.getValue());
-      assertThat(BatchCodec.header(bytes, 0)).as("length %d", length).isNull();
+      assertThat(BatchCodec.header(bytes, 0)).as("length %s", length).isNull();
     }
   }
 

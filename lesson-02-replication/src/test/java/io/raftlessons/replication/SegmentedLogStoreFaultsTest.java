@@ -14,6 +14,7 @@ import io.raftlessons.wire.Entry;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -83,7 +84,7 @@ class SegmentedLogStoreFaultsTest {
             return any;
           });
     }
-    System.out.printf("%d runs, %d kinds of recovery%n", runs, recoveries.size());
+    System.out.printf(Locale.ROOT, "%d runs, %d kinds of recovery%n", runs, recoveries.size());
     System.out.printf(
         "torn writes that were cut off: %s%nunfinished syncs whose entries survived: %s%n",
         torn, advanced);

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 
@@ -138,7 +139,8 @@ final class SimStorage implements SimDisk.Clock {
     if (segments.isEmpty()) {
       return;
     }
-    assertThat(segments.get(0)).contains(String.format("/%010d-", mark.firstSegment()));
+    assertThat(segments.get(0))
+        .contains(String.format(Locale.ROOT, "/%010d-", mark.firstSegment()));
     byte[] newest = content(segments.get(segments.size() - 1));
     List<Integer> places = batches(newest);
     int end = places.get(places.size() - 1);

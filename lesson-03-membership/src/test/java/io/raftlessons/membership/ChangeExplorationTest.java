@@ -105,7 +105,7 @@ class ChangeExplorationTest {
         changes++;
         assertThat(commit)
             .withFailMessage(
-                "After %s, s1 appended a configuration with commitIndex %d.\n"
+                "After %s, s1 appended a configuration with commitIndex %s.\n"
                     + "It should wait until its no-op is committed.",
                 events, commit)
             .isGreaterThanOrEqualTo(NO_OP);
@@ -119,7 +119,7 @@ class ChangeExplorationTest {
         Configuration counted = before.get(before.size() - 1);
         assertThat(has(counted, commit))
             .withFailMessage(
-                "After %s, s1 committed entry %d, which only the voters %s have on disk.\n"
+                "After %s, s1 committed entry %s, which only the voters %s have on disk.\n"
                     + "It should wait for a majority of %s.",
                 events, commit, has(counted, commit), voters(counted))
             .hasSizeGreaterThan(voters(counted).size() / 2);

@@ -74,7 +74,7 @@ class DisksTest {
     assertThat(f.replication.commitIndex())
         .withFailMessage(
             "s3 answered from an older copy of its disk.\n"
-                + "The commitIndex of s1 is %d, but should stay 0.",
+                + "The commitIndex of s1 is %s, but should stay 0.",
             f.replication.commitIndex())
         .isZero();
     assertThat(requireNonNull(f.refused().get("s3")).getWhy())

@@ -510,7 +510,7 @@ final class MembershipFixture {
 
   private void answer(long request, String text) {
     assertThat(answers.put(request, text))
-        .withFailMessage("s1 answered request %d twice, but should answer it once.", request)
+        .withFailMessage("s1 answered request %s twice, but should answer it once.", request)
         .isNull();
   }
 }

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -334,8 +335,13 @@ final class ReadScenario implements Scenario {
                   new Violation(
                       kind + "Read",
                       String.format(
+                          Locale.ROOT,
                           "%s at %s, started at %d us, saw %d commands, but must see %d",
-                          level, id, began / 1_000, seen, atLeast)));
+                          level,
+                          id,
+                          began / 1_000,
+                          seen,
+                          atLeast)));
             } else {
               answered(kind + " read", failure);
             }

@@ -291,7 +291,7 @@ class TransferTest {
     assertThat(f.core.currentTerm())
         .withFailMessage(
             "s1 got a TimeoutNow that it must ignore.\n"
-                + "It is in term %d, but should stay in term %d.",
+                + "It is in term %s, but should stay in term %s.",
             f.core.currentTerm(), term)
         .isEqualTo(term);
     expect(

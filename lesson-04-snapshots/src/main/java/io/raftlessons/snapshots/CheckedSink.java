@@ -83,8 +83,12 @@ public abstract class CheckedSink extends SnapshotSink {
         throw new SnapshotDamagedException(
             id(),
             String.format(
+                Locale.ROOT,
                 "it has %d bytes and checksum %016x, announced were %d bytes and %016x",
-                offset, full.getChecksum(), meta.getSize(), meta.getChecksum()));
+                offset,
+                full.getChecksum(),
+                meta.getSize(),
+                meta.getChecksum()));
       }
       commit(full);
       meta = full;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -66,8 +67,12 @@ public final class FileSnapshotStore implements SnapshotStore {
     public Options {
       if (retain < 1 || bufferBytes < 1 || syncBytes < 1) {
         throw new IllegalArgumentException(
-            "out of range: retain %d, buffer of %d, sync after %d bytes"
-                .formatted(retain, bufferBytes, syncBytes));
+            String.format(
+                Locale.ROOT,
+                "out of range: retain %d, buffer of %d, sync after %d bytes",
+                retain,
+                bufferBytes,
+                syncBytes));
       }
     }
 

@@ -3,6 +3,7 @@ package io.raftlessons.snapshots;
 import com.google.protobuf.ByteString;
 import io.raftlessons.core.Effect;
 import io.raftlessons.wire.SnapshotMeta;
+import java.util.Locale;
 
 /**
  * The effects of snapshots other than messages. Each one is answered by a call of {@link
@@ -32,8 +33,12 @@ public sealed interface SnapshotEffect extends Effect {
 
     @Override
     public String toString() {
-      return "StoreChunk of snapshot %s: %d bytes from %d on"
-          .formatted(meta.getId(), data.size(), offset);
+      return String.format(
+          Locale.ROOT,
+          "StoreChunk of snapshot %s: %d bytes from %d on",
+          meta.getId(),
+          data.size(),
+          offset);
     }
   }
 

@@ -21,6 +21,7 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -101,7 +102,7 @@ class FileSnapshotStoreFaultsTest {
             return any;
           });
     }
-    System.out.printf("%d runs, %d kinds of recovery%n", runs, recoveries.size());
+    System.out.printf(Locale.ROOT, "%d runs, %d kinds of recovery%n", runs, recoveries.size());
     System.out.printf("found although never reported as published: %s%n%s%n", unannounced, table);
     assertThat(unannounced.get(Fault.CRASH_AFTER)).isGreaterThan(20);
     table.demandAll();
@@ -125,7 +126,7 @@ class FileSnapshotStoreFaultsTest {
         throwAwayWithFaults(call, calls);
       }
     }
-    System.out.printf("%d runs after a failure%n", runs);
+    System.out.printf(Locale.ROOT, "%d runs after a failure%n", runs);
     assertThat(failures).isGreaterThan(8);
   }
 

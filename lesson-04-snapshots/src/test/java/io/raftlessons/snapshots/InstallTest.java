@@ -12,6 +12,7 @@ import io.raftlessons.course.Section;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -169,7 +170,9 @@ class InstallTest {
     }
     HarmlessFailure.throwIf(
         deaths <= 20,
-        "The transfers had chunks for only %d crashes, but should have them for more than 20."
-            .formatted(deaths));
+        String.format(
+            Locale.ROOT,
+            "The transfers had chunks for only %d crashes, but should have them for more than 20.",
+            deaths));
   }
 }

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -204,6 +205,7 @@ class LargeSnapshotTest {
         .isEqualTo(term);
     assertThat(writes).isGreaterThan(1);
     System.out.printf(
+        Locale.ROOT,
         "snapshot of %d MiB in a heap of %d MiB: taken in %.1f s, installed in %.1f s; %d"
             + " writes during the installation, the slowest took %d ms%n",
         BYTES >> 20,

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -212,7 +213,7 @@ final class ManualCluster {
     for (int i = 0; i < Math.max(own.size(), all.size()); i++) {
       expect(
           situation,
-          "Line %d in the state machine of %s".formatted(i + 1, id),
+          String.format(Locale.ROOT, "Line %d in the state machine of %s", i + 1, id),
           i < own.size() ? own.get(i) : "",
           i < all.size() ? all.get(i) : "");
     }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -77,7 +78,7 @@ class RaftTest {
     long needed = taken.get(1).getIndex() + 1;
     assertThat(stores.log.lastIndex())
         .withFailMessage(
-            "%s It has deleted its whole log, but should keep the entries from %d on, which follow the older snapshot.",
+            "%s It has deleted its whole log, but should keep the entries from %s on, which follow the older snapshot.",
             situation, needed)
         .isGreaterThanOrEqualTo(first)
         .isPositive();
@@ -94,8 +95,11 @@ class RaftTest {
     group.expectText("A server restarted, and its newest snapshot is damaged.", raft.id(), text);
     HarmlessFailure.throwIf(
         first < needed,
-        "The oldest snapshot needs the log from entry %d on, but the server keeps it from entry %d on. It should delete the rest."
-            .formatted(needed, first));
+        String.format(
+            Locale.ROOT,
+            "The oldest snapshot needs the log from entry %d on, but the server keeps it from entry %d on. It should delete the rest.",
+            needed,
+            first));
   }
 
   /**
@@ -324,7 +328,8 @@ class RaftTest {
     host.raft().run();
     host.io().run();
     host.raft().run();
-    String situation = "The server committed entry %d during a snapshot.".formatted(applied + 1);
+    String situation =
+        String.format(Locale.ROOT, "The server committed entry %d during a snapshot.", applied + 1);
     expect(situation, "Its commitIndex", raft.indexes().commitIndex(), applied + 1);
     host.settle();
     expect(situation, "The snapshot's last index", taken.join().getIndex(), applied);

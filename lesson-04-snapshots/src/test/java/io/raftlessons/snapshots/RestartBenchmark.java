@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,8 @@ class RestartBenchmark {
     }
     ReadCounter reads = new ReadCounter();
     seconds(reads.around(disk), false);
-    System.out.printf("a start reads the log %.2f times%n", 1.0 * reads.bytes.get() / logBytes());
+    System.out.printf(
+        Locale.ROOT, "a start reads the log %.2f times%n", 1.0 * reads.bytes.get() / logBytes());
     seconds(disk, true);
     for (int i = 0; i < 3; i++) {
       snapshot.add(seconds(disk, false));
@@ -66,9 +68,13 @@ class RestartBenchmark {
     log.sort(null);
     snapshot.sort(null);
     System.out.printf(
+        Locale.ROOT,
         "%d entries, %d keys: start with only the log %.2f s, with a snapshot %.2f s"
             + " (medians of 3)%n",
-        ENTRIES, KEYS, log.get(1), snapshot.get(1));
+        ENTRIES,
+        KEYS,
+        log.get(1),
+        snapshot.get(1));
   }
 
   @Test
@@ -111,9 +117,14 @@ class RestartBenchmark {
     double logToState = 1.0 * largestLog / (stateMib << 20);
     double written = 1.0 * machine.snapshotBytes.get() / machine.commandBytes.get();
     System.out.printf(
+        Locale.ROOT,
         "%d commands of %d bytes, state of %d MiB: the log takes up to %.1f times the state,"
             + " snapshots write %.2f times the commands%n",
-        commands, commandBytes, stateMib, logToState, written);
+        commands,
+        commandBytes,
+        stateMib,
+        logToState,
+        written);
     assertThat(logToState).as("largest log against state").isLessThan(8);
     assertThat(written).as("snapshots against commands").isLessThan(1);
   }

@@ -141,11 +141,11 @@ class RestoreUnderFaultsTest {
         group.run(1);
         group.rafts.forEach(
             (id, raft) -> {
-              assertThat(raft.failure()).as("seed %d, %s", seed, id).isEmpty();
+              assertThat(raft.failure()).as("seed %s, %s", seed, id).isEmpty();
               String known =
                   stateAt.computeIfAbsent(raft.indexes().lastApplied(), at -> group.text(id));
               assertThat(group.text(id))
-                  .as("seed %d: %s at %d", seed, id, raft.indexes().lastApplied())
+                  .as("seed %s: %s at %s", seed, id, raft.indexes().lastApplied())
                   .isEqualTo(known);
             });
       }
@@ -161,13 +161,13 @@ class RestoreUnderFaultsTest {
       group.write(1, 1);
       pass(200);
       assertThat(group.rafts.keySet().stream().map(group::text).distinct())
-          .as("seed %d", seed)
+          .as("seed %s", seed)
           .hasSize(1);
       commands.forEach(
           (line, call) ->
-              told(call, at -> assertThat(at).as("seed %d", seed).endsWith(line + "\n")));
+              told(call, at -> assertThat(at).as("seed %s", seed).endsWith(line + "\n")));
       restores.forEach(
-          (state, call) -> told(call, at -> assertThat(at).as("seed %d", seed).isEqualTo(state)));
+          (state, call) -> told(call, at -> assertThat(at).as("seed %s", seed).isEqualTo(state)));
     }
 
     private interface Check {

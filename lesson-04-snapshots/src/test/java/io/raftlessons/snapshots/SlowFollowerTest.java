@@ -63,7 +63,7 @@ class SlowFollowerTest {
       write();
       newest = f.take();
       f.pass(pause * PATIENCE - MS);
-      assertThat(f.installs()).as("messages during pause %d", pause).isEmpty();
+      assertThat(f.installs()).as("messages during pause %s", pause).isEmpty();
       f.pass(MS);
       assertThat(f.installs()).singleElement().satisfies(i -> assertThat(i.getData()).isEmpty());
       assertThat(f.installs().get(0).getMeta()).isEqualTo(newest);

@@ -240,13 +240,14 @@ final class SnapshotsFixture {
             ? " It was sending " + inWords(snapshots.sending().get("s2").meta()) + " to s2."
             : "";
     got =
-        "s1 was a %s with last index %d and commitIndex %d.%s\n%s."
-            .formatted(
-                core.role().name().toLowerCase(Locale.ROOT),
-                log.lastIndex(),
-                replication.commitIndex(),
-                sent,
-                event);
+        String.format(
+            Locale.ROOT,
+            "s1 was a %s with last index %d and commitIndex %d.%s\n%s.",
+            core.role().name().toLowerCase(Locale.ROOT),
+            log.lastIndex(),
+            replication.commitIndex(),
+            sent,
+            event);
   }
 
   private static String inWords(Envelope message) {
@@ -259,12 +260,19 @@ final class SnapshotsFixture {
               inWords(install.getMeta(), install.getOffset(), install.getData().size());
           case INSTALL_SNAPSHOT_REPLY ->
               reply.getNotStored().isEmpty()
-                  ? "the answer offset=%d installed=%s about snapshot \"%s\""
-                      .formatted(reply.getOffset(), reply.getInstalled(), reply.getId())
+                  ? String.format(
+                      Locale.ROOT,
+                      "the answer offset=%d installed=%s about snapshot \"%s\"",
+                      reply.getOffset(),
+                      reply.getInstalled(),
+                      reply.getId())
                   : "the answer that it could not store the snapshot";
           case APPEND_ENTRIES ->
-              "entries %s (index:term) with leaderCommit %d"
-                  .formatted(inWords(append.getEntriesList()), append.getLeaderCommit());
+              String.format(
+                  Locale.ROOT,
+                  "entries %s (index:term) with leaderCommit %d",
+                  inWords(append.getEntriesList()),
+                  append.getLeaderCommit());
           default -> message.getBodyCase().name();
         };
     return message.getFrom() + " sent " + body;
@@ -273,11 +281,13 @@ final class SnapshotsFixture {
   private static String inWords(SnapshotMeta meta, long offset, int bytes) {
     return bytes == 0
         ? "a request without data for " + inWords(meta)
-        : "bytes %d to %d of %s".formatted(offset, offset + bytes - 1, inWords(meta));
+        : String.format(
+            Locale.ROOT, "bytes %d to %d of %s", offset, offset + bytes - 1, inWords(meta));
   }
 
   private static String inWords(SnapshotMeta meta) {
-    return "snapshot \"%s\" (up to entry %d)".formatted(meta.getId(), meta.getIndex());
+    return String.format(
+        Locale.ROOT, "snapshot \"%s\" (up to entry %d)", meta.getId(), meta.getIndex());
   }
 
   private static List<String> inWords(List<Entry> entries) {
@@ -330,13 +340,14 @@ final class SnapshotsFixture {
 
   Effects restored(SnapshotMeta meta) {
     return step(
-        "It has restored %s of term %d with the members %s"
-            .formatted(
-                inWords(meta),
-                meta.getTerm(),
-                meta.getConfiguration().getServersList().stream()
-                    .map(server -> server.getId())
-                    .toList()),
+        String.format(
+            Locale.ROOT,
+            "It has restored %s of term %d with the members %s",
+            inWords(meta),
+            meta.getTerm(),
+            meta.getConfiguration().getServersList().stream()
+                .map(server -> server.getId())
+                .toList()),
         s -> snapshots.restored(s, meta));
   }
 

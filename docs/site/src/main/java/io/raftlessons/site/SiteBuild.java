@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,7 @@ final class SiteBuild {
     stories.join();
     Path zip = Site.write(SiteFiles.PROGRAMS, SiteFiles.SITE);
     System.out.printf(
+        Locale.ROOT,
         "The site: %s%nAs one file: %s (%d KiB)%n",
         SiteFiles.SITE.resolve("index.html").toAbsolutePath().toUri(),
         zip.toAbsolutePath(),
@@ -83,14 +85,19 @@ final class SiteBuild {
       throws IOException {
     for (String name : names) {
       System.out.printf(
+          Locale.ROOT,
           "Compiling %s to JavaScript (%d of %d) ...%n",
-          name, names.indexOf(name) + 1, names.size());
+          name,
+          names.indexOf(name) + 1,
+          names.size());
       long began = System.nanoTime();
       programs.getOrDefault(name, () -> {}).write();
       Path script = SiteFiles.script(name);
       System.out.printf(
+          Locale.ROOT,
           "  %d KiB in %d s%n",
-          Files.size(script) / 1024, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+          Files.size(script) / 1024,
+          TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
     }
   }
 
@@ -103,6 +110,8 @@ final class SiteBuild {
       throw new UncheckedIOException(e);
     }
     System.out.printf(
-        "  the stories in %d s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+        Locale.ROOT,
+        "  the stories in %d s%n",
+        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
   }
 }

@@ -13,6 +13,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -190,8 +191,10 @@ public final class ZooJvm implements AutoCloseable {
       }
       if (isOver && process.waitFor(1, TimeUnit.SECONDS) && isSignal(process.exitValue())) {
         throw new IOException(
-            "signal %d has ended the JVM of the tests. Check the free memory of this machine"
-                .formatted(process.exitValue() - SIGNALS));
+            String.format(
+                Locale.ROOT,
+                "signal %d has ended the JVM of the tests. Check the free memory of this machine",
+                process.exitValue() - SIGNALS));
       }
       return isOver
           ? new Outcome(test, Colour.BROKEN, 0, "the JVM ended during the test")

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -152,7 +153,7 @@ public record Assignment(
   /** Returns the rules, the place and the time in one line. */
   String summary() {
     String page = place.startsWith("README") ? "exercises/" + place : place;
-    return String.format("%s. %s; about %d minutes.", rules, page, minutes);
+    return String.format(Locale.ROOT, "%s. %s; about %d minutes.", rules, page, minutes);
   }
 
   /** Returns whether these lines of a source file contain a method of the solution. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Returns the hints for an exercise one at a time, and stores how many of them the student has
@@ -70,6 +71,7 @@ public final class Hints {
     Files.createDirectories(directory);
     Files.writeString(file, number + "\n");
     return String.format(
+        Locale.ROOT,
         "%s%nHint %d of %d:%n%s%n%s%n",
         heading,
         number,

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -41,7 +42,10 @@ final class CourseProgress {
     if (!hasAnyResult() && (hasBegunExercises || hasBegunEarlierExercises())) {
       lines.add(
           1,
-          "  Your own Raft has no result yet. ./lab raft %d grades it.".formatted(stages.get(0)));
+          String.format(
+              Locale.ROOT,
+              "  Your own Raft has no result yet. ./lab raft %d grades it.",
+              stages.get(0)));
       return lines;
     }
     if (!hasBegunExercises) {
@@ -77,8 +81,12 @@ final class CourseProgress {
       return "no result yet";
     }
     Result result = last.get();
-    return "%s, %d of %d points"
-            .formatted(result.passed() ? "passed" : "failed", result.points(), result.max())
+    return String.format(
+            Locale.ROOT,
+            "%s, %d of %d points",
+            result.passed() ? "passed" : "failed",
+            result.points(),
+            result.max())
         + (isStale(stage) ? ", but your files have changed" : "");
   }
 
@@ -86,18 +94,26 @@ final class CourseProgress {
     for (int stage : stages) {
       Optional<Result> last = results.last(stage);
       if (last.isEmpty()) {
-        return "%s. ./lab raft %d grades your code."
-            .formatted(firstChapter(stage).inWords(), stage);
+        return String.format(
+            Locale.ROOT,
+            "%s. ./lab raft %d grades your code.",
+            firstChapter(stage).inWords(),
+            stage);
       }
       if (!last.get().passed()) {
-        return "./lab raft %d says what stage %d lacks. See %s."
-            .formatted(stage, stage, firstChapter(stage).inWords());
+        return String.format(
+            Locale.ROOT,
+            "./lab raft %d says what stage %d lacks. See %s.",
+            stage,
+            stage,
+            firstChapter(stage).inWords());
       }
     }
     String next = Chapter.ofStage(stages.get(stages.size() - 1)).next().orElseThrow().inWords();
     for (int stage : stages) {
       if (isStale(stage)) {
-        return "./lab raft %d grades your changes. Then read %s.".formatted(stage, next);
+        return String.format(
+            Locale.ROOT, "./lab raft %d grades your changes. Then read %s.", stage, next);
       }
     }
     return next + ".";

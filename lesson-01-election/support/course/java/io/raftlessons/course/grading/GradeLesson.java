@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -168,8 +169,12 @@ public final class GradeLesson {
       String verdict =
           red.isEmpty()
               ? "no test is red"
-              : "%d of %d tests red, first \"%s\""
-                  .formatted(red.size(), grades.size(), red.get(0).test().inWords());
+              : String.format(
+                  Locale.ROOT,
+                  "%d of %d tests red, first \"%s\"",
+                  red.size(),
+                  grades.size(),
+                  red.get(0).test().inWords());
       listener.firstVerdict(
           GradeReport.ofPart(
               score,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -126,7 +127,8 @@ public record Score(
   public Optional<String> limit() {
     Most most = most();
     return earned() > most.points()
-        ? Optional.of("at most %d points while %s".formatted(most.points(), most.reason()))
+        ? Optional.of(
+            String.format(Locale.ROOT, "at most %d points while %s", most.points(), most.reason()))
         : Optional.empty();
   }
 

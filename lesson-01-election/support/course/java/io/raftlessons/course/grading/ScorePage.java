@@ -4,6 +4,7 @@ import io.raftlessons.course.grading.Score.Line;
 import io.raftlessons.course.grading.Score.Row;
 import io.raftlessons.course.testrun.Grade;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Creates an HTML page with the score. The page needs no other file, and has a light and a dark
@@ -53,13 +54,17 @@ final class ScorePage {
   String html() {
     StringBuilder html = new StringBuilder();
     String title =
-        String.format("%s: %d of %d points", score.lesson().name(), score.points(), score.max());
+        String.format(
+            Locale.ROOT, "%s: %d of %d points", score.lesson().name(), score.points(), score.max());
     html.append(String.format(HEAD, escape(title))).append(String.format(TABLE, escape(about())));
     for (Row row : score.rows()) {
       html.append(
           String.format(
+              Locale.ROOT,
               "<tr class=\"row\"><td>%s</td><td class=\"points\">%d / %d</td><td></td><td></td></tr>%n",
-              escape((row.id() + " " + row.title()).strip()), row.points(), row.max()));
+              escape((row.id() + " " + row.title()).strip()),
+              row.points(),
+              row.max()));
       row.lines().forEach(line -> append(html, line));
     }
     return html.append("</tbody></table></body></html>\n").toString();
@@ -77,6 +82,7 @@ final class ScorePage {
     String state = grade.stateInWords();
     html.append(
         String.format(
+            Locale.ROOT,
             "<tr><td><code>%s</code></td><td class=\"points\">%d / %d</td><td class=\"%s\">%s</td><td>%s%s</td></tr>%n",
             escape(line.test().id()),
             line.points(),

@@ -95,8 +95,11 @@ public final class ScoreText {
     List<String> head =
         List.of(
             String.format(
+                Locale.ROOT,
                 "Lesson %s: %d of %d tests green. The other tests were not run",
-                score.lesson().number(), green, ran));
+                score.lesson().number(),
+                green,
+                ran));
     List<String> tail = new ArrayList<>();
     addNames(tail, "not started", ScoreText::waits, this::withNeededExercises);
     return around(head, tail, MAX_LINES);
@@ -119,7 +122,8 @@ public final class ScoreText {
       if (ScreenLines.height(test) > free) {
         String tests = more == 0 ? "test" : "tests";
         lines.add(
-            String.format("... and %d more red %s: target/score/score.html", more + 1, tests));
+            String.format(
+                Locale.ROOT, "... and %d more red %s: target/score/score.html", more + 1, tests));
         break;
       }
       lines.addAll(test);
@@ -140,7 +144,7 @@ public final class ScoreText {
   }
 
   private String heading() {
-    String points = String.format("%d/%d", score.points(), score.max());
+    String points = String.format(Locale.ROOT, "%d/%d", score.points(), score.max());
     return String.format(
         Locale.ROOT,
         "Lesson %s: %s%s   %.1f s",
@@ -211,7 +215,11 @@ public final class ScoreText {
     if (!reasons.isEmpty()) {
       String why = reasons.get(0).replaceFirst("^not run(: )?", "");
       lines.add(
-          String.format("  not run: %d of %d graded tests", reasons.size(), score.tests().size())
+          String.format(
+                  Locale.ROOT,
+                  "  not run: %d of %d graded tests",
+                  reasons.size(),
+                  score.tests().size())
               + (why.isEmpty() ? "" : ", because " + why));
     }
   }

@@ -150,8 +150,8 @@ public abstract class PlaySuite {
       List<String> lines = RandomPlay.of(play(), seed).lines();
       assertThat(RandomPlay.of(play(), seed).lines()).isEqualTo(lines);
       Playback played = Playback.of(play(), null, lines);
-      assertThat(played.stop()).as("seed %d", seed).isEmpty();
-      assertThat(played.broken()).as("seed %d", seed).isEmpty();
+      assertThat(played.stop()).as("seed %s", seed).isEmpty();
+      assertThat(played.broken()).as("seed %s", seed).isEmpty();
     }
   }
 }

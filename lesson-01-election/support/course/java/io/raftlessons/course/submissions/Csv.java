@@ -66,8 +66,11 @@ final class Csv {
         if (!positions(header, column).isEmpty()) {
           if (table.openQuote() > 0) {
             throw new UsageException(
-                "%s, line %d: a quote is never closed. Close it, or remove it"
-                    .formatted(file, table.openQuote()));
+                String.format(
+                    Locale.ROOT,
+                    "%s, line %d: a quote is never closed. Close it, or remove it",
+                    file,
+                    table.openQuote()));
           }
           return table.lines().stream().skip(i + 1L).map(line -> new Row(header, line)).toList();
         }

@@ -21,6 +21,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,7 @@ public abstract class RecordingSuite {
                 List.of("rules", "geo", "repro")); // texts and sizes that do not depend on the run
         lines.add(
             String.format(
+                Locale.ROOT,
                 "%s %d events %d messages %s",
                 named.getKey(),
                 shown.recording().size(),

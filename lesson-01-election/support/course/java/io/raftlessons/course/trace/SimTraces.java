@@ -5,6 +5,7 @@ import io.raftlessons.sim.Scenario;
 import io.raftlessons.sim.SimBatch.Failed;
 import io.raftlessons.sim.Violation;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Records simulated runs and writes their trace pages. */
@@ -51,7 +52,7 @@ public final class SimTraces {
             failed.wholeEvents(),
             failed.events());
     Path page = TracePage.write(run.recording(), about);
-    return String.format("trace: %s#%d%n", page, about.step());
+    return String.format(Locale.ROOT, "trace: %s#%d%n", page, about.step());
   }
 
   /** Writes the trace page of a seed, whether the run fails or not. */

@@ -100,7 +100,7 @@ public final class CommitFaults {
   private void suffer(int call, Fault fault, Optional<CrashMode> aftermath) {
     disk.arm(call, fault);
     assertThatThrownBy(this::commitTwice).isInstanceOfAny(Crash.class, IOException.class);
-    assertThat(disk.struck()).as("%s happened at call %d", fault, call).isTrue();
+    assertThat(disk.struck()).as("%s happened at call %s", fault, call).isTrue();
     disk.mend();
     aftermath.ifPresent(test::crash);
   }

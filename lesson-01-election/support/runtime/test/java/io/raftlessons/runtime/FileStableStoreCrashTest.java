@@ -39,7 +39,7 @@ class FileStableStoreCrashTest {
           test.crash(mode);
           HardState found = new FileStableStore(test.disk, "n").load();
           assertThat(found)
-              .as("crash %s operation %d, seed %d", point, operation, seed)
+              .as("crash %s operation %s, seed %s", point, operation, seed)
               .isIn(state(acknowledged), state(acknowledged + 1));
           foundOld += found.equals(state(acknowledged)) ? 1 : 0;
           foundNew += found.equals(state(acknowledged + 1)) ? 1 : 0;

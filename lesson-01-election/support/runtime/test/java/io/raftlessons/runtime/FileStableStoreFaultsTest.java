@@ -128,7 +128,7 @@ class FileStableStoreFaultsTest {
     ServerRun run = new ServerRun(seed);
     run.disk.arm(call, fault);
     run.execute();
-    assertThat(run.disk.struck()).as("%s happened at call %d", fault, call).isTrue();
+    assertThat(run.disk.struck()).as("%s happened at call %s", fault, call).isTrue();
     run.follow(aftermath);
     return run;
   }
@@ -145,7 +145,7 @@ class FileStableStoreFaultsTest {
             run.recover();
             throw new AssertionError(fault + " at call " + again + " was not detected");
           } catch (Crash | IOException expected) {
-            assertThat(run.disk.struck()).as("%s happened at call %d", fault, again).isTrue();
+            assertThat(run.disk.struck()).as("%s happened at call %s", fault, again).isTrue();
             run.follow(then);
           }
           run.goOn(run.recover());

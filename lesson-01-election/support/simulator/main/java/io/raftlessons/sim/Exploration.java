@@ -3,6 +3,7 @@ package io.raftlessons.sim;
 import io.raftlessons.election.Election;
 import io.raftlessons.sim.ExploredGroup.Choice;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
@@ -56,8 +57,14 @@ public final class Exploration {
     public String toString() {
       String arrive = messages == ALL ? "all messages" : "messages " + messages;
       return String.format(
+          Locale.ROOT,
           "servers %d, timeouts %d, crashes %d, %s, copies %d, %s pre-vote",
-          servers, timeouts, crashes, arrive, copies, preVote ? "with" : "without");
+          servers,
+          timeouts,
+          crashes,
+          arrive,
+          copies,
+          preVote ? "with" : "without");
     }
   }
 
@@ -75,8 +82,14 @@ public final class Exploration {
     @Override
     public String toString() {
       return String.format(
+          Locale.ROOT,
           "%s: %,d states, %,d choices, depth %d, %.1f s%n%s",
-          scope, states, choices, depth, nanos / 1e9, reach);
+          scope,
+          states,
+          choices,
+          depth,
+          nanos / 1e9,
+          reach);
     }
   }
 
@@ -129,6 +142,7 @@ public final class Exploration {
       }
     }
     return String.format(
+        Locale.ROOT,
         "%s, after %d choices, %d states%n%s%n%s",
         scope,
         choices.size(),

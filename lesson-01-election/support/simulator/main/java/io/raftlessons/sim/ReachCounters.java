@@ -1,5 +1,6 @@
 package io.raftlessons.sim;
 
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -36,7 +37,7 @@ public final class ReachCounters {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    counts.forEach((what, n) -> text.append(String.format("%,16d  %s%n", n[0], what)));
+    counts.forEach((what, n) -> text.append(String.format(Locale.ROOT, "%,16d  %s%n", n[0], what)));
     return text.toString();
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.sim;
 
 import io.raftlessons.sim.Plan.Kind;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,13 @@ public final class SimBatch {
     @Override
     public String toString() {
       return String.format(
+          Locale.ROOT,
           "%,d seeds, %,d events, %,.0f events/s, next seed %d%n%s",
-          seeds, events, speed(), nextSeed, reach);
+          seeds,
+          events,
+          speed(),
+          nextSeed,
+          reach);
     }
   }
 
@@ -110,8 +116,12 @@ public final class SimBatch {
         double speed = events * 1e9 / (clock.getAsLong() - started);
         out.accept(
             String.format(
+                Locale.ROOT,
                 "%s: %,d events, %,.0f events/s, next seed %d",
-                scenario.name(), events, speed, seed));
+                scenario.name(),
+                events,
+                speed,
+                seed));
       }
     }
     return new Result(seed - from, events, clock.getAsLong() - started, seed, reach);
@@ -176,8 +186,13 @@ public final class SimBatch {
       second = String.valueOf(again.broken().getMessage());
     }
     return String.format(
+        Locale.ROOT,
         "%s, seed %d, event %d%n%s%nagain: %s%n",
-        scenario.name(), seed, again.world().events(), broken.getMessage(), second);
+        scenario.name(),
+        seed,
+        again.world().events(),
+        broken.getMessage(),
+        second);
   }
 
   /** Describes what remains of a reduced run. */
@@ -186,6 +201,7 @@ public final class SimBatch {
     StringBuilder text = new StringBuilder();
     text.append(
         String.format(
+            Locale.ROOT,
             "shrunk in %d runs%s to event %d: %s, %s, %s, of which %d late%n",
             shrunk.runs(),
             shrunk.complete() ? "" : " (no time for more)",
@@ -202,7 +218,7 @@ public final class SimBatch {
   private static String rest(
       String what, Kind kind, Plan plan, DecisionFilter decided, DecisionFilter whole) {
     int left = decided.counted(kind) - plan.count(kind);
-    return String.format("%d of %d %s", left, whole.counted(kind), what);
+    return String.format(Locale.ROOT, "%d of %d %s", left, whole.counted(kind), what);
   }
 
   /** Returns how many messages need their delay: with a shorter one the run would not fail. */
@@ -221,7 +237,7 @@ public final class SimBatch {
   }
 
   private String command(long seed, Plan plan) {
-    return String.format(repeat, seed) + (plan.isEmpty() ? "" : " -Dsim.plan=" + plan);
+    return String.format(Locale.ROOT, repeat, seed) + (plan.isEmpty() ? "" : " -Dsim.plan=" + plan);
   }
 
   private String keep(long seed, Plan plan, long wholeEvents, Traced run) {

@@ -6,6 +6,7 @@ import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.PreVote;
 import io.raftlessons.wire.RequestVote;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 
 /**
@@ -21,7 +22,8 @@ public final class SpaceTimeDiagram {
   /** Draws the newest {@code rows} events. */
   public static String draw(List<String> servers, List<Trace.Event> events, int rows) {
     List<Trace.Event> newest = events.subList(Math.max(0, events.size() - rows), events.size());
-    return draw("ms", servers, newest, event -> String.format("%.3f", event.nanos() / 1e6));
+    return draw(
+        "ms", servers, newest, event -> String.format(Locale.ROOT, "%.3f", event.nanos() / 1e6));
   }
 
   /** Draws events without a time. The first column has the number of the step. */

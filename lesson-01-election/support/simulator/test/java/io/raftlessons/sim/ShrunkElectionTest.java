@@ -85,7 +85,7 @@ class ShrunkElectionTest {
           smaller.world().noLongerThan(2 * small.world().events());
           Throwable broken = Shrinker.play(smaller);
           assertThat(broken instanceof Violation v && v.rule().equals("DurableBeforePromised"))
-              .as("%s %d", kind, n)
+              .as("%s %s", kind, n)
               .isFalse();
         }
       }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,7 +122,7 @@ public abstract class SimulationSuite {
    */
   protected final void runPinnedSeed(long seed, String situation) {
     assertThat(batch().run(seed, 1, 0, System::nanoTime).reach().of(situation))
-        .as("counter \"%s\" of seed %d. If it is 0, pin a seed that reaches it", situation, seed)
+        .as("counter \"%s\" of seed %s. If it is 0, pin a seed that reaches it", situation, seed)
         .isPositive();
   }
 
@@ -300,7 +301,9 @@ public abstract class SimulationSuite {
         Scenario.Run run = scenario().prepare(seed);
         run.world().hashDeeply();
         run.play();
-        hashes.add(String.format("%d %d %016x", seed, run.world().events(), run.world().hash()));
+        hashes.add(
+            String.format(
+                Locale.ROOT, "%d %d %016x", seed, run.world().events(), run.world().hash()));
       }
     }
     return hashes;

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32;
@@ -143,7 +144,7 @@ public final class KeyValuePartitions implements StateMachine {
    *     another one does not have the segments in the chains of that cluster
    */
   public static String chainKey(long cluster, int partition) {
-    return CHAINS + "%016x/%d".formatted(cluster, partition);
+    return CHAINS + String.format(Locale.ROOT, "%016x/%d", cluster, partition);
   }
 
   @Override
@@ -218,8 +219,12 @@ public final class KeyValuePartitions implements StateMachine {
   private List<Command> count(int partition, List<Command> records) {
     if (records.get(0).index() != next[partition]) {
       throw new IllegalArgumentException(
-          "record %d of partition %d follows after %d"
-              .formatted(records.get(0).index(), partition, next[partition] - 1));
+          String.format(
+              Locale.ROOT,
+              "record %d of partition %d follows after %d",
+              records.get(0).index(),
+              partition,
+              next[partition] - 1));
     }
     next[partition] += records.size();
     List<Command> own = new ArrayList<>(records);
@@ -408,8 +413,11 @@ public final class KeyValuePartitions implements StateMachine {
     String[] numbers = text.substring(1, text.length() - 1).split(",");
     if (numbers.length != positions.length) {
       throw new IOException(
-          "the snapshot has %d partitions instead of %d"
-              .formatted(numbers.length / 2, next.length));
+          String.format(
+              Locale.ROOT,
+              "the snapshot has %d partitions instead of %d",
+              numbers.length / 2,
+              next.length));
     }
     for (int i = 0; i < numbers.length; i++) {
       positions[i] = Long.parseLong(numbers[i]);

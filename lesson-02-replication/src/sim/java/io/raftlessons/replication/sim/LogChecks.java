@@ -18,6 +18,7 @@ import io.raftlessons.wire.Envelope;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -357,8 +358,12 @@ public final class LogChecks implements Check {
       throw new Violation(
           "OwnTermCommits",
           String.format(
+              Locale.ROOT,
               "%s leads term %d and commits up to entry %d, which is of term %d",
-              id, server.term, committed.size(), term));
+              id,
+              server.term,
+              committed.size(),
+              term));
     }
   }
 

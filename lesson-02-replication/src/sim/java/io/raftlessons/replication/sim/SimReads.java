@@ -4,6 +4,7 @@ import io.raftlessons.replication.RaftException;
 import io.raftlessons.sim.SimRandom;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -95,8 +96,12 @@ final class SimReads {
                 new Violation(
                     "LinearizableRead",
                     String.format(
+                        Locale.ROOT,
                         "a read at %s saw %d %s, %d were committed when it began",
-                        server, seen, what, atLeast)));
+                        server,
+                        seen,
+                        what,
+                        atLeast)));
           } else {
             world.reach().count("read confirmed");
             if (early) {

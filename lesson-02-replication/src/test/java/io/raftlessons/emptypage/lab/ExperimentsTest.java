@@ -12,6 +12,7 @@ import io.raftlessons.emptypage.why.Walkthrough;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,8 @@ class ExperimentsTest {
   })
   void eachExperimentGivesTheStoryThatItsAnswerQuotes(int step, String subject, String name)
       throws IOException {
-    String chapter = "../lesson-0%d-%s/chapters/%s.md".formatted(step, subject, name);
+    String chapter =
+        String.format(Locale.ROOT, "../lesson-0%d-%s/chapters/%s.md", step, subject, name);
     String page = TextFile.readString(Path.of(chapter)).replaceAll("\\s+", " ");
     String section = page.substring(page.indexOf("## Break it"));
     Map<String, String> answers =

@@ -18,6 +18,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -189,7 +190,7 @@ class StorageTest {
   private static Stored entries(int first, int last, int length) {
     Stream<Entry> log =
         IntStream.rangeClosed(first, last)
-            .mapToObj(i -> new Entry(1, ("%" + length + "s").formatted(i)));
+            .mapToObj(i -> new Entry(1, String.format(Locale.ROOT, "%" + length + "s", i)));
     return new Stored(first - 1, new Saved(1, 0, log.toList()));
   }
 }

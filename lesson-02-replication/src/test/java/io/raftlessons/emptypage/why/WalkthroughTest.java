@@ -39,7 +39,7 @@ class WalkthroughTest {
   @ValueSource(ints = {1, 2, 3, 4, 5})
   void everyConditionAssignmentAndSaveHasAMark(int number) throws IOException {
     assertThat(unexplained(walkthrough.step(number)))
-        .as("lines of step %d that need a mark in src/test/resources/emptypage/why", number)
+        .as("lines of step %s that need a mark in src/test/resources/emptypage/why", number)
         .isEmpty();
   }
 

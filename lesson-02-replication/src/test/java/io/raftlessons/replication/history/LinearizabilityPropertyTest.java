@@ -23,7 +23,7 @@ class LinearizabilityPropertyTest {
       int size = 1 + random.nextInt(80);
       List<Operation> history =
           new RandomHistories(random, 2 + random.nextInt(8)).good(size, 1 + random.nextInt(6), 2);
-      assertThat(check(history)).as("seed %d: %s", seed, history).isEqualTo(Verdict.OK);
+      assertThat(check(history)).as("seed %s: %s", seed, history).isEqualTo(Verdict.OK);
     }
   }
 
@@ -41,7 +41,7 @@ class LinearizabilityPropertyTest {
       }
       boolean expected = BruteForce.isLinearizable(history);
       assertThat(check(history).outcome())
-          .as("seed %d: %s", seed, history)
+          .as("seed %s: %s", seed, history)
           .isEqualTo(expected ? Outcome.OK : Outcome.VIOLATION);
       good += expected ? 1 : 0;
       bad += expected ? 0 : 1;

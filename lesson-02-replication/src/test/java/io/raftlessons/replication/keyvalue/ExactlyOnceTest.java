@@ -38,20 +38,20 @@ class ExactlyOnceTest {
             client.send(
                 append("a", Long.toString(sent.seq)), session, sent.seq, sent.firstUnacknowledged);
         if (sent.seq < acknowledged) {
-          assertThat(reply.getStatus()).as("round %d", round).isEqualTo(Status.SESSION_REFUSED);
+          assertThat(reply.getStatus()).as("round %s", round).isEqualTo(Status.SESSION_REFUSED);
           refused++;
         } else if (results.containsKey(sent.seq)) {
-          assertThat(reply).as("round %d", round).isEqualTo(results.get(sent.seq));
+          assertThat(reply).as("round %s", round).isEqualTo(results.get(sent.seq));
           duplicates++;
         } else {
           outOfOrder += !carriedOut.isEmpty() && Collections.max(carriedOut) > sent.seq ? 1 : 0;
           carriedOut.add(sent.seq);
-          assertThat(reply).as("round %d", round).isEqualTo(Replies.number(carriedOut.size()));
+          assertThat(reply).as("round %s", round).isEqualTo(Replies.number(carriedOut.size()));
           results.put(sent.seq, reply);
         }
       }
       assertThat(client.send(get("a"), session, 1_000).getText())
-          .as("round %d", round)
+          .as("round %s", round)
           .isEqualTo(carriedOut.toString().replace(" ", ""));
     }
     assertThat(duplicates).isGreaterThan(ROUNDS);

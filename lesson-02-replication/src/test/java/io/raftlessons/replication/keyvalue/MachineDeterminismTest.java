@@ -31,10 +31,10 @@ class MachineDeterminismTest {
         from = to;
       }
       assertThat(replies.toArray(byte[][]::new))
-          .as("seed %d", seed)
+          .as("seed %s", seed)
           .isDeepEqualTo(expected.toArray(byte[][]::new));
       assertThat(Client.bytes(other.snapshot()))
-          .as("seed %d", seed)
+          .as("seed %s", seed)
           .isEqualTo(Client.bytes(one.snapshot()));
     }
   }

@@ -41,17 +41,17 @@ class MachineSnapshotTest {
       }
       byte[] snapshot = Client.bytes(whole.snapshot());
       KeyValueMachine resumed = Client.restored(Client.SMALL, snapshot);
-      assertThat(Client.bytes(resumed.snapshot())).as("seed %d", seed).isEqualTo(snapshot);
+      assertThat(Client.bytes(resumed.snapshot())).as("seed %s", seed).isEqualTo(snapshot);
 
       List<byte[]> expected = whole.apply(log.subList(cut, log.size()));
       List<byte[]> replies = resumed.apply(log.subList(cut, log.size()));
       assertThat(replies.toArray(byte[][]::new))
-          .as("seed %d", seed)
+          .as("seed %s", seed)
           .isDeepEqualTo(expected.toArray(byte[][]::new));
       assertThat(Client.bytes(resumed.snapshot()))
-          .as("seed %d", seed)
+          .as("seed %s", seed)
           .isEqualTo(Client.bytes(whole.snapshot()));
-      assertThat(resumed.heapBytes()).as("seed %d", seed).isEqualTo(whole.heapBytes());
+      assertThat(resumed.heapBytes()).as("seed %s", seed).isEqualTo(whole.heapBytes());
     }
     // A leader answers FULL before the command reaches the machine.
     for (Status status : EnumSet.complementOf(EnumSet.of(Status.UNRECOGNIZED, Status.FULL))) {
@@ -84,7 +84,7 @@ class MachineSnapshotTest {
                 seq - random.nextInt(4));
         client.apply(data);
         resumed.apply(List.of(new Command(100 + seq, client.time, data)));
-        assertThat(Client.bytes(resumed.snapshot())).as("seed %d", seed).isEqualTo(client.bytes());
+        assertThat(Client.bytes(resumed.snapshot())).as("seed %s", seed).isEqualTo(client.bytes());
       }
     }
   }
@@ -128,7 +128,7 @@ class MachineSnapshotTest {
       byte[] before = Client.bytes(snapshot);
       machine.apply(log.subList(100, 200));
       assertThat(Client.bytes(machine.snapshot())).isNotEqualTo(before);
-      assertThat(Client.bytes(snapshot)).as("seed %d", seed).isEqualTo(before);
+      assertThat(Client.bytes(snapshot)).as("seed %s", seed).isEqualTo(before);
     }
   }
 

@@ -27,7 +27,7 @@ class MalformedCommandTest {
     for (int i = 0; i < ATTEMPTS; i++) {
       byte[] nonsense = new byte[3 + random.nextInt(60)];
       random.nextBytes(nonsense);
-      assertThat(client.apply(nonsense).getStatus()).as("attempt %d", i).isEqualTo(Status.INVALID);
+      assertThat(client.apply(nonsense).getStatus()).as("attempt %s", i).isEqualTo(Status.INVALID);
     }
     assertThat(client.bytes()).isEqualTo(before);
   }
@@ -48,7 +48,7 @@ class MalformedCommandTest {
       assertThat(reply.getStatus()).isNotEqualTo(Status.UNRECOGNIZED);
       byte[] after = client.bytes();
       if (reply.getText().equals("the command cannot be read")) {
-        assertThat(after).as("attempt %d", i).isEqualTo(before);
+        assertThat(after).as("attempt %s", i).isEqualTo(before);
         invalid++;
       }
       before = after;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -59,7 +60,8 @@ class Kill9Experiment {
         }
       }
       System.out.printf(TABLE, name, trials, whole, acknowledged, "");
-      problems.forEach((problem, times) -> System.out.printf("  %d x %s%n", times, problem));
+      problems.forEach(
+          (problem, times) -> System.out.printf(Locale.ROOT, "  %d x %s%n", times, problem));
       if (whole < trials) {
         broken.add(name + " " + problems);
       }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -100,8 +101,11 @@ final class EditCarrier {
     merge(path, committed, Hunk.apply(fitting, committed));
     for (Hunk misfit : misfits) {
       problems.add(
-          "%s:%d: this copy has other code. Repeat the edit by hand if it applies there"
-              .formatted(path, misfit.after(Hunk.between(committed, current(path))).start() + 1));
+          String.format(
+              Locale.ROOT,
+              "%s:%d: this copy has other code. Repeat the edit by hand if it applies there",
+              path,
+              misfit.after(Hunk.between(committed, current(path))).start() + 1));
     }
   }
 
@@ -149,8 +153,10 @@ final class EditCarrier {
         missing.add(moved);
       } else {
         out.printf(
+            Locale.ROOT,
             "kept     %s:%d: your uncommitted change stays. Check that it includes the edit%n",
-            path, moved.start() + 1);
+            path,
+            moved.start() + 1);
       }
     }
     if (!missing.isEmpty()) {

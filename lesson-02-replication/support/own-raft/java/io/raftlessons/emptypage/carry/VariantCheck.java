@@ -39,7 +39,8 @@ final class VariantCheck {
   static List<String> problems(PrintStream progress) throws IOException {
     List<String> problems = new ArrayList<>();
     for (int step = 1; step <= STEPS; step++) {
-      progress.printf("Compiling the copies and variants of lesson %d of %d%n", step, STEPS);
+      progress.printf(
+          Locale.ROOT, "Compiling the copies and variants of lesson %d of %d%n", step, STEPS);
       List<String> ofSolution = errorsOfCopies(step);
       problems.addAll(ofSolution);
       if (ofSolution.isEmpty()) { // Otherwise each variant would repeat the solution's error.
@@ -77,8 +78,11 @@ final class VariantCheck {
       }
     } catch (IllegalStateException errors) {
       problems.add(
-          "variants of lesson %d do not compile. Each file has the name of its variant:\n%s"
-              .formatted(applying.get(0).step(), errors.getMessage()));
+          String.format(
+              Locale.ROOT,
+              "variants of lesson %d do not compile. Each file has the name of its variant:\n%s",
+              applying.get(0).step(),
+              errors.getMessage()));
     }
     return problems;
   }

@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.check;
 
+import java.util.Locale;
+
 /** A demand of the checker. The comment of each rule gives the reason for its {@link Kind}. */
 public enum Rule {
 
@@ -360,6 +362,6 @@ public enum Rule {
 
   /** Returns the error that reports this rule, with what happened as a format and its values. */
   public BrokenRule broken(String format, Object... values) {
-    return new BrokenRule(this, String.format(format, values));
+    return new BrokenRule(this, String.format(Locale.ROOT, format, values));
   }
 }

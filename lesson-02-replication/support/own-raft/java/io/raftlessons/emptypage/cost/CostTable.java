@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.cost;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The costs of a student's solution beside those of our solutions.
@@ -31,12 +32,20 @@ public record CostTable(Costs mine) {
     int width = rows.stream().mapToInt(row -> row.yours().length()).reduce(5, Math::max);
     String format = "  %-36s  %" + width + "s  %9s  %9s  %s";
     List<String> lines = new ArrayList<>(List.of("", HEADING));
-    lines.add(format.formatted("", "yours", "PlainRaft", "TunedRaft", "library source"));
+    lines.add(
+        String.format(
+            Locale.ROOT, format, "", "yours", "PlainRaft", "TunedRaft", "library source"));
     for (Row row : rows) {
       Cost cost = row.cost();
       lines.add(
-          format.formatted(
-              cost.title(), row.yours(), row.plain(), row.tuned(), cost.className() + ".java"));
+          String.format(
+              Locale.ROOT,
+              format,
+              cost.title(),
+              row.yours(),
+              row.plain(),
+              row.tuned(),
+              cost.className() + ".java"));
     }
     lines.add("The last column names the file in which the finished library keeps this cost low.");
     lines.addAll(mine.notes());

@@ -62,7 +62,11 @@ final class DeepSearch {
         Verdict verdict = check.run(goal, firstSeed);
         if (!verdict.passed()) {
           progress.println(
-              "Stage %d FAILED with the seeds from %d on.".formatted(goal.number(), firstSeed));
+              String.format(
+                  Locale.ROOT,
+                  "Stage %d FAILED with the seeds from %d on.",
+                  goal.number(),
+                  firstSeed));
           return Optional.of(verdict);
         }
         runs.addAndGet(goal.walks());

@@ -6,6 +6,7 @@ import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Verdict;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,8 +24,10 @@ record EarlierCopies(RaftLesson lesson, ProgressLine progress) {
         }
       } catch (CompilerErrors | UsageException cannotRun) {
         progress.println(
-            "Your copy in lesson %d could not be checked for this bug. Grade it to see why."
-                .formatted(number));
+            String.format(
+                Locale.ROOT,
+                "Your copy in lesson %d could not be checked for this bug. Grade it to see why.",
+                number));
       }
     }
     progress.clear();
@@ -48,11 +51,12 @@ record EarlierCopies(RaftLesson lesson, ProgressLine progress) {
   }
 
   private static String sentence(RaftLesson earlier, Verdict found, Verdict failed) {
-    return "Your copy in lesson %d %s: it fails stage %d. Correct it there as well."
-        .formatted(
-            earlier.number(),
-            rule(found) == rule(failed) ? "has this bug too" : "breaks a related rule",
-            found.goal().number());
+    return String.format(
+        Locale.ROOT,
+        "Your copy in lesson %d %s: it fails stage %d. Correct it there as well.",
+        earlier.number(),
+        rule(found) == rule(failed) ? "has this bug too" : "breaks a related rule",
+        found.goal().number());
   }
 
   /** Returns the broken rule. The rule for a majority has another wording from stage 4 on. */

@@ -9,6 +9,7 @@ import io.raftlessons.emptypage.cost.Costs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -228,14 +229,23 @@ public final class Grading {
 
   /** Returns the sentences about a stage whose story the report does not tell. */
   public static String lostPoints(Goal goal) {
-    return "Stage %d has lost points. ./lab raft %d says why."
-        .formatted(goal.number(), goal.number());
+    return String.format(
+        Locale.ROOT,
+        "Stage %d has lost points. ./lab raft %d says why.",
+        goal.number(),
+        goal.number());
   }
 
   private void printRow(Goal goal, String result, int points) {
     out.accept(
-        "Stage %d  %-24s %-7s %2d of %d"
-            .formatted(goal.number(), goal.title(), result, points, lesson.points(goal)));
+        String.format(
+            Locale.ROOT,
+            "Stage %d  %-24s %-7s %2d of %d",
+            goal.number(),
+            goal.title(),
+            result,
+            points,
+            lesson.points(goal)));
   }
 
   static void printStory(Story story, Consumer<String> out) {

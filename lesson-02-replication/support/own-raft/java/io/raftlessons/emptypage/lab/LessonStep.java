@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -85,8 +86,12 @@ public record LessonStep(RaftLesson lesson) {
   private List<String> start(String origin, Map<String, String> before) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Lesson %d starts from %s of lesson %d:"
-            .formatted(lesson.number(), origin, lesson.previous().number()));
+        String.format(
+            Locale.ROOT,
+            "Lesson %d starts from %s of lesson %d:",
+            lesson.number(),
+            origin,
+            lesson.previous().number()));
     lines.addAll(writeMissing(StartingFiles.of(lesson, before)));
     lines.add("Read " + lesson.chapter() + ". Then ./lab raft says what to add first.");
     return lines;

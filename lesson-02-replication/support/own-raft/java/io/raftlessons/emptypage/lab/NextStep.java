@@ -7,6 +7,7 @@ import io.raftlessons.emptypage.check.Verdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 
 /** Tells the student what to do after a grading. This class also runs in a browser. */
 public final class NextStep {
@@ -36,13 +37,20 @@ public final class NextStep {
     }
     if (verdicts.stream().anyMatch(each -> each.goal() == ofRule)) {
       return List.of(
-          "Stage %d finds a mistake too, so begin there. For a hint: ./lab hint raft %d"
-              .formatted(ofRule.number(), ofRule.number()));
+          String.format(
+              Locale.ROOT,
+              "Stage %d finds a mistake too, so begin there. For a hint: ./lab hint raft %d",
+              ofRule.number(),
+              ofRule.number()));
     }
     return List.of(
         "For a hint: ./lab hint raft " + stage.number(),
-        "Stage %d checks this rule too. If ./lab raft %d also fails, begin with ./lab hint raft %d"
-            .formatted(ofRule.number(), ofRule.number(), ofRule.number()));
+        String.format(
+            Locale.ROOT,
+            "Stage %d checks this rule too. If ./lab raft %d also fails, begin with ./lab hint raft %d",
+            ofRule.number(),
+            ofRule.number(),
+            ofRule.number()));
   }
 
   private static List<String> afterSuccess(RaftLesson lesson, List<Verdict> verdicts) {

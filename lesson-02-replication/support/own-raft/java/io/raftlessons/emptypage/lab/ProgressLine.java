@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.lab;
 import io.raftlessons.emptypage.check.Goal;
 import java.io.Console;
 import java.io.PrintStream;
+import java.util.Locale;
 
 /** Prints a report, and shows the progress of a stage in the line that its result overwrites. */
 final class ProgressLine {
@@ -37,7 +38,9 @@ final class ProgressLine {
   void show(Goal goal, int walks) {
     if (visible) {
       int percent = 100 * walks / goal.walks();
-      show("Stage %d  %-24s %2d %%".formatted(goal.number(), goal.title(), percent));
+      show(
+          String.format(
+              Locale.ROOT, "Stage %d  %-24s %2d %%", goal.number(), goal.title(), percent));
     }
   }
 

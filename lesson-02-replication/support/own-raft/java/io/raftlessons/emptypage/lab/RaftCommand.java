@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -170,8 +171,11 @@ public final class RaftCommand implements LessonCommand {
   }
 
   private static String notSearched(RaftLesson part) {
-    return "This search leaves out %s. ./lab raft %d --deep searches that class."
-        .formatted(part.mainClass(), part.goals().get(0).number());
+    return String.format(
+        Locale.ROOT,
+        "This search leaves out %s. ./lab raft %d --deep searches that class.",
+        part.mainClass(),
+        part.goals().get(0).number());
   }
 
   /** Grades several chapters. An error in the files of one does not hide the other scores. */
@@ -238,7 +242,8 @@ public final class RaftCommand implements LessonCommand {
             .sorted()
             .map(goal -> " ".repeat(23) + goal.number() + " " + goal.title())
             .collect(joining("\n"));
-    return USAGE.formatted(lesson.goals().get(0).number(), lesson.previous().number(), stages)
+    return String.format(
+            Locale.ROOT, USAGE, lesson.goals().get(0).number(), lesson.previous().number(), stages)
         + (lesson.hasStore() ? USAGE_OF_LESSON_5 : "");
   }
 
@@ -405,8 +410,11 @@ public final class RaftCommand implements LessonCommand {
     if (named.isEmpty()) {
       int stages = lesson.parts().stream().mapToInt(part -> part.goals().size()).sum();
       throw new UsageException(
-          "name a stage from 1 to %d, as in ./lab hint raft %d"
-              .formatted(stages, lesson.goals().get(0).number()));
+          String.format(
+              Locale.ROOT,
+              "name a stage from 1 to %d, as in ./lab hint raft %d",
+              stages,
+              lesson.goals().get(0).number()));
     }
     Goal goal = named.get();
     Lesson owner = RaftFiles.module(RaftLesson.numbered(goal.lesson()));
@@ -445,8 +453,12 @@ public final class RaftCommand implements LessonCommand {
   private StoryPlay storyPlay(String name, Goal goal) throws IOException {
     if (!lesson.goals().contains(goal)) {
       throw new UsageException(
-          "%s is a story of stage %d. Play it in %s"
-              .formatted(name, goal.number(), RaftLesson.numbered(goal.lesson()).directory()));
+          String.format(
+              Locale.ROOT,
+              "%s is a story of stage %d. Play it in %s",
+              name,
+              goal.number(),
+              RaftLesson.numbered(goal.lesson()).directory()));
     }
     return new StoryPlay(new RaftClass(lesson, RaftFiles.compile(lesson)).implementation(), goal);
   }

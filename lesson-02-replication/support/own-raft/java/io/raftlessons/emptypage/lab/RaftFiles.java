@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -49,12 +50,15 @@ public final class RaftFiles {
     }
     if (!isStarted(lesson)) {
       throw new UsageException(
-          """
+          String.format(
+              Locale.ROOT,
+              """
           lesson %1$d has no MyRaft.java yet. Start it with one of these commands:
             ./lab raft start              copies your Raft from lesson %2$d
             ./lab raft start --reference  copies our solution of lesson %2$d\
-          """
-              .formatted(lesson.number(), lesson.previous().number()));
+          """,
+              lesson.number(),
+              lesson.previous().number()));
     }
     return compile(lesson, mainFile(lesson));
   }

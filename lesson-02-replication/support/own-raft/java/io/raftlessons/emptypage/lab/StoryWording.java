@@ -19,6 +19,7 @@ import io.raftlessons.replication.script.ReplicationWording;
 import io.raftlessons.script.Wording;
 import io.raftlessons.wire.Envelope;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -49,12 +50,13 @@ record StoryWording(Goal goal) implements Wording {
     if (said instanceof RequestVote request) {
       return name + " lastLog=" + request.lastLogIndex() + ":" + request.lastLogTerm();
     } else if (said instanceof AppendEntries request) {
-      return "%s prevLog=%d:%d commit=%d"
-          .formatted(
-              request.entries().isEmpty() ? name : name + term,
-              request.prevLogIndex(),
-              request.prevLogTerm(),
-              request.leaderCommit());
+      return String.format(
+          Locale.ROOT,
+          "%s prevLog=%d:%d commit=%d",
+          request.entries().isEmpty() ? name : name + term,
+          request.prevLogIndex(),
+          request.prevLogTerm(),
+          request.leaderCommit());
     } else if (said instanceof AppendEntriesReply reply) {
       // A refusal can also be due to the term, so its name must not blame the log.
       return reply.success() ? name + term : "refused" + term + " prevLog=" + reply.prevLogIndex();

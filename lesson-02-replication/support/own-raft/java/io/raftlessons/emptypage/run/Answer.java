@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.emptypage.store.Store.Request;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The HTTP status and the text with which the store answers a request. */
@@ -50,8 +51,11 @@ public record Answer(int status, String text) {
   public static Answer outdated(Request request) {
     return new Answer(
         409,
-        "client %d has already used a higher number than %d. "
-                .formatted(request.client(), request.number())
+        String.format(
+                Locale.ROOT,
+                "client %d has already used a higher number than %d. ",
+                request.client(),
+                request.number())
             + "This request may have been applied earlier. Give only a new request the next number");
   }
 

@@ -4,6 +4,7 @@ import io.raftlessons.course.exercise.OwnClass;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Explains why a server stops, with the lines of the student's class. */
@@ -71,9 +72,12 @@ public final class FailureText {
         .forEach(
             frame ->
                 text.append(
-                    "\n  at %s:%d, in %s"
-                        .formatted(
-                            frame.getFileName(), frame.getLineNumber(), frame.getMethodName())));
+                    String.format(
+                        Locale.ROOT,
+                        "\n  at %s:%d, in %s",
+                        frame.getFileName(),
+                        frame.getLineNumber(),
+                        frame.getMethodName())));
     return text.toString();
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -153,8 +154,11 @@ public final class LocalCluster implements AutoCloseable {
       probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     } catch (BindException e) {
       throw new UsageException(
-          "cannot use port %d: %s. Stop the program that uses it, or let --port 0 choose free ports"
-              .formatted(port, e.getMessage()));
+          String.format(
+              Locale.ROOT,
+              "cannot use port %d: %s. Stop the program that uses it, or let --port 0 choose free ports",
+              port,
+              e.getMessage()));
     }
   }
 
@@ -422,16 +426,15 @@ public final class LocalCluster implements AutoCloseable {
     if (server == null) {
       return name + (data.isLost(name) ? " has lost its directory" : " does not run");
     }
-    return "%s runs at %s as process %d%s%s%s"
-        .formatted(
-            name,
-            url(name).orElse("no address yet"),
-            server.process.pid(),
-            server.snapshotIndex == 0
-                ? ""
-                : ", with a snapshot up to index " + server.snapshotIndex,
-            server.cutOff ? ", is cut off" : "",
-            server.leaderTerm == 0 ? "" : ", and leads term " + server.leaderTerm);
+    return String.format(
+        Locale.ROOT,
+        "%s runs at %s as process %d%s%s%s",
+        name,
+        url(name).orElse("no address yet"),
+        server.process.pid(),
+        server.snapshotIndex == 0 ? "" : ", with a snapshot up to index " + server.snapshotIndex,
+        server.cutOff ? ", is cut off" : "",
+        server.leaderTerm == 0 ? "" : ", and leads term " + server.leaderTerm);
   }
 
   String describeVoters() {

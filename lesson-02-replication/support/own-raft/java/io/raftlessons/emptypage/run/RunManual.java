@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import io.raftlessons.emptypage.server.Server;
+import java.util.Locale;
 
 /** The part of {@code ./lab raft run --help} that describes the HTTP interface and the data. */
 final class RunManual {
@@ -39,10 +40,13 @@ final class RunManual {
   private static final String LATE =
       "  503        The request was not confirmed within 5 seconds. It may still be applied later.\n";
   private static final String LOG_FULL =
-      "  507        The log has %d entries. Reads count too.\n"
-          .formatted(KeyValueService.MAX_ENTRIES);
+      String.format(
+          Locale.ROOT,
+          "  507        The log has %d entries. Reads count too.\n",
+          KeyValueService.MAX_ENTRIES);
   private static final String STATE_FULL =
-      "  507        The state has %d characters.\n".formatted(Service.MAX_STATE_CHARS);
+      String.format(
+          Locale.ROOT, "  507        The state has %d characters.\n", Service.MAX_STATE_CHARS);
   private static final String TOO_MANY_SESSIONS =
       "             Or the ingress has opened too many sessions.\n";
   private static final String DATA =
@@ -61,7 +65,10 @@ final class RunManual {
       server, and add a new one.
       """;
   private static final String SNAPSHOTS =
-      "Each server takes a snapshot after about %d entries.\n".formatted(Server.SNAPSHOT_ENTRIES);
+      String.format(
+          Locale.ROOT,
+          "Each server takes a snapshot after about %d entries.\n",
+          Server.SNAPSHOT_ENTRIES);
   private static final String BUCKET =
       """
       Our solution takes the place of each class that you have not written. With our store, the

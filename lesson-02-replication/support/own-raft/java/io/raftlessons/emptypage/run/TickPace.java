@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.run;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -52,10 +53,14 @@ final class TickPace {
     }
     warned = true;
     return Optional.of(
-        """
+        String.format(
+            Locale.ROOT,
+            """
         This machine is busy, or its disk is slow: a round trip between two servers took %d ms.
         While that lasts, a tick takes up to %d ms instead of %d. Such delays can cause elections
-        even in a right Raft. Close other programs if the leader changes often."""
-            .formatted(millis, MAX_SLOWDOWN * TICK_MILLIS, TICK_MILLIS));
+        even in a right Raft. Close other programs if the leader changes often.""",
+            millis,
+            MAX_SLOWDOWN * TICK_MILLIS,
+            TICK_MILLIS));
   }
 }

@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Runs the commands {@code add} and {@code remove}. */
@@ -83,8 +84,10 @@ final class VoterChanges {
     while (data.voters().contains(name) != add) {
       if (System.nanoTime() - deadline > 0) {
         throw new UsageException(
-            "The change was not committed in %d seconds, but may still be. Check that ./lab raft"
-                    .formatted(TIMEOUT.toSeconds())
+            String.format(
+                    Locale.ROOT,
+                    "The change was not committed in %d seconds, but may still be. Check that ./lab raft",
+                    TIMEOUT.toSeconds())
                 + " passes.");
       }
       Optional<String> leader = cluster.awaitLeader(REPEAT_AFTER);

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Prints the marks of a step in a terminal. */
@@ -43,12 +44,13 @@ record StepPrinter(Step step, PrintStream out) {
     }
     out.println();
     out.println(
-        "Lines in methods: %d with a story, %d with a row of the table of costs, %d with a reason,"
-                .formatted(
-                    Collections.frequency(kinds, Mark.Kind.RULE),
-                    Collections.frequency(kinds, Mark.Kind.SPEED),
-                    Collections.frequency(kinds, Mark.Kind.REASON))
-            + " %d unmarked.".formatted(unmarked));
+        String.format(
+                Locale.ROOT,
+                "Lines in methods: %d with a story, %d with a row of the table of costs, %d with a reason,",
+                Collections.frequency(kinds, Mark.Kind.RULE),
+                Collections.frequency(kinds, Mark.Kind.SPEED),
+                Collections.frequency(kinds, Mark.Kind.REASON))
+            + String.format(Locale.ROOT, " %d unmarked.", unmarked));
     out.println("Next: " + command + " LINE explains one line.");
   }
 
@@ -59,7 +61,8 @@ record StepPrinter(Step step, PrintStream out) {
     for (Mark mark : marks.stream().sorted(comparing(Mark::kind)).toList()) {
       SolutionFile file = step.fileOf(mark);
       out.println();
-      out.println("== %s: line %d of %s".formatted(mark.id(), mark.line(), file.name()));
+      out.println(
+          String.format(Locale.ROOT, "== %s: line %d of %s", mark.id(), mark.line(), file.name()));
       out.println(file.code(mark.line()));
       if (!mark.diff().isEmpty()) {
         out.println();
@@ -95,8 +98,10 @@ record StepPrinter(Step step, PrintStream out) {
 
   private void warn() {
     out.println(
-        "Warning: this shows our solution of step %d. If you want to write your own, do that first."
-            .formatted(step.number()));
+        String.format(
+            Locale.ROOT,
+            "Warning: this shows our solution of step %d. If you want to write your own, do that first.",
+            step.number()));
   }
 
   private void printWrapped(String text) {

@@ -161,8 +161,12 @@ final class StepReader {
     if (found.size() != 1) {
       throw broken(
           id,
-          "needs one line in %s that begins with '%s', but finds %d"
-              .formatted(method, code, found.size()));
+          String.format(
+              Locale.ROOT,
+              "needs one line in %s that begins with '%s', but finds %d",
+              method,
+              code,
+              found.size()));
     }
     return found.get(0);
   }

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -95,8 +96,12 @@ public final class WhyCommand implements RaftSubcommand {
     List<Mark> named = step.marks().stream().filter(mark -> mark.id().equals(text)).toList();
     if (named.isEmpty()) {
       throw new UsageException(
-          "'%s' is neither a line number nor the name of an explanation in step %d. %s lists the"
-                  .formatted(text, step.number(), command)
+          String.format(
+                  Locale.ROOT,
+                  "'%s' is neither a line number nor the name of an explanation in step %d. %s lists the",
+                  text,
+                  step.number(),
+                  command)
               + " lines");
     }
     return named;
@@ -107,8 +112,12 @@ public final class WhyCommand implements RaftSubcommand {
     List<String> names = step.files().stream().map(SolutionFile::name).toList();
     if (!names.contains(name)) {
       throw new UsageException(
-          "step %d has no file %s. It has %s"
-              .formatted(step.number(), name, String.join(", ", names)));
+          String.format(
+              Locale.ROOT,
+              "step %d has no file %s. It has %s",
+              step.number(),
+              name,
+              String.join(", ", names)));
     }
     return step.files().get(names.indexOf(name));
   }
@@ -116,8 +125,14 @@ public final class WhyCommand implements RaftSubcommand {
   private static List<Mark> marksAt(Step step, SolutionFile file, int line, String command) {
     if (line < 1 || line > file.lines().size()) {
       throw new UsageException(
-          "%s of step %d has the lines 1 to %d, but no line %d. %s lists the lines"
-              .formatted(file.name(), step.number(), file.lines().size(), line, command));
+          String.format(
+              Locale.ROOT,
+              "%s of step %d has the lines 1 to %d, but no line %d. %s lists the lines",
+              file.name(),
+              step.number(),
+              file.lines().size(),
+              line,
+              command));
     }
     List<Mark> marks = step.marksAt(file, line);
     if (marks.isEmpty()) {
@@ -128,8 +143,13 @@ public final class WhyCommand implements RaftSubcommand {
               .min(Comparator.comparingInt(marked -> Math.abs(marked - line)))
               .orElseThrow();
       throw new UsageException(
-          "line %d of %s has no explanation. The nearest line with one is %d. %s lists the lines"
-              .formatted(line, file.name(), nearest, command));
+          String.format(
+              Locale.ROOT,
+              "line %d of %s has no explanation. The nearest line with one is %d. %s lists the lines",
+              line,
+              file.name(),
+              nearest,
+              command));
     }
     return marks;
   }

@@ -6,6 +6,7 @@ import io.raftlessons.sim.Violation;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Server;
 import io.raftlessons.wire.Server.Suffrage;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -41,8 +42,11 @@ public final class CommittedConfigurations {
       throw new Violation(
           "NoCommittedConfigurationLost",
           String.format(
+              Locale.ROOT,
               "%s commits a configuration at index %d that differs from the committed ones at %s",
-              by, index, byIndex.keySet()));
+              by,
+              index,
+              byIndex.keySet()));
     }
   }
 

@@ -8,6 +8,7 @@ import io.raftlessons.sim.Check;
 import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.Violation;
 import io.raftlessons.wire.Envelope;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -106,9 +107,13 @@ final class LeaseChecks implements Check {
       throw new Violation(
           "LeaseHolds",
           String.format(
+              Locale.ROOT,
               "%s answers a read by its lease of term %d, but only %d of the voters %s have heard"
                   + " from it recently",
-              leader, term, still, all));
+              leader,
+              term,
+              still,
+              all));
     }
     if (handedOver.getOrDefault(leader, 0L) == term) {
       throw new Violation(

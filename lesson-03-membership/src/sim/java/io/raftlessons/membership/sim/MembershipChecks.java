@@ -24,6 +24,7 @@ import io.raftlessons.wire.Server;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedSet;
@@ -219,8 +220,11 @@ public final class MembershipChecks implements Check {
       throw new Violation(
           "QuorumsOverlap",
           String.format(
+              Locale.ROOT,
               "the configuration at index %d of %s changes more than one voter: %s",
-              entry.getIndex(), id, differ));
+              entry.getIndex(),
+              id,
+              differ));
     }
     member.log.put(entry.getIndex(), now);
     written

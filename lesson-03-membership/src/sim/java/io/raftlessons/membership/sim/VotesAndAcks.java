@@ -3,6 +3,7 @@ package io.raftlessons.membership.sim;
 import io.raftlessons.sim.Violation;
 import io.raftlessons.wire.AppendEntriesReply;
 import io.raftlessons.wire.Envelope;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -74,8 +75,13 @@ final class VotesAndAcks {
       throw new Violation(
           "OnlyVotersCommit",
           String.format(
+              Locale.ROOT,
               "%s commits entries up to %d in term %d, but only %d of the voters %s stored them",
-              leader, index, term, have, voters));
+              leader,
+              index,
+              term,
+              have,
+              voters));
     }
   }
 
@@ -90,8 +96,12 @@ final class VotesAndAcks {
       throw new Violation(
           "OnlyVotersElect",
           String.format(
+              Locale.ROOT,
               "%s became leader of term %d, but only %d of the voters %s voted for it",
-              candidate, term, have, voters));
+              candidate,
+              term,
+              have,
+              voters));
     }
   }
 

@@ -6,6 +6,7 @@ import io.raftlessons.script.Wording;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.InstallSnapshot;
 import io.raftlessons.wire.InstallSnapshotReply;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Describes the messages of lesson 4 in the output of scripts. */
@@ -17,18 +18,22 @@ final class SnapshotWording implements Wording {
     return switch (message.getBodyCase()) {
       case INSTALL_SNAPSHOT -> {
         InstallSnapshot install = message.getInstallSnapshot();
-        yield "InstallSnapshot term=%d up to %d offset=%d bytes=%d"
-            .formatted(
-                message.getTerm(),
-                install.getMeta().getIndex(),
-                install.getOffset(),
-                install.getData().size());
+        yield String.format(
+            Locale.ROOT,
+            "InstallSnapshot term=%d up to %d offset=%d bytes=%d",
+            message.getTerm(),
+            install.getMeta().getIndex(),
+            install.getOffset(),
+            install.getData().size());
       }
       case INSTALL_SNAPSHOT_REPLY -> {
         InstallSnapshotReply reply = message.getInstallSnapshotReply();
-        yield "InstallSnapshotReply term=%d offset=%d%s"
-            .formatted(
-                message.getTerm(), reply.getOffset(), reply.getInstalled() ? " installed" : "");
+        yield String.format(
+            Locale.ROOT,
+            "InstallSnapshotReply term=%d offset=%d%s",
+            message.getTerm(),
+            reply.getOffset(),
+            reply.getInstalled() ? " installed" : "");
       }
       default -> membership.message(message);
     };

@@ -6,6 +6,7 @@ import io.raftlessons.sim.Violation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Locale;
 
 /** The state machine of a server. This class compares each state with the committed one. */
 record CheckedMachine(String server, CountingMachine machine, CommittedStates states)
@@ -31,8 +32,11 @@ record CheckedMachine(String server, CountingMachine machine, CommittedStates st
       throw new Violation(
           "StateNeverGoesBack",
           String.format(
+              Locale.ROOT,
               "%s had applied %d commands and restores a state with only %d",
-              server, before, machine.count()));
+              server,
+              before,
+              machine.count()));
     }
     states.demandState(server, machine);
   }

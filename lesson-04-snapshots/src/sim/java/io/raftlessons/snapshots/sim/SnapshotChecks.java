@@ -24,6 +24,7 @@ import io.raftlessons.wire.InstallSnapshot;
 import io.raftlessons.wire.InstallSnapshotReply;
 import io.raftlessons.wire.SnapshotMeta;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -114,8 +115,11 @@ final class SnapshotChecks implements Check {
       throw new Violation(
           "DurableSnapshot",
           String.format(
+              Locale.ROOT,
               "%s had a snapshot up to entry %d but starts from one up to entry %d",
-              server, expected, snapshot));
+              server,
+              expected,
+              snapshot));
     }
     RunningServer run = new RunningServer(host);
     run.commitIndex = snapshot;
@@ -178,8 +182,12 @@ final class SnapshotChecks implements Check {
       throw new Violation(
           "SnapshotIsCommittedPrefix",
           String.format(
+              Locale.ROOT,
               "the snapshot %s of %s, which ends at entry %d, %s",
-              meta.getId(), server, meta.getIndex(), what));
+              meta.getId(),
+              server,
+              meta.getIndex(),
+              what));
     }
   }
 
@@ -223,8 +231,11 @@ final class SnapshotChecks implements Check {
       throw new Violation(
           "NeverAGap",
           String.format(
+              Locale.ROOT,
               "%s deletes its log up to entry %d, but its newest snapshot ends at entry %d",
-              server, before, run.newest()));
+              server,
+              before,
+              run.newest()));
     }
   }
 

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The servers of this lesson in the simulation of lesson 3. */
@@ -289,8 +290,11 @@ final class SnapshotGroup implements SimGroup {
           throw new Violation(
               "LogIsBounded",
               String.format(
+                  Locale.ROOT,
                   "%s keeps its log from entry %d on for %s, which cannot store a snapshot",
-                  id, slow.cutTo(id), late));
+                  id,
+                  slow.cutTo(id),
+                  late));
         }
       }
       world.reach().count("log shortened although a follower waits for a snapshot");

@@ -39,7 +39,7 @@ class SnapshotFileTest {
     for (String state : List.of(NEW, OLD, "", "\0\nÿ".repeat(100_000))) {
       write(disk, state);
       assertThat(read(disk))
-          .withFailMessage("A restart loses or changes a state of %d bytes", state.length())
+          .withFailMessage("A restart loses or changes a state of %s bytes", state.length())
           .contains(state);
       assertThat(shortened).as("The log grows forever unless shortenLog runs once").hasValue(1);
     }

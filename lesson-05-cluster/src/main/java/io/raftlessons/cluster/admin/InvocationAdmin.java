@@ -181,12 +181,13 @@ final class InvocationAdmin {
     ObjectNode answer = done(ctx);
     answer.put(
         "message",
-        "%s (%d of %d calls)%s"
-            .formatted(
-                answer.path("message").asString(),
-                problems.size() - failed.size(),
-                problems.size(),
-                failed.isEmpty() ? "" : ": " + failed.get(0)));
+        String.format(
+            Locale.ROOT,
+            "%s (%d of %d calls)%s",
+            answer.path("message").asString(),
+            problems.size() - failed.size(),
+            problems.size(),
+            failed.isEmpty() ? "" : ": " + failed.get(0)));
     AdminServer.json(ctx, answer);
   }
 

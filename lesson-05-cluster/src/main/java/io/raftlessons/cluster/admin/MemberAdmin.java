@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -110,7 +111,8 @@ public final class MemberAdmin implements AdminRoutes {
       ServiceAdmin.refusePages(request);
       if (!free.tryAcquire()) {
         throw new HttpResponseException(
-            503, "this node already handles %d such requests".formatted(MAX_REQUESTS));
+            503,
+            String.format(Locale.ROOT, "this node already handles %d such requests", MAX_REQUESTS));
       }
       try {
         work.run(request, leader());
@@ -195,7 +197,8 @@ public final class MemberAdmin implements AdminRoutes {
           leader.transfer(name);
         }
         var now = leader.members(OperatorClient.LEADER_LIMIT);
-        String result = "%s is the leader, term %d".formatted(now.getLeader(), now.getTerm());
+        String result =
+            String.format(Locale.ROOT, "%s is the leader, term %d", now.getLeader(), now.getTerm());
         return now.getLeader().equals(name)
             ? message(result)
             : problem("the leadership was transferred, but " + result);
@@ -287,7 +290,7 @@ public final class MemberAdmin implements AdminRoutes {
 
   private static ObjectNode done(Changed changed, String now, String already) {
     return changed.getLogged()
-        ? message("%s (configuration %d)".formatted(now, changed.getIndex()))
+        ? message(String.format(Locale.ROOT, "%s (configuration %d)", now, changed.getIndex()))
         : message(already);
   }
 
@@ -303,8 +306,12 @@ public final class MemberAdmin implements AdminRoutes {
       throws InterruptedException {
     SnapshotTaken taken = leader.takeSnapshot();
     String snapshot =
-        "snapshot %s, index %d, %d bytes"
-            .formatted(taken.getId(), taken.getIndex(), taken.getSize());
+        String.format(
+            Locale.ROOT,
+            "snapshot %s, index %d, %d bytes",
+            taken.getId(),
+            taken.getIndex(),
+            taken.getSize());
     if (!taken.getNotArchived().isEmpty()) {
       return message(snapshot)
           .put(

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executors;
@@ -144,7 +145,11 @@ public final class NodeHistory implements AutoCloseable {
     last = now;
     if (now.leads && (!before.leads || before.term != now.term)) {
       String elected = "%s was elected leader of the Raft group in term %d";
-      add(Kind.LEADER, OptionalInt.empty(), now.term, elected.formatted(name, now.term));
+      add(
+          Kind.LEADER,
+          OptionalInt.empty(),
+          now.term,
+          String.format(Locale.ROOT, elected, name, now.term));
     } else if (before.leads && !now.leads) {
       add(Kind.STEP_DOWN, name + " no longer leads the Raft group");
     }
@@ -171,19 +176,23 @@ public final class NodeHistory implements AutoCloseable {
     if (now.mode() == Mode.LEADER && (!led || isNewSegment)) {
       String how = led ? "continues partition %d in a new segment" : "leads partition %d";
       String from = now.last().map(segment -> " from record " + segment.firstLsn()).orElse("");
-      String text = name + " " + how.formatted(now.id()) + from;
+      String text = name + " " + String.format(Locale.ROOT, how, now.id()) + from;
       add(Kind.LEADER, id, now.epoch(), text + ", epoch " + now.epoch());
     }
     long waited = before.map(PartitionStatus::waitingMillis).orElse(0L);
     if (waited < LONG_WAIT_MILLIS && now.waitingMillis() >= LONG_WAIT_MILLIS) {
       String text = "%s has been trying to lead partition %d for a second";
-      add(Kind.OPENING, id, 0, text.formatted(name, now.id()));
+      add(Kind.OPENING, id, 0, String.format(Locale.ROOT, text, name, now.id()));
     }
     for (SegmentStatus segment : now.segments()) {
       if (segment.sealed() && before.filter(old -> !hadSealed(old, segment)).isPresent()) {
         String text = "%s sealed its copy of %s's segment in partition %d at record %d";
         long end = segment.copy().orElseThrow().lastLsn();
-        add(Kind.SEAL, id, 0, text.formatted(name, segment.leader(), now.id(), end));
+        add(
+            Kind.SEAL,
+            id,
+            0,
+            String.format(Locale.ROOT, text, name, segment.leader(), now.id(), end));
       }
     }
   }
@@ -197,7 +206,9 @@ public final class NodeHistory implements AutoCloseable {
   private void archive(Optional<ArchiveStatus> before, ArchiveStatus now) {
     if (before.filter(old -> old.uploads() < now.uploads()).isPresent()) {
       String uploaded = "%s uploaded the snapshot up to entry %d to %s";
-      add(Kind.SNAPSHOT, uploaded.formatted(name, now.newestIndex(), now.destination()));
+      add(
+          Kind.SNAPSHOT,
+          String.format(Locale.ROOT, uploaded, name, now.newestIndex(), now.destination()));
     }
     if (!now.problem().equals(before.flatMap(ArchiveStatus::problem))) {
       now.problem().ifPresent(problem -> add(Kind.PROBLEM, name + ": " + problem));

@@ -243,8 +243,10 @@ public final class ServiceAdmin implements AdminRoutes {
       if (e.getCause() instanceof TimeoutException) {
         throw new ServiceCallException(
             503,
-            "the cluster did not answer within %d s"
-                .formatted(TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS)));
+            String.format(
+                Locale.ROOT,
+                "the cluster did not answer within %d s",
+                TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS)));
       }
       throw new ServiceCallException(
           503,

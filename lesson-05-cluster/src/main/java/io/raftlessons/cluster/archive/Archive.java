@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -135,8 +136,12 @@ public final class Archive {
     public Options {
       if (pause.toNanos() <= 0 || looksPerRead < 1 || interval.isNegative()) {
         throw new IllegalArgumentException(
-            "out of range: pause %s, %d checks per read, interval %s"
-                .formatted(pause, looksPerRead, interval));
+            String.format(
+                Locale.ROOT,
+                "out of range: pause %s, %d checks per read, interval %s",
+                pause,
+                looksPerRead,
+                interval));
       }
     }
 
@@ -608,8 +613,10 @@ public final class Archive {
     long index = archived.meta().getIndex();
     if (index > 0 && index <= divergedIndex) {
       throw new IOException(
-          "it has a snapshot at index %d that is not from this leader's log, as after 'cluster recover' or a rollback of the disks. Uploads resume when the log passes that index; to upload at once, set a destination with a new prefix"
-              .formatted(index));
+          String.format(
+              Locale.ROOT,
+              "it has a snapshot at index %d that is not from this leader's log, as after 'cluster recover' or a rollback of the disks. Uploads resume when the log passes that index; to upload at once, set a destination with a new prefix",
+              index));
     }
   }
 

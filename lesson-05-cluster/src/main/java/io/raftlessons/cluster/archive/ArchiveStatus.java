@@ -2,6 +2,7 @@ package io.raftlessons.cluster.archive;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -55,8 +56,10 @@ public record ArchiveStatus(
       // The sentence names the limit, so that all nodes report the same one.
       reason =
           Optional.of(
-              "the bucket lacks writes that are older than %d s. Either the upload is slow, or the leader's /health says why it fails"
-                  .formatted(limit));
+              String.format(
+                  Locale.ROOT,
+                  "the bucket lacks writes that are older than %d s. Either the upload is slow, or the leader's /health says why it fails",
+                  limit));
     }
     return new ArchiveStatus(
         destination,
@@ -76,7 +79,8 @@ public record ArchiveStatus(
         lag ->
             lag == 0
                 ? destination + " lacks no write"
-                : "the oldest write that %s lacks is %d s old".formatted(destination, lag));
+                : String.format(
+                    Locale.ROOT, "the oldest write that %s lacks is %d s old", destination, lag));
   }
 
   /** Returns a sentence for operators if old snapshots cannot be deleted. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -75,8 +76,14 @@ public final class BackupWriter {
     long sum = checksum.value();
     if (written != meta.getSize() || sum != meta.getChecksum()) {
       throw new IOException(
-          "received %d bytes with checksum %016x, but snapshot %s has %d bytes with checksum %016x"
-              .formatted(written, sum, meta.getId(), meta.getSize(), meta.getChecksum()));
+          String.format(
+              Locale.ROOT,
+              "received %d bytes with checksum %016x, but snapshot %s has %d bytes with checksum %016x",
+              written,
+              sum,
+              meta.getId(),
+              meta.getSize(),
+              meta.getChecksum()));
     }
     zip.closeEntry();
     zip.finish();

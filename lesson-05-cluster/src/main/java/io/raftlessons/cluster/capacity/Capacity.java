@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -265,8 +266,11 @@ public final class Capacity {
     long heap = memory.maxHeapBytes();
     if (bytes + MemoryBudget.EMPTY_NODE > heap) {
       throw new IOException(
-          "the data of this node does not fit into its heap of %d MiB: set 'heap' to %dm or more"
-              .formatted(heap >> 20, MemoryBudget.heapFor(bytes) >> 20));
+          String.format(
+              Locale.ROOT,
+              "the data of this node does not fit into its heap of %d MiB: set 'heap' to %dm or more",
+              heap >> 20,
+              MemoryBudget.heapFor(bytes) >> 20));
     }
   }
 
@@ -361,11 +365,12 @@ public final class Capacity {
       return Optional.empty();
     }
     return Optional.of(
-        "the data may leave too little room for the journals: beside more than %d MiB of data in the heap of %s, many large calls can stall or end a node. Delete data, or restart the nodes with a larger 'heap'. With 1.5 GiB of memory for each node, 'heap = auto' holds full journals beside %d MiB"
-            .formatted(
-                safeBytes >> 20,
-                node,
-                MemoryBudget.automatic(MemoryBudget.LARGEST_AUTOMATIC_HEAP).data() >> 20));
+        String.format(
+            Locale.ROOT,
+            "the data may leave too little room for the journals: beside more than %d MiB of data in the heap of %s, many large calls can stall or end a node. Delete data, or restart the nodes with a larger 'heap'. With 1.5 GiB of memory for each node, 'heap = auto' holds full journals beside %d MiB",
+            safeBytes >> 20,
+            node,
+            MemoryBudget.automatic(MemoryBudget.LARGEST_AUTOMATIC_HEAP).data() >> 20));
   }
 
   /** Returns a sentence for operators if the room for idempotency keys is nearly full. */
@@ -375,8 +380,10 @@ public final class Capacity {
       return Optional.empty();
     }
     return Optional.of(
-        "the room for idempotency keys is %d %% full. When it is full, new calls with a key get status 429. Restart all nodes with a shorter 'idempotency-retention' or a larger 'heap'"
-            .formatted(percent(ratio)));
+        String.format(
+            Locale.ROOT,
+            "the room for idempotency keys is %d %% full. When it is full, new calls with a key get status 429. Restart all nodes with a shorter 'idempotency-retention' or a larger 'heap'",
+            percent(ratio)));
   }
 
   /** Returns a multiple of 5, because the page lists each new warning as an event. */
@@ -387,7 +394,11 @@ public final class Capacity {
   /** Returns a sentence that says how full the cluster is and what to do. */
   String describe() {
     Limit now = limit();
-    return "the cluster is %d %% full: the heap of %s has room for %d MiB of data. Delete data, or restart the nodes with a larger 'heap'"
-        .formatted(percent(ratio()), now.node(), now.bytes() >> 20);
+    return String.format(
+        Locale.ROOT,
+        "the cluster is %d %% full: the heap of %s has room for %d MiB of data. Delete data, or restart the nodes with a larger 'heap'",
+        percent(ratio()),
+        now.node(),
+        now.bytes() >> 20);
   }
 }

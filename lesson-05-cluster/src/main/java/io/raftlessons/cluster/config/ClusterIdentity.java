@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Locale;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -122,13 +123,21 @@ public record ClusterIdentity(String name, long fingerprint, boolean bootstrappe
   private static void checkFormat(String file, int format) {
     if (format > FORMAT_WITH_PARTITIONS) {
       throw new ConfigException(
-          "%s has format %d, which is newer than this program (format %d): run a newer program, or give another directory with --data"
-              .formatted(file, format, FORMAT_WITH_PARTITIONS));
+          String.format(
+              Locale.ROOT,
+              "%s has format %d, which is newer than this program (format %d): run a newer program, or give another directory with --data",
+              file,
+              format,
+              FORMAT_WITH_PARTITIONS));
     }
     if (format < FORMAT) {
       throw new ConfigException(
-          "%s has format %d, which this program (format %d) cannot read: run the program that wrote it, or give another directory with --data"
-              .formatted(file, format, FORMAT));
+          String.format(
+              Locale.ROOT,
+              "%s has format %d, which this program (format %d) cannot read: run the program that wrote it, or give another directory with --data",
+              file,
+              format,
+              FORMAT));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -61,12 +62,13 @@ final class SettingsFile {
               String value = value(setting, BLANKS.trimFrom(last));
               if (written.size() > 1) {
                 warnings.accept(
-                    "file %s: %s is set %d times, and the last value counts%s. Remove the other lines"
-                        .formatted(
-                            path,
-                            key,
-                            written.size(),
-                            setting.secret() ? "" : ": '" + value + "'"));
+                    String.format(
+                        Locale.ROOT,
+                        "file %s: %s is set %d times, and the last value counts%s. Remove the other lines",
+                        path,
+                        key,
+                        written.size(),
+                        setting.secret() ? "" : ": '" + value + "'"));
               }
               values.put(setting, value);
             });

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -269,7 +270,7 @@ public final class AdminHttp {
   }
 
   private static void watch(CompletableFuture<?> answer, Path file, Duration silence) {
-    String why = "no data arrived for %d ms".formatted(silence.toMillis());
+    String why = String.format(Locale.ROOT, "no data arrived for %d ms", silence.toMillis());
     StallWatch.start(
         answer, file.toFile()::length, silence, () -> fail(answer, new IOException(why)));
   }

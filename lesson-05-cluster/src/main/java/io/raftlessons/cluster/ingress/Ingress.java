@@ -18,6 +18,7 @@ import io.raftlessons.runtime.Address;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -205,8 +206,12 @@ public final class Ingress implements AutoCloseable {
     } catch (Exception e) {
       stop();
       throw new IllegalStateException(
-          "cannot listen on %s:%d: %s"
-              .formatted(Address.withBrackets(options.host()), options.port(), e.getMessage()),
+          String.format(
+              Locale.ROOT,
+              "cannot listen on %s:%d: %s",
+              Address.withBrackets(options.host()),
+              options.port(),
+              e.getMessage()),
           e);
     }
   }

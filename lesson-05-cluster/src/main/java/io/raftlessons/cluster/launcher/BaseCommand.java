@@ -117,8 +117,10 @@ abstract class BaseCommand {
               if (!quick) {
                 out()
                     .printf(
+                        Locale.ROOT,
                         "waiting: %s; running handlers, if any, get up to %d s%n",
-                        steps, StopLimits.HANDLERS.toSeconds())
+                        steps,
+                        StopLimits.HANDLERS.toSeconds())
                     .flush();
               }
             });

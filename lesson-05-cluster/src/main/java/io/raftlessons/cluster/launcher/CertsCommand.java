@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,13 +74,20 @@ final class CertsCommand extends BaseCommand {
             .toList();
     if (missing.isEmpty()) {
       throw new CommandException(
-          "%s already contains the certificates of %d nodes. To replace those of a node, move its directory away first"
-              .formatted(root, nodes));
+          String.format(
+              Locale.ROOT,
+              "%s already contains the certificates of %d nodes. To replace those of a node, move its directory away first",
+              root,
+              nodes));
     }
     for (Matcher host : given) {
       if (host.group(1) != null && ClusterConfig.nodeNumber(host.group(1)) > nodes) {
         throw new CommandException(
-            "--host=%s: there are only %d nodes; see --nodes".formatted(host.group(), nodes));
+            String.format(
+                Locale.ROOT,
+                "--host=%s: there are only %d nodes; see --nodes",
+                host.group(),
+                nodes));
       }
     }
     try {

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -210,8 +211,12 @@ final class ClassArchive implements AutoCloseable {
       create();
     } else {
       user.accept(
-          "the class archive is not written, because the disk of %s has only %d MiB free. With %d MiB free, the next 'cluster up' writes it, and later starts are faster"
-              .formatted(directory.orElseThrow(), freeBytes >> 20, needed >> 20));
+          String.format(
+              Locale.ROOT,
+              "the class archive is not written, because the disk of %s has only %d MiB free. With %d MiB free, the next 'cluster up' writes it, and later starts are faster",
+              directory.orElseThrow(),
+              freeBytes >> 20,
+              needed >> 20));
     }
   }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -100,11 +101,12 @@ final class ClusterSearch {
     int expected = config.get(Settings.BOOTSTRAP_EXPECT);
     if (config.autoProvision() && config.metadataAddresses().size() + 1 < expected) {
       throw new CommandException(
-          "%s is %d, but this node does not know so many nodes: list all of them in %s"
-              .formatted(
-                  Settings.BOOTSTRAP_EXPECT.variable(),
-                  expected,
-                  Settings.METADATA_ADDRESSES.variable()));
+          String.format(
+              Locale.ROOT,
+              "%s is %d, but this node does not know so many nodes: list all of them in %s",
+              Settings.BOOTSTRAP_EXPECT.variable(),
+              expected,
+              Settings.METADATA_ADDRESSES.variable()));
     }
     if (config.metadataAddresses().isEmpty()) {
       if (!config.autoProvision()) {
@@ -142,11 +144,12 @@ final class ClusterSearch {
       } else if (mayCreate && round.emptyNodes.size() < expected) {
         roundsAlone = 0;
         round.reasons.add(
-            "a new cluster needs %d nodes that run without data and with %s, but has only %s"
-                .formatted(
-                    expected,
-                    Settings.BOOTSTRAP_EXPECT.variable(),
-                    String.join(", ", round.emptyNodes)));
+            String.format(
+                Locale.ROOT,
+                "a new cluster needs %d nodes that run without data and with %s, but has only %s",
+                expected,
+                Settings.BOOTSTRAP_EXPECT.variable(),
+                String.join(", ", round.emptyNodes)));
       } else if (mayCreate) {
         roundsAlone = round.rivals.isEmpty() && !round.hasSlowNode ? roundsAlone + 1 : 0;
         if (roundsAlone >= roundsNeeded) {
@@ -234,8 +237,13 @@ final class ClusterSearch {
       if (client.members(OperatorClient.LEADER_LIMIT).getMembersList().stream()
           .anyMatch(m -> m.getId().equals(name))) {
         throw new CommandException(
-            "%s is a member of cluster '%s', but %s is empty. Check the directory, and that no other machine uses this name. If its data is lost, remove the old member with 'cluster remove %d --admin URL' and start the node again"
-                .formatted(name, cluster.name(), config.dataDirectory(), number));
+            String.format(
+                Locale.ROOT,
+                "%s is a member of cluster '%s', but %s is empty. Check the directory, and that no other machine uses this name. If its data is lost, remove the old member with 'cluster remove %d --admin URL' and start the node again",
+                name,
+                cluster.name(),
+                config.dataDirectory(),
+                number));
       }
       return true;
     } catch (OperatorException e) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -57,7 +58,8 @@ final class DataCommands extends BaseCommand {
         throw new CommandException(
             last < 0
                 ? nobody
-                : "there is no partition %d; the last one is %d".formatted(partition, last));
+                : String.format(
+                    Locale.ROOT, "there is no partition %d; the last one is %d", partition, last));
       }
     }
     if (json) {
@@ -404,8 +406,11 @@ final class DataCommands extends BaseCommand {
       SnapshotMeta meta = BackupFile.create(file, cluster()::backup);
       out()
           .printf(
+              Locale.ROOT,
               "%s is a backup of the cluster up to index %d: %d bytes of state%n",
-              file, meta.getIndex(), meta.getSize());
+              file,
+              meta.getIndex(),
+              meta.getSize());
     } catch (IOException e) {
       throw new CommandException("no backup was made: " + LocalFiles.reason(e), e);
     }

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,7 +84,7 @@ final class Diagnosis {
   }
 
   private void add(String problem, Object... values) {
-    problems.add(problem.formatted(values));
+    problems.add(String.format(Locale.ROOT, problem, values));
   }
 
   /** Returns a problem if the nodes belong to different clusters and none has a majority. */

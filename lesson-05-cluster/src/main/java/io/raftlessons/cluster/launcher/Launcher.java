@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -175,8 +176,10 @@ final class Launcher implements AutoCloseable {
       identity = directory.withPartitions(before, config.get(Settings.DEFAULT_NUM_PARTITIONS));
       if (before.bootstrapped() && before.partitions() == 0) {
         console.event(
-            "upgrading the data to %d partitions; older versions cannot open it any more"
-                .formatted(identity.partitions()));
+            String.format(
+                Locale.ROOT,
+                "upgrading the data to %d partitions; older versions cannot open it any more",
+                identity.partitions()));
       }
       addFirstNodes();
       NodePorts.Reservation reservation = NodePorts.of(config).reserve();
@@ -231,8 +234,12 @@ final class Launcher implements AutoCloseable {
     int wanted = count.orElse(numbers.size());
     if (numbers.size() > wanted) {
       throw new CommandException(
-          "the cluster in %s has %d nodes, not %d: leave out --nodes, and remove nodes with 'cluster remove N'"
-              .formatted(directory.root(), numbers.size(), wanted));
+          String.format(
+              Locale.ROOT,
+              "the cluster in %s has %d nodes, not %d: leave out --nodes, and remove nodes with 'cluster remove N'",
+              directory.root(),
+              numbers.size(),
+              wanted));
     }
     for (int number = 1; numbers.size() < wanted; number++) {
       numbers.add(number);
@@ -352,8 +359,12 @@ final class Launcher implements AutoCloseable {
     Duration limit = config.get(Settings.READY_TIMEOUT);
     String address = config.advertised(node.number(), Listener.NODE);
     String change =
-        "/members/%s/add?seconds=%d&address=%s"
-            .formatted(node.name(), limit.toSeconds(), URLEncoder.encode(address, UTF_8));
+        String.format(
+            Locale.ROOT,
+            "/members/%s/add?seconds=%d&address=%s",
+            node.name(),
+            limit.toSeconds(),
+            URLEncoder.encode(address, UTF_8));
     try {
       return http.send("POST", member.resolve(change), limit.plus(ANSWER_LIMIT), ObjectNode.class)
           .join()
@@ -414,13 +425,14 @@ final class Launcher implements AutoCloseable {
   /** Returns an error that names the step of each node, and lets the nodes log their stacks. */
   private String explainDelay(String late, Collection<LocalNode> started) {
     List<CompletableFuture<String>> steps = started.stream().map(LocalNode::explainStart).toList();
-    return "%s within %d s: %s. A node that is not ready writes the stacks of its threads to its log in %s. On a slow machine, set a longer %s"
-        .formatted(
-            late,
-            config.get(Settings.READY_TIMEOUT).toSeconds(),
-            steps.stream().map(CompletableFuture::join).collect(Collectors.joining("; ")),
-            directory.logs(),
-            Settings.READY_TIMEOUT.flag());
+    return String.format(
+        Locale.ROOT,
+        "%s within %d s: %s. A node that is not ready writes the stacks of its threads to its log in %s. On a slow machine, set a longer %s",
+        late,
+        config.get(Settings.READY_TIMEOUT).toSeconds(),
+        steps.stream().map(CompletableFuture::join).collect(Collectors.joining("; ")),
+        directory.logs(),
+        Settings.READY_TIMEOUT.flag());
   }
 
   /** Returns each node's view of the cluster by name. Nodes that do not answer are left out. */
@@ -569,8 +581,11 @@ final class Launcher implements AutoCloseable {
         .orElseThrow(
             () ->
                 new CommandException(
-                    "there is no node %d here; 'cluster add %d' adds it"
-                        .formatted(number, number)));
+                    String.format(
+                        Locale.ROOT,
+                        "there is no node %d here; 'cluster add %d' adds it",
+                        number,
+                        number)));
   }
 
   /**
@@ -581,7 +596,7 @@ final class Launcher implements AutoCloseable {
     boolean isNew = !nodes.containsKey(number);
     LocalNode node = nodes.computeIfAbsent(number, this::newNode);
     if (node.running()) {
-      return "%s is running (pid %d)".formatted(node.name(), node.pid());
+      return String.format(Locale.ROOT, "%s is running (pid %d)", node.name(), node.pid());
     }
     try {
       return startNode(node, waiting);
@@ -624,7 +639,9 @@ final class Launcher implements AutoCloseable {
     } else {
       how = node.stop(NodeMain.STOP, config.get(Settings.STOP_TIMEOUT));
     }
-    return event("%s (pid %d) %s".formatted(node.name(), node.pid(), how) + quorumWarning());
+    return event(
+        String.format(Locale.ROOT, "%s (pid %d) %s", node.name(), node.pid(), how)
+            + quorumWarning());
   }
 
   private String quorumWarning() {
@@ -646,7 +663,7 @@ final class Launcher implements AutoCloseable {
         Optional::isPresent,
         List.of(node),
         node.name() + " was started but did not answer");
-    return event("%s is running (pid %d)".formatted(node.name(), node.pid()));
+    return event(String.format(Locale.ROOT, "%s is running (pid %d)", node.name(), node.pid()));
   }
 
   /**
@@ -656,8 +673,14 @@ final class Launcher implements AutoCloseable {
     statusChanged.release();
     if (node.endedByItself() && ready && !closing) {
       console.event(
-          "%s (pid %d) %s; 'cluster start %d' starts it again, 'cluster logs %d' shows why it ended"
-              .formatted(node.name(), node.pid(), node.end(), node.number(), node.number()));
+          String.format(
+              Locale.ROOT,
+              "%s (pid %d) %s; 'cluster start %d' starts it again, 'cluster logs %d' shows why it ended",
+              node.name(),
+              node.pid(),
+              node.end(),
+              node.number(),
+              node.number()));
     }
   }
 
@@ -725,10 +748,11 @@ final class Launcher implements AutoCloseable {
       stopProgress
           .andThen(console::waiting)
           .accept(
-              "the upload of the last writes to %s gets up to %d s"
-                  .formatted(
-                      config.snapshotDestination().orElseThrow(),
-                      config.get(Settings.STOP_TIMEOUT).toSeconds()));
+              String.format(
+                  Locale.ROOT,
+                  "the upload of the last writes to %s gets up to %d s",
+                  config.snapshotDestination().orElseThrow(),
+                  config.get(Settings.STOP_TIMEOUT).toSeconds()));
     }
     if (!warning.join().isEmpty()) {
       uploadWarning = event("warning: " + warning.join());

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -308,10 +309,11 @@ final class LocalNode {
     if (!stopped) {
       String step = stopStep;
       String late =
-          "did not stop within %d ms and was killed %s"
-              .formatted(
-                  timeout.toMillis(),
-                  step.isEmpty() ? "before it had begun to stop" : "while " + step);
+          String.format(
+              Locale.ROOT,
+              "did not stop within %d ms and was killed %s",
+              timeout.toMillis(),
+              step.isEmpty() ? "before it had begun to stop" : "while " + step);
       noteEnd(current, late);
       current.destroyForcibly();
       write("launcher: " + name() + " " + late);
@@ -319,8 +321,11 @@ final class LocalNode {
     } else if (current.exitValue() != 0 && endReason.equals("stopped")) {
       noteEnd(
           current,
-          "ended with exit code %d; 'cluster logs %d' shows why"
-              .formatted(current.exitValue(), number));
+          String.format(
+              Locale.ROOT,
+              "ended with exit code %d; 'cluster logs %d' shows why",
+              current.exitValue(),
+              number));
     }
     String reason = endReason;
     return reason.isEmpty() ? "stopped" : reason; // Another command may have started it again.
@@ -357,7 +362,11 @@ final class LocalNode {
     writeTo(required(), cutOff ? NodeMain.ISOLATE : NodeMain.HEAL);
     isolated = cutOff;
     return cutOff
-        ? "%s is cut off from the other nodes until 'cluster heal %d'".formatted(name(), number)
+        ? String.format(
+            Locale.ROOT,
+            "%s is cut off from the other nodes until 'cluster heal %d'",
+            name(),
+            number)
         : name() + " is connected to the other nodes";
   }
 

@@ -9,6 +9,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.StopLimits;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -69,7 +70,8 @@ final class MemberCommands extends BaseCommand {
       if (index.isPresent() && index.get() < 1) {
         throw new CommandException("--if-index must be at least 1");
       }
-      return "/members/%s/%s?if_index=%d".formatted(name(), change, index.orElse(0L))
+      return String.format(
+              Locale.ROOT, "/members/%s/%s?if_index=%d", name(), change, index.orElse(0L))
           + (force ? "&force=true" : "");
     }
   }
@@ -93,8 +95,12 @@ final class MemberCommands extends BaseCommand {
     }
     out()
         .printf(
+            Locale.ROOT,
             "configuration %d, leader %s, term %d%n%n%s",
-            list.configurationIndex(), list.leader(), list.term(), table);
+            list.configurationIndex(),
+            list.leader(),
+            list.term(),
+            table);
   }
 
   @Command(
@@ -144,13 +150,14 @@ final class MemberCommands extends BaseCommand {
       report(adding.join());
     } catch (CompletionException e) {
       throw new CommandException(
-          "%s. %s. 'cluster add %d%s' continues, 'cluster remove %d' removes the node"
-              .formatted(
-                  requireNonNull(e.getCause()).getMessage(),
-                  seen,
-                  target.node,
-                  nonvoter ? " --nonvoter" : "",
-                  target.node),
+          String.format(
+              Locale.ROOT,
+              "%s. %s. 'cluster add %d%s' continues, 'cluster remove %d' removes the node",
+              requireNonNull(e.getCause()).getMessage(),
+              seen,
+              target.node,
+              nonvoter ? " --nonvoter" : "",
+              target.node),
           e);
     }
   }
@@ -160,8 +167,11 @@ final class MemberCommands extends BaseCommand {
     long latest = cluster.members(READ_LIMIT).configurationIndex();
     if (latest != index) {
       throw new CommandException(
-          "the configuration is that of index %d and no longer that of index %d. Look at 'cluster members' again"
-              .formatted(latest, index));
+          String.format(
+              Locale.ROOT,
+              "the configuration is that of index %d and no longer that of index %d. Look at 'cluster members' again",
+              latest,
+              index));
     }
   }
 
@@ -196,14 +206,19 @@ final class MemberCommands extends BaseCommand {
         for (MemberList.Member member : list.members()) {
           if (member.name().equals(name)) {
             long match = member.matchIndex();
-            String entries = "%d of %d entries".formatted(match, match + member.lag());
+            String entries =
+                String.format(Locale.ROOT, "%d of %d entries", match, match + member.lag());
             seen = "%s was last seen as a %s with %s".formatted(name, member.suffrage(), entries);
             now = member.suffrage().equals("voter") ? "" : name + " has " + entries;
           }
         }
-        seen += " (configuration %d)".formatted(list.configurationIndex());
+        seen += String.format(Locale.ROOT, " (configuration %d)", list.configurationIndex());
       } catch (CommandException e) {
-        now = "no leader answers; waiting for one, for at most %d s in total".formatted(seconds);
+        now =
+            String.format(
+                Locale.ROOT,
+                "no leader answers; waiting for one, for at most %d s in total",
+                seconds);
       }
       if (!now.isEmpty() && !now.equals(told)) {
         out().println(now);

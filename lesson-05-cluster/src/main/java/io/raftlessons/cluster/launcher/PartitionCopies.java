@@ -6,6 +6,7 @@ import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +74,7 @@ final class PartitionCopies {
     int id = partition.id();
     SegmentStatus last = partition.last().orElseThrow();
     if (last.nodes().contains(removed)) {
-      return Optional.of("partition %d still writes to this node".formatted(id));
+      return Optional.of(String.format(Locale.ROOT, "partition %d still writes to this node", id));
     }
     List<String> members =
         ClusterViews.members(views.values()).stream()
@@ -86,8 +87,11 @@ final class PartitionCopies {
     return incomplete.size() < members.size() - members.size() / 2
         ? Optional.empty()
         : Optional.of(
-            "too few nodes have snapshots with all records of partition %d. Not yet: %s"
-                .formatted(id, String.join(", ", incomplete)));
+            String.format(
+                Locale.ROOT,
+                "too few nodes have snapshots with all records of partition %d. Not yet: %s",
+                id,
+                String.join(", ", incomplete)));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -88,8 +89,12 @@ final class PatientClient {
               }
               if (slow.add(node)) {
                 progress.accept(
-                    "%s needs more than %d s; asking again for up to %d s"
-                        .formatted(node, first.toSeconds(), second.toSeconds()));
+                    String.format(
+                        Locale.ROOT,
+                        "%s needs more than %d s; asking again for up to %d s",
+                        node,
+                        first.toSeconds(),
+                        second.toSeconds()));
               }
               return get(node, path, type);
             });

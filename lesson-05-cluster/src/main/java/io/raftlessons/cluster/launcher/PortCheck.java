@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -44,23 +45,29 @@ final class PortCheck {
       int port = config.port(node, listener);
       Setting<?> setting = Settings.port(node, listener);
       String why =
-          "%s needs port %d, but an outgoing connection of another program holds it. 'ss -tanp sport = :%d' shows that connection. Waiting up to %d s for the port"
-              .formatted(ClusterConfig.nodeName(node), port, port, MAX_WAIT_SECONDS);
+          String.format(
+              Locale.ROOT,
+              "%s needs port %d, but an outgoing connection of another program holds it. 'ss -tanp sport = :%d' shows that connection. Waiting up to %d s for the port",
+              ClusterConfig.nodeName(node),
+              port,
+              port,
+              MAX_WAIT_SECONDS);
       try {
         awaitFree(
             new InetSocketAddress(InetAddress.getByName(config.bindAddress()), port),
             () -> waiting.accept(why));
       } catch (BindException e) {
         throw new CommandException(
-            "port %d on %s is not free (%s): %s needs it as its %s port. Set another port with %s or %s."
-                .formatted(
-                    port,
-                    config.bindAddress(),
-                    e.getMessage(),
-                    ClusterConfig.nodeName(node),
-                    listener.label(),
-                    setting.flag(),
-                    setting.variable()),
+            String.format(
+                Locale.ROOT,
+                "port %d on %s is not free (%s): %s needs it as its %s port. Set another port with %s or %s.",
+                port,
+                config.bindAddress(),
+                e.getMessage(),
+                ClusterConfig.nodeName(node),
+                listener.label(),
+                setting.flag(),
+                setting.variable()),
             e);
       } catch (IOException e) {
         throw new CommandException(

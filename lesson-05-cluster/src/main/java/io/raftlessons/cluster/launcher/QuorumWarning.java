@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** Tells the user that the cluster has no quorum after a node was stopped, killed or cut off. */
@@ -21,7 +22,11 @@ final class QuorumWarning {
     int needed = Math.max(voters.size() / 2 + 1, minCopies);
     return voters.size() - missing.size() >= needed
         ? ""
-        : ". The cluster accepts no writes until %d of its %d voters are reachable. Unreachable: %s. Use 'cluster start N' or 'cluster heal N'"
-            .formatted(needed, voters.size(), String.join(", ", missing));
+        : String.format(
+            Locale.ROOT,
+            ". The cluster accepts no writes until %d of its %d voters are reachable. Unreachable: %s. Use 'cluster start N' or 'cluster heal N'",
+            needed,
+            voters.size(),
+            String.join(", ", missing));
   }
 }

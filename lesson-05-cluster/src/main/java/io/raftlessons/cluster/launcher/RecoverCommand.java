@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -101,8 +102,11 @@ final class RecoverCommand extends BaseCommand {
     long voters = longest.voters().keySet().stream().filter(here::contains).count();
     if (voters > longest.voters().size() / 2) {
       throw new CommandException(
-          "%d of the %d voters have their data here. That is a majority: 'cluster up' starts them, and no recovery is needed"
-              .formatted(voters, longest.voters().size()));
+          String.format(
+              Locale.ROOT,
+              "%d of the %d voters have their data here. That is a majority: 'cluster up' starts them, and no recovery is needed",
+              voters,
+              longest.voters().size()));
     }
   }
 
@@ -128,8 +132,12 @@ final class RecoverCommand extends BaseCommand {
     String name = ClusterConfig.nodeName(node);
     out()
         .printf(
+            Locale.ROOT,
             "The voters were %s. The most recent log that remains is that of %s: it ends at index %d, term %d.%n",
-            String.join(", ", end.voters().keySet()), name, end.index(), end.term());
+            String.join(", ", end.voters().keySet()),
+            name,
+            end.index(),
+            end.term());
     out().printf("%s will be the only member of the cluster.%n", name);
     if (partitions) {
       out().println("  lost: all writes that " + name + " does not have, even if acknowledged,");

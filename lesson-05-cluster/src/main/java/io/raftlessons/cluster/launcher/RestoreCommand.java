@@ -12,6 +12,7 @@ import io.raftlessons.cluster.s3.S3SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -198,6 +199,7 @@ final class RestoreCommand extends BaseCommand {
     String name = config.clusterName();
     out()
         .printf(
+            Locale.ROOT,
             "restored cluster %s up to index %d into %s; 'cluster %s' starts it%n",
             name.equals(oldName) ? name : oldName + ", now called " + name,
             index,

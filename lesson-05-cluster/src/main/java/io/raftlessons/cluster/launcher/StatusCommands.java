@@ -10,6 +10,7 @@ import io.raftlessons.cluster.launcher.PatientClient.Reply;
 import io.raftlessons.cluster.text.TerminalText;
 import java.net.URI;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -121,6 +122,7 @@ final class StatusCommands extends BaseCommand {
     if (problems.isEmpty()) {
       out()
           .printf(
+              Locale.ROOT,
               "all is well: %d nodes answer, %s leads%s%n",
               answers.size(),
               survey.status().leader().orElse("-"),

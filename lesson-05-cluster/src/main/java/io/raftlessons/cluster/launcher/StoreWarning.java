@@ -6,6 +6,7 @@ import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.SnapshotOwner;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -45,11 +46,12 @@ final class StoreWarning {
             .join();
     if (!answered) {
       warn.accept(
-          "warning: %s at %s has not answered within %d s. Test it with 'cluster snapshots --check'"
-              .formatted(
-                  config.snapshotDestination().orElseThrow(),
-                  config.s3Endpoint(),
-                  timeout.toSeconds()));
+          String.format(
+              Locale.ROOT,
+              "warning: %s at %s has not answered within %d s. Test it with 'cluster snapshots --check'",
+              config.snapshotDestination().orElseThrow(),
+              config.s3Endpoint(),
+              timeout.toSeconds()));
     }
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -63,8 +64,10 @@ final class UpCommand extends BaseCommand {
       throws IOException, InterruptedException {
     if (nodes.filter(count -> count != 1 && count != Settings.FIRST_NODES).isPresent()) {
       throw new CommandException(
-          "--nodes must be 1 or 3, not %d; 'cluster add N' adds further nodes"
-              .formatted(nodes.get()));
+          String.format(
+              Locale.ROOT,
+              "--nodes must be 1 or 3, not %d; 'cluster add N' adds further nodes",
+              nodes.get()));
     }
     ClusterConfig config = config();
     if (!background) {

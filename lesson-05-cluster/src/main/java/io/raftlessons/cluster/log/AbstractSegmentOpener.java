@@ -11,6 +11,7 @@ import io.raftlessons.wire.Stored;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -391,11 +392,12 @@ public abstract class AbstractSegmentOpener implements SegmentOpener {
     return switch (phase) {
       case READ, REPLACE, CHECK -> "an answer from the Raft group";
       case SEAL ->
-          "%d sealed copies of the last segment on %s; sealed so far: %s"
-              .formatted(
-                  rules.copiesToSeal(chain.last().orElseThrow()),
-                  chain.last().orElseThrow().disks().keySet(),
-                  sealed.keySet());
+          String.format(
+              Locale.ROOT,
+              "%d sealed copies of the last segment on %s; sealed so far: %s",
+              rules.copiesToSeal(chain.last().orElseThrow()),
+              chain.last().orElseThrow().disks().keySet(),
+              sealed.keySet());
       case COPY -> "the last records of the last segment";
       case WRITE -> "copies of the new segment on " + copiesToCommit() + " nodes";
     };

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -391,8 +392,11 @@ final class NodeProcess implements AutoCloseable {
       long free = Files.getFileStore(directory).getUsableSpace();
       return free >= FULL_BYTES
           ? what
-          : "%s. Its disk has only %d KiB left: free some space, then start the node again; no data is lost"
-              .formatted(what, free >> 10);
+          : String.format(
+              Locale.ROOT,
+              "%s. Its disk has only %d KiB left: free some space, then start the node again; no data is lost",
+              what,
+              free >> 10);
     } catch (IOException e) {
       return what + "; its directory cannot be read either: " + e;
     }

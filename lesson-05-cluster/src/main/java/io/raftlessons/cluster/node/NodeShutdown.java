@@ -9,6 +9,7 @@ import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.group.CallException;
 import io.raftlessons.core.Role;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -87,7 +88,11 @@ final class NodeShutdown {
     } catch (ExecutionException e) {
       reason = "failed: " + CallException.causeOf(requireNonNullElse(e.getCause(), e)).getMessage();
     } catch (TimeoutException e) {
-      reason = "did not end within %d s, which stop-timeout extends".formatted(limit.toSeconds());
+      reason =
+          String.format(
+              Locale.ROOT,
+              "did not end within %d s, which stop-timeout extends",
+              limit.toSeconds());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       reason = "was interrupted";

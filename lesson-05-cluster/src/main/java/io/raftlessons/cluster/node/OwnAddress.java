@@ -9,6 +9,7 @@ import io.raftlessons.cluster.operator.OperatorClient;
 import io.raftlessons.membership.Configurations;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Server;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -36,14 +37,15 @@ record OwnAddress(ClusterConfig config, long cluster, NodeCalls calls) {
     }
     if (!mayMove) {
       throw new ConfigException(
-          "the cluster knows %s at %s, but its address is now %s: set %s and %s to the old values. Or move all nodes with 'cluster down' and 'cluster up'; or run 'cluster remove %d' and, if this succeeds, start the node with a new data directory"
-              .formatted(
-                  name,
-                  self.getAddress(),
-                  advertised,
-                  Settings.port(number, Listener.NODE).name(),
-                  Settings.ADVERTISED_ADDRESS.name(),
-                  number));
+          String.format(
+              Locale.ROOT,
+              "the cluster knows %s at %s, but its address is now %s: set %s and %s to the old values. Or move all nodes with 'cluster down' and 'cluster up'; or run 'cluster remove %d' and, if this succeeds, start the node with a new data directory",
+              name,
+              self.getAddress(),
+              advertised,
+              Settings.port(number, Listener.NODE).name(),
+              Settings.ADVERTISED_ADDRESS.name(),
+              number));
     }
     if (!usedByAnotherNode(number, self.getAddress())
         && OperatorClient.answers(cluster, self.getAddress(), calls)) {

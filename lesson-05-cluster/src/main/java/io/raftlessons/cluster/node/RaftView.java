@@ -151,7 +151,9 @@ record RaftView(
     return node.partitions().status().stream()
         .filter(partition -> partition.leader().isEmpty())
         .findFirst()
-        .map(partition -> "partition %d has no leader yet".formatted(partition.id()))
+        .map(
+            partition ->
+                String.format(Locale.ROOT, "partition %d has no leader yet", partition.id()))
         .or(ingressNotReady);
   }
 
@@ -215,8 +217,13 @@ record RaftView(
         (name, why) -> {
           int number = ClusterConfig.nodeNumber(name);
           problems.add(
-              "this leader ignores the votes and acknowledgements of %s: %s. Replace the node: 'cluster remove %d', then 'cluster add %d'"
-                  .formatted(name, why, number, number));
+              String.format(
+                  Locale.ROOT,
+                  "this leader ignores the votes and acknowledgements of %s: %s. Replace the node: 'cluster remove %d', then 'cluster add %d'",
+                  name,
+                  why,
+                  number,
+                  number));
         });
     clones.forEach(
         (name, address) ->
@@ -232,8 +239,10 @@ record RaftView(
     return pendingSync.compareTo(SyncWatch.REPORTED_AFTER) < 0
         ? Optional.empty()
         : Optional.of(
-            "the disk of this node hangs: a sync has not ended after %d s, so the node stores nothing. Check the disk, and stop no other node until it works"
-                .formatted(pendingSync.toSeconds()));
+            String.format(
+                Locale.ROOT,
+                "the disk of this node hangs: a sync has not ended after %d s, so the node stores nothing. Check the disk, and stop no other node until it works",
+                pendingSync.toSeconds()));
   }
 
   private List<Member> members(io.raftlessons.wire.Configuration configuration) {

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
@@ -278,7 +279,7 @@ public final class OperatorClient {
     // Cancels the call if the receiver fails. Otherwise, the node would wait for it.
     Context.CancellableContext context = Context.current().withCancellation();
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    String stalled = "no data arrived for %d s".formatted(stall.toSeconds());
+    String stalled = String.format(Locale.ROOT, "no data arrived for %d s", stall.toSeconds());
     // gRPC gives the call the status of this cause.
     Exception cause = Status.DEADLINE_EXCEEDED.withDescription(stalled).asException();
     StallWatch.start(ended, download::pieces, stall, () -> context.cancel(cause));
@@ -364,7 +365,7 @@ public final class OperatorClient {
       Thread.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - start < search.toNanos());
     String what = "no leader was found within %d s. Last answer: %s";
-    throw failure(false, what.formatted(search.toSeconds(), why), perhapsMade);
+    throw failure(false, String.format(Locale.ROOT, what, search.toSeconds(), why), perhapsMade);
   }
 
   private static OperatorException failure(boolean refused, String why, boolean perhapsMade) {

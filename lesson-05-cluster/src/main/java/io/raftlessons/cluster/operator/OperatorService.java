@@ -41,6 +41,7 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -366,8 +367,11 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
     CompletableFuture<SnapshotMeta> taken =
         beforeSnapshot.get().thenCompose(ready -> raft.snapshot());
     String why =
-        "the snapshot of %s has made no progress for %d s. Check the disk and the log of that node"
-            .formatted(raft.id(), STALL_LIMIT.toSeconds());
+        String.format(
+            Locale.ROOT,
+            "the snapshot of %s has made no progress for %d s. Check the disk and the log of that node",
+            raft.id(),
+            STALL_LIMIT.toSeconds());
     StallWatch.start(
         taken,
         snapshotProgress,
@@ -443,8 +447,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
   private static Status notOpened(Throwable cause) {
     return cause instanceof TimeoutException
         ? Status.DEADLINE_EXCEEDED.withDescription(
-            "the snapshot was not verified within %d s. Check the disk of that node"
-                .formatted(OPEN_SECONDS))
+            String.format(
+                Locale.ROOT,
+                "the snapshot was not verified within %d s. Check the disk of that node",
+                OPEN_SECONDS))
         : Status.NOT_FOUND.withDescription("this node has no such snapshot: " + cause.getMessage());
   }
 

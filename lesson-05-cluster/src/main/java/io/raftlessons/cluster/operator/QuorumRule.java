@@ -7,6 +7,7 @@ import io.raftlessons.membership.Configurations;
 import io.raftlessons.wire.Configuration;
 import io.raftlessons.wire.Server;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -87,17 +88,19 @@ final class QuorumRule {
     long left = count(voters, reachable);
     int majority = voters.size() / 2 + 1;
     String state =
-        "%d of the voters %s would be reachable".formatted(left, String.join(", ", voters));
+        String.format(
+            Locale.ROOT, "%d of the voters %s would be reachable", left, String.join(", ", voters));
     if (effect == Effect.MOVE) {
       state = "if the new address is wrong, " + state;
     }
     if (left < majority) {
-      return Optional.of("%s, but a majority is %d".formatted(state, majority));
+      return Optional.of(String.format(Locale.ROOT, "%s, but a majority is %d", state, majority));
     }
     // A cluster with too few copies must still be able to add nodes, and to replace dead ones.
     boolean losesCopy = votersBefore.contains(target) && !isTargetDown;
     return losesCopy && left < minCopies
-        ? Optional.of("%s, but default-replication is %d".formatted(state, minCopies))
+        ? Optional.of(
+            String.format(Locale.ROOT, "%s, but default-replication is %d", state, minCopies))
         : Optional.empty();
   }
 
@@ -111,8 +114,13 @@ final class QuorumRule {
       long left = count(nodes, reachable);
       if (nodes.stream().anyMatch(this::isDisconnected) && left < toSeal) {
         return Optional.of(
-            "partition %d needs %d of its replicas on %s, but %d would be reachable"
-                .formatted(partition.id(), toSeal, String.join(", ", nodes), left));
+            String.format(
+                Locale.ROOT,
+                "partition %d needs %d of its replicas on %s, but %d would be reachable",
+                partition.id(),
+                toSeal,
+                String.join(", ", nodes),
+                left));
       }
     }
     return Optional.empty();

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.admin.NodeView;
 import io.raftlessons.cluster.http.AdminHttp;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -138,8 +139,10 @@ public final class ClusterPage implements AdminRoutes, AutoCloseable {
     if (!viewers.tryAcquire()) {
       throw new HttpResponseException(
           HttpStatus.SERVICE_UNAVAILABLE.getCode(),
-          "%d pages show the cluster through this node already; use another node"
-              .formatted(MAX_VIEWERS));
+          String.format(
+              Locale.ROOT,
+              "%d pages show the cluster through this node already; use another node",
+              MAX_VIEWERS));
     }
     try {
       request.res().setContentType("text/event-stream; charset=utf-8");

@@ -25,7 +25,7 @@ public record CatchUpStatus(
     String progress =
         snapshot
             .map(CatchUpStatus::progress)
-            .orElse("it has %d more records to apply".formatted(recordsBehind));
+            .orElse(String.format(Locale.ROOT, "it has %d more records to apply", recordsBehind));
     return "this node is catching up: %s. Do not stop another node until it has caught up"
         .formatted(progress);
   }

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.gaul.s3proxy.S3Proxy;
@@ -106,9 +107,13 @@ public final class EmbeddedS3 implements Closeable {
       probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     } catch (IOException e) {
       throw new IOException(
-          "cannot listen on port %d of 127.0.0.1: %s. Set another port with %s or %s"
-              .formatted(
-                  port, e.getMessage(), Settings.S3_PORT.flag(), Settings.S3_PORT.variable()),
+          String.format(
+              Locale.ROOT,
+              "cannot listen on port %d of 127.0.0.1: %s. Set another port with %s or %s",
+              port,
+              e.getMessage(),
+              Settings.S3_PORT.flag(),
+              Settings.S3_PORT.variable()),
           e);
     }
     S3Proxy server =

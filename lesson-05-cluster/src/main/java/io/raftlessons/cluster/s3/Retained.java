@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -71,7 +72,7 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
 
     /** Returns the key. Because of its fixed width, keys are sorted by log index. */
     static String key(SnapshotMeta meta) {
-      return "lsn_%020d-snap_%s".formatted(meta.getIndex(), meta.getId());
+      return String.format(Locale.ROOT, "lsn_%020d-snap_%s", meta.getIndex(), meta.getId());
     }
   }
 

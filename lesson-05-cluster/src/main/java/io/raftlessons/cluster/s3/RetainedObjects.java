@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +128,8 @@ final class RetainedObjects {
       if (next.isEmpty()) {
         return current.orElseThrow();
       }
-      String key = group + RETAINED + "%020d.json".formatted(next.get().version());
+      String key =
+          group + RETAINED + String.format(Locale.ROOT, "%020d.json", next.get().version());
       try {
         objects.putIfAbsent(key, RequestBody.fromBytes(next.get().encode()));
       } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.Unavailable e) {
@@ -189,7 +191,7 @@ final class RetainedObjects {
    * @param keys all keys of the group
    */
   void deleteBefore(Retained retained, List<String> keys) throws IOException {
-    String own = group + RETAINED + "%020d.json".formatted(retained.version());
+    String own = group + RETAINED + String.format(Locale.ROOT, "%020d.json", retained.version());
     for (String key : keys) {
       if (isVersion(key) && key.compareTo(own) < 0) {
         objects.delete(key);
@@ -220,12 +222,13 @@ final class RetainedObjects {
 
     IOException given() {
       return new IOException(
-          "%s in %s failed %d times. Last reason: %s"
-              .formatted(
-                  what,
-                  objects,
-                  S3SnapshotOptions.ATTEMPTS,
-                  last == null ? "others were faster" : last),
+          String.format(
+              Locale.ROOT,
+              "%s in %s failed %d times. Last reason: %s",
+              what,
+              objects,
+              S3SnapshotOptions.ATTEMPTS,
+              last == null ? "others were faster" : last),
           last);
     }
   }

@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -265,7 +266,8 @@ public final class S3ObjectStore implements ObjectStore {
 
   private ObjectStoreException translate(String key, S3Exception e) {
     int status = e.statusCode();
-    String message = "%s in %s: %d %s".formatted(key, config.location(), status, reason(e));
+    String message =
+        String.format(Locale.ROOT, "%s in %s: %d %s", key, config.location(), status, reason(e));
     if (e instanceof NoSuchBucketException) {
       return new ObjectStoreException(
           "there is no bucket %s (%s): create it, or configure another one"

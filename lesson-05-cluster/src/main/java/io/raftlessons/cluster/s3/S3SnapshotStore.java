@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -280,8 +281,11 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     SnapshotMeta meta = source.meta();
     if (meta.getSize() > MAX_BYTES) {
       throw new IOException(
-          "snapshot %s is larger than the %d bytes that S3 accepts in one upload"
-              .formatted(meta.getId(), MAX_BYTES));
+          String.format(
+              Locale.ROOT,
+              "snapshot %s is larger than the %d bytes that S3 accepts in one upload",
+              meta.getId(),
+              MAX_BYTES));
     }
     if (nameable(occupy(), meta)) {
       try {
@@ -354,8 +358,12 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   private static void requireNewer(SnapshotMeta meta, Retained current) throws IOException {
     if (meta.getIndex() <= current.newestIndex()) {
       throw new SnapshotRefusedException(
-          "snapshot %s ends at index %d, but there is already one that ends at %d: the older one is not stored"
-              .formatted(meta.getId(), meta.getIndex(), current.newestIndex()));
+          String.format(
+              Locale.ROOT,
+              "snapshot %s ends at index %d, but there is already one that ends at %d: the older one is not stored",
+              meta.getId(),
+              meta.getIndex(),
+              current.newestIndex()));
     }
   }
 
@@ -384,7 +392,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
 
   /** Returns whether a snapshot can be deleted. The order of keys is that of log indexes. */
   private static boolean isSurplus(String key, Retained named) {
-    String oldest = "lsn_%020d".formatted(named.oldestIndex());
+    String oldest = String.format(Locale.ROOT, "lsn_%020d", named.oldestIndex());
     return key.compareTo(oldest) < 0
         && named.snapshots().stream().noneMatch(entry -> entry.key().equals(key));
   }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 import software.amazon.awssdk.core.sync.RequestBody;
 
@@ -152,8 +153,14 @@ final class SnapshotObjects {
   private SnapshotDamagedException damaged(String key, SnapshotMeta meta, String how) {
     return new SnapshotDamagedException(
         meta.getId(),
-        "%s in %s %s; it should have %d bytes with checksum %016x"
-            .formatted(key, objects, how, meta.getSize(), meta.getChecksum()));
+        String.format(
+            Locale.ROOT,
+            "%s in %s %s; it should have %d bytes with checksum %016x",
+            key,
+            objects,
+            how,
+            meta.getSize(),
+            meta.getChecksum()));
   }
 
   /**

@@ -26,6 +26,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -362,8 +363,11 @@ public final class ClusterMachine implements StateMachine {
     int format = in.read();
     if (format > FORMAT) {
       throw new IOException(
-          "snapshot format %d of the cluster, this server reads formats up to %d"
-              .formatted(format, FORMAT));
+          String.format(
+              Locale.ROOT,
+              "snapshot format %d of the cluster, this server reads formats up to %d",
+              format,
+              FORMAT));
     }
     BuiltInState builtIn = format == FORMAT ? BuiltInState.read(in) : BuiltInState.NONE;
     boolean hasServices = format < FORMAT || in.read() != 0;

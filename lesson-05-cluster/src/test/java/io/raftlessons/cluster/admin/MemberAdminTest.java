@@ -31,6 +31,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -215,7 +216,9 @@ class MemberAdminTest {
   @Timeout(15)
   @Tag("slow")
   void readsLeaveRoomForChanges() throws Exception {
-    URI uri = URI.create("http://127.0.0.1:%d/members?seconds=600".formatted(admin.port()));
+    URI uri =
+        URI.create(
+            String.format(Locale.ROOT, "http://127.0.0.1:%d/members?seconds=600", admin.port()));
     HttpClient client = HttpClient.newHttpClient();
     List<CompletableFuture<HttpResponse<String>>> reads =
         Stream.generate(

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -267,7 +268,7 @@ class ServiceAdminTest {
         SELECT target_service_name as service, target_handler_name as handler, COUNT(1) AS inv_count
           FROM sys_invocation_status WHERE pinned_deployment_id = '%s' AND status != 'completed'
           GROUP BY pinned_deployment_id, target_service_name, target_handler_name""";
-    assertThat(query(sql.formatted(deployment)).body().strip())
+    assertThat(query(String.format(Locale.ROOT, sql, deployment)).body().strip())
         .isEqualTo("{\"rows\":" + rows.replace('\'', '"') + "}");
   }
 

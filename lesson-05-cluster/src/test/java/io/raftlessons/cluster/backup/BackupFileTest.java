@@ -129,7 +129,7 @@ class BackupFileTest {
       byte[] damaged = whole.clone();
       damaged[at] ^= (byte) 0x55;
       refused += isRefused(damaged) ? 1 : 0;
-      assertThat(isRefused(Arrays.copyOf(whole, at))).as("cut at %d", at).isTrue();
+      assertThat(isRefused(Arrays.copyOf(whole, at))).as("cut at %s", at).isTrue();
     }
     // Other changed bytes do no harm: they are times, flags and similar fields of the ZIP format.
     assertThat(refused).isGreaterThan(whole.length / 2);

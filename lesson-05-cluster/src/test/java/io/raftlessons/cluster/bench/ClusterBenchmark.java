@@ -376,8 +376,11 @@ class ClusterBenchmark {
   private static byte[] largePut(int key) {
     String rest =
         "/put HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
-            + "Content-Length: %d\r\n\r\n\"%s\""
-                .formatted(LARGE_VALUE, "v".repeat(LARGE_VALUE - 2));
+            + String.format(
+                Locale.ROOT,
+                "Content-Length: %d\r\n\r\n\"%s\"",
+                LARGE_VALUE,
+                "v".repeat(LARGE_VALUE - 2));
     return ("POST /KeyValue/large-" + key + rest).getBytes(StandardCharsets.US_ASCII);
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -72,14 +73,19 @@ final class Ledger {
     String name = PutRequest.key(prefix, key);
     int status = http.exchange(Http.get("/KeyValue/" + name + "/get"));
     if (status != 200 && status != 404) {
-      wrong.add("%s: answer %d %s".formatted(name, status, http.body()));
+      wrong.add(String.format(Locale.ROOT, "%s: answer %d %s", name, status, http.body()));
       return;
     }
     long value = status == 404 ? 0 : PutRequest.value(http.body());
     if (value < acknowledged[key] || value > attempted[key]) {
       wrong.add(
-          "%s: %d was acknowledged, %d was written last, but the value is %d"
-              .formatted(name, acknowledged[key], attempted[key], value));
+          String.format(
+              Locale.ROOT,
+              "%s: %d was acknowledged, %d was written last, but the value is %d",
+              name,
+              acknowledged[key],
+              attempted[key],
+              value));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.bench;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /**
  * The bytes of a request {@code POST /KeyValue/…/put}. Each use changes key and value in place. Not
@@ -71,7 +72,7 @@ final class PutRequest {
   }
 
   static String key(String prefix, int key) {
-    return prefix + ("%0" + DIGITS + "d").formatted(key);
+    return prefix + String.format(Locale.ROOT, "%0" + DIGITS + "d", key);
   }
 
   /** Returns the number that was written, from the JSON that a get answers. */

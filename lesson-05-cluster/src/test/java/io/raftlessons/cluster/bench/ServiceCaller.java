@@ -3,6 +3,7 @@ package io.raftlessons.cluster.bench;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.function.IntFunction;
 
 /** Calls a registered service through one node. Used by one thread. */
@@ -31,12 +32,13 @@ final class ServiceCaller implements Load.Caller {
   @Override
   public String call(int key) throws IOException {
     String request =
-        "POST %s HTTP/1.1\r\nHost: 127.0.0.1\r\n%sContent-Length: %d\r\n\r\n%s"
-            .formatted(
-                path.apply(key),
-                body.isEmpty() ? "" : "Content-Type: application/json\r\n",
-                body.length(),
-                body);
+        String.format(
+            Locale.ROOT,
+            "POST %s HTTP/1.1\r\nHost: 127.0.0.1\r\n%sContent-Length: %d\r\n\r\n%s",
+            path.apply(key),
+            body.isEmpty() ? "" : "Content-Type: application/json\r\n",
+            body.length(),
+            body);
     int status = http.exchange(request.getBytes(StandardCharsets.ISO_8859_1));
     return status == 200 ? "" : status + " " + http.body();
   }

@@ -52,7 +52,7 @@ class KeyCapacityTest {
   void keysAreRefusedBeforeTheyFillTheRoomForData() {
     for (data = 0; data < 92 * MIB; data += MIB) {
       for (count = 0; !room().getRefuseKeys(); count += 5_000) {
-        assertThat(room().getRefuseData()).as("%d bytes, %d keys", data, count).isFalse();
+        assertThat(room().getRefuseData()).as("%s bytes, %s keys", data, count).isFalse();
       }
     }
   }
@@ -86,11 +86,11 @@ class KeyCapacityTest {
     sized.use(RuleLevel.V0_6);
     for (count = 0; sized.keyRatio() < 1; count += 20 * heap) {
       ended = sized.room().orElseThrow().getOutputBytes();
-      assertThat(sized.ratio()).as("with %d keys", count).isBetween(0.7, 0.76);
+      assertThat(sized.ratio()).as("with %s keys", count).isBetween(0.7, 0.76);
     }
     long withOutputs = count;
     ended = 0;
-    assertThat(sized.keyRatio()).as("with %d keys", withOutputs).isGreaterThanOrEqualTo(1);
+    assertThat(sized.keyRatio()).as("with %s keys", withOutputs).isGreaterThanOrEqualTo(1);
   }
 
   @Test

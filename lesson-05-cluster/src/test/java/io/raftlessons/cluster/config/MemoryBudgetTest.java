@@ -30,7 +30,7 @@ class MemoryBudgetTest {
       long buffers = 4 * 16 * MIB + 2L * budget.longestMessage();
       for (int tenths = 0; tenths <= 10; tenths++) {
         assertThat(budget.fullNode(state * tenths / 10) + secondState + buffers)
-            .as("heap of %d MiB, %d tenths of the old state", heap / MIB, tenths)
+            .as("heap of %s MiB, %s tenths of the old state", heap / MIB, tenths)
             .isLessThanOrEqualTo(heap);
       }
     }
@@ -48,7 +48,7 @@ class MemoryBudgetTest {
       MemoryBudget budget = new MemoryBudget(heap);
       for (int tenths = 0; tenths <= 10; tenths++) {
         assertThat(budget.fullNode(budget.budgetedState() * tenths / 10))
-            .as("heap of %d MiB, %d tenths of the budgeted state", heap / MIB, tenths)
+            .as("heap of %s MiB, %s tenths of the budgeted state", heap / MIB, tenths)
             .isLessThanOrEqualTo(heap);
       }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -82,13 +83,17 @@ class BodyReaderTest {
   }
 
   private static String request(int queue, int bytes) {
-    return "POST / HTTP/1.1\r\nHost: n1\r\nQueue: %d\r\nContent-Length: %d\r\n\r\n%s"
-        .formatted(queue, bytes, "x".repeat(bytes));
+    return String.format(
+        Locale.ROOT,
+        "POST / HTTP/1.1\r\nHost: n1\r\nQueue: %d\r\nContent-Length: %d\r\n\r\n%s",
+        queue,
+        bytes,
+        "x".repeat(bytes));
   }
 
   private Runnable sendWithoutWaiting(int queue, int bytes) throws InterruptedException {
     CompletableFuture<Runnable> read = send(queue, bytes);
-    assertThat(read).as("a body of %d bytes in queue %d", bytes, queue).isDone();
+    assertThat(read).as("a body of %s bytes in queue %s", bytes, queue).isDone();
     return read.join();
   }
 

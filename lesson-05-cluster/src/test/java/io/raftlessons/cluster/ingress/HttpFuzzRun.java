@@ -132,7 +132,7 @@ public final class HttpFuzzRun implements AutoCloseable {
   private void checkStatus(int status, Request request, String answer) {
     count(Integer.toString(status));
     assertThat(status < 500 || status == 503 || status == 505)
-        .as("%d to %s%n%s", status, show(request), answer)
+        .as("%s to %s%n%s", status, show(request), answer)
         .isTrue();
   }
 

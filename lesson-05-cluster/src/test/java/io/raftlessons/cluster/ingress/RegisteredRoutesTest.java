@@ -24,6 +24,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -70,8 +71,11 @@ class RegisteredRoutesTest {
     byte[] longest = new byte[memory.longestMessage()];
     long bodies = memory.bodies() / longest.length;
     String head =
-        "POST /Visits/%s/add/send HTTP/1.1\r\nHost: n1\r\nContent-Length: %d\r\n\r\n"
-            .formatted(partitions.keyAt("Visits", Place.of(0)), longest.length);
+        String.format(
+            Locale.ROOT,
+            "POST /Visits/%s/add/send HTTP/1.1\r\nHost: n1\r\nContent-Length: %d\r\n\r\n",
+            partitions.keyAt("Visits", Place.of(0)),
+            longest.length);
     for (int i = 0; i < bodies; i++) {
       try (Socket socket = ingress.connect()) {
         socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));

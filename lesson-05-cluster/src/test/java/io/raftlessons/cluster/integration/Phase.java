@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.integration;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
@@ -51,13 +52,14 @@ final class Phase {
 
   @Override
   public String toString() {
-    return "%s: writes %d, %d, %d at the three nodes, %d retries, %d unknown outcomes"
-        .formatted(
-            name,
-            acknowledgedWrites.get(1),
-            acknowledgedWrites.get(2),
-            acknowledgedWrites.get(3),
-            retries.get(),
-            unknown.get());
+    return String.format(
+        Locale.ROOT,
+        "%s: writes %d, %d, %d at the three nodes, %d retries, %d unknown outcomes",
+        name,
+        acknowledgedWrites.get(1),
+        acknowledgedWrites.get(2),
+        acknowledgedWrites.get(3),
+        retries.get(),
+        unknown.get());
   }
 }

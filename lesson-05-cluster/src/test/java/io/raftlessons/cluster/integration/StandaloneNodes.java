@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -85,7 +86,9 @@ final class StandaloneNodes implements AutoCloseable {
 
   /** Begins a request to a node's port for clients. */
   HttpRequest.Builder request(int node, String path) {
-    String url = "%s:%d/%s".formatted(origin(), commands.port(node, Listener.INGRESS), path);
+    String url =
+        String.format(
+            Locale.ROOT, "%s:%d/%s", origin(), commands.port(node, Listener.INGRESS), path);
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
     config()
         .get(Settings.INGRESS_TOKEN)

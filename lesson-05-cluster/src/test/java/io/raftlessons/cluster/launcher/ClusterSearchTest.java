@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -158,10 +159,13 @@ class ClusterSearchTest {
     // Each node has two addresses, and must count only once.
     String addresses =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(n -> "127.0.0.1:%1$d,localhost:%1$d".formatted(ports.port(n, Listener.NODE)))
+            .mapToObj(
+                n ->
+                    String.format(
+                        Locale.ROOT, "127.0.0.1:%1$d,localhost:%1$d", ports.port(n, Listener.NODE)))
             .collect(Collectors.joining(","));
     for (int node : List.of(1, 2, 3)) {
-      assertThat(searches).as("before node-%d starts", node).noneMatch(Future::isDone);
+      assertThat(searches).as("before node-%s starts", node).noneMatch(Future::isDone);
       NodeCalls calls = counting(node);
       CreationClaim claim = claim(node, ports.port(node, Listener.NODE));
       open.addAll(List.of(calls, claim));

@@ -9,6 +9,7 @@ import io.raftlessons.cluster.http.RequestFailure;
 import io.raftlessons.cluster.http.RequestFailure.Kind;
 import io.raftlessons.cluster.launcher.Diagnosis.Answer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -114,7 +115,11 @@ class DiagnosisTest {
   void voterWithoutCopiesIsReportedWithThePartitions() {
     String partition =
         "\"epoch\": 3, \"segments\": [{\"nodes\": [\"node-1\", \"node-2\"]}], \"mode\"";
-    answerWith("node-1", CLUSTER.replace("\"mode\"", partition).formatted("leader"), HEALTH, 0);
+    answerWith(
+        "node-1",
+        String.format(Locale.ROOT, CLUSTER.replace("\"mode\"", partition), "leader"),
+        HEALTH,
+        0);
     assertThat(problems())
         .singleElement()
         .asString()

@@ -11,6 +11,7 @@ import io.raftlessons.cluster.launcher.Commands.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,19 +65,28 @@ class DoctorCommandTest {
         List.of(voters).stream()
             .map(
                 voter ->
-                    """
+                    String.format(
+                        Locale.ROOT,
+                        """
                     {"name": "node-%d", "address": "127.0.0.1:1", "suffrage": "voter", "ports": {"admin": %d}}
-                    """
-                        .formatted(voter, port(voter)))
+                    """,
+                        voter,
+                        port(voter)))
             .collect(Collectors.joining(","));
     return answer(
         nodes.get(node),
         "/cluster",
-        """
+        String.format(
+            Locale.ROOT,
+            """
         {"node": "node-%d", "fingerprint": "%s", "role": "%s", "term": 2, "leader": "node-%d",
          "latest_configuration": {"index": 1, "members": [%s]}}
-        """
-            .formatted(node, fingerprint, node == leader ? "leader" : "follower", leader, members));
+        """,
+            node,
+            fingerprint,
+            node == leader ? "leader" : "follower",
+            leader,
+            members));
   }
 
   /** Returns the URLs of all nodes. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.cluster.admin.ClusterView;
 import io.raftlessons.cluster.http.AdminJson;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -16,13 +17,17 @@ class PartitionCopiesTest {
   /** Lets a node answer with the chain that it knows. */
   private void answer(String node, long persisted, int epoch, List<String> nodes) {
     String text =
-        """
+        String.format(
+            Locale.ROOT,
+            """
         {"latest_configuration": {"index": 7, "members": [
            {"name": "n1", "suffrage": "voter"}, {"name": "n3", "suffrage": "voter"}]},
          "partitions": [{"id": 0, "epoch": %d, "persisted_lsn": %d,
            "segments": [{"first_lsn": 1, "nodes": ["n1", "n4"]}, {"first_lsn": 100, "nodes": %s}]}]}
-        """
-            .formatted(epoch, persisted, "[\"" + String.join("\",\"", nodes) + "\"]");
+        """,
+            epoch,
+            persisted,
+            "[\"" + String.join("\",\"", nodes) + "\"]");
     answers.put(node, AdminJson.MAPPER.readValue(text, ClusterView.class));
   }
 

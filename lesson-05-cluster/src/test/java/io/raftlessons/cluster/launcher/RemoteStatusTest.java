@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -34,12 +35,15 @@ class RemoteStatusTest {
     answer(
         first,
         200,
-        """
+        String.format(
+            Locale.ROOT,
+            """
         {"node": "node-1", "fingerprint": "7", "latest_configuration": {"index": 1, "members": [
           {"name": "node-1", "address": "127.0.0.1:1", "ports": {"admin": %d}},
           {"name": "node-2", "address": "127.0.0.1:2", "ports": {"admin": %d}}]}}
-        """
-            .formatted(first.getAddress().getPort(), second.getAddress().getPort()));
+        """,
+            first.getAddress().getPort(),
+            second.getAddress().getPort()));
   }
 
   @AfterEach
@@ -107,11 +111,13 @@ class RemoteStatusTest {
   void onlyNodeIsAskedAgainIfItMissesTheFirstLimit() {
     AtomicBoolean isFirstRequest = new AtomicBoolean(true);
     byte[] view =
-        """
+        String.format(
+                Locale.ROOT,
+                """
         {"node": "node-2", "fingerprint": "7", "latest_configuration": {"index": 1, "members": [
           {"name": "node-2", "address": "127.0.0.1:2", "ports": {"admin": %d}}]}}
-        """
-            .formatted(second.getAddress().getPort())
+        """,
+                second.getAddress().getPort())
             .getBytes(StandardCharsets.UTF_8);
     second.createContext(
         "/cluster",

@@ -12,6 +12,7 @@ import io.raftlessons.course.HarmlessFailure;
 import io.raftlessons.course.Points;
 import io.raftlessons.course.Rule;
 import java.util.Arrays;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the chain of a partition changes, and how many copies are enough. */
@@ -43,8 +44,10 @@ class ChainRulesTest {
     for (int nodes = 1; nodes <= 5; nodes++) {
       HarmlessFailure.throwIf(
           rules.copiesToCommit(nodes) > majorities[nodes - 1],
-          "With %d nodes, a commit needs more copies than the smallest majority, which should be enough."
-              .formatted(nodes));
+          String.format(
+              Locale.ROOT,
+              "With %d nodes, a commit needs more copies than the smallest majority, which should be enough.",
+              nodes));
     }
   }
 
@@ -63,7 +66,7 @@ class ChainRulesTest {
       sealed[copies - 1] = rules.copiesToSeal(segment);
       assertThat(sealed[copies - 1])
           .withFailMessage(
-              "A segment has %d copies, and a commit needs %d. A node seals %d, but it must seal %d.",
+              "A segment has %s copies, and a commit needs %s. A node seals %s, but it must seal %s.",
               copies, segment.copiesToCommit(), sealed[copies - 1], expected[copies - 1])
           .isGreaterThanOrEqualTo(expected[copies - 1]);
     }
@@ -117,7 +120,7 @@ class ChainRulesTest {
       String kept = text(rules.trimmed(chain, snapshots[i]));
       assertThat(kept)
           .withFailMessage(
-              "Segment s1 begins at record 1, s2 at 5 and s3 at 9. Snapshots have the records below %d.\nThe chain is %s, but should be %s.",
+              "Segment s1 begins at record 1, s2 at 5 and s3 at 9. Snapshots have the records below %s.\nThe chain is %s, but should be %s.",
               snapshots[i], kept, trimmed[i])
           .isIn(Arrays.asList(trimmed).subList(0, i + 1));
     }
@@ -125,8 +128,12 @@ class ChainRulesTest {
       String kept = text(rules.trimmed(chain, snapshots[i]));
       HarmlessFailure.throwIf(
           !kept.equals(trimmed[i]),
-          "Snapshots have the records below %d. The chain is %s, but should be %s."
-              .formatted(snapshots[i], kept, trimmed[i]));
+          String.format(
+              Locale.ROOT,
+              "Snapshots have the records below %d. The chain is %s, but should be %s.",
+              snapshots[i],
+              kept,
+              trimmed[i]));
     }
   }
 }

@@ -133,13 +133,13 @@ class CopyExplorationTest {
           .isEqualTo(sent);
       assertThat(tail)
           .withFailMessage(
-              "After %s, the tail of the copy is %d.\nIt should be at least %d, which the copy has acknowledged.",
+              "After %s, the tail of the copy is %s.\nIt should be at least %s, which the copy has acknowledged.",
               events, tail, acknowledged)
           .isGreaterThanOrEqualTo(acknowledged);
       if (sealedAt > 0) {
         assertThat(tail)
             .withFailMessage(
-                "After %s, the tail of the copy is %d.\nIt should be %d, at which the copy was sealed.",
+                "After %s, the tail of the copy is %s.\nIt should be %s, at which the copy was sealed.",
                 events, tail, sealedAt)
             .isEqualTo(sealedAt);
       }

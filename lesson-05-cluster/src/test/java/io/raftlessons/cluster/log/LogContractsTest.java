@@ -19,6 +19,7 @@ import io.raftlessons.wire.Sealed;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Stored;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Tests the cases in the comments of the exercises that a solution easily misses. */
@@ -164,8 +165,10 @@ class LogContractsTest {
       long first = read.message().getReadRecords().getFirst();
       HarmlessFailure.throwIf(
           first < 10,
-          "After a recovery, the last segment begins at record 10, and its only copy has the commit 8. The node copies from record %d on, but should copy nothing before the base."
-              .formatted(first));
+          String.format(
+              Locale.ROOT,
+              "After a recovery, the last segment begins at record 10, and its only copy has the commit 8. The node copies from record %d on, but should copy nothing before the base.",
+              first));
     }
   }
 

@@ -22,6 +22,7 @@ import io.raftlessons.wire.Sealed;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Stored;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -151,8 +152,11 @@ class LogServerTest {
     expect("A copy with record 1 got record 3.", "Its tail", copy().tail(), 2);
     HarmlessFailure.throwIf(
         !answer.getGap() || answer.getTail() < 2,
-        "The copy has record 1 and received record 3. It must answer with a gap and the tail 2, but gap is %s and the tail is %d."
-            .formatted(answer.getGap(), answer.getTail()));
+        String.format(
+            Locale.ROOT,
+            "The copy has record 1 and received record 3. It must answer with a gap and the tail 2, but gap is %s and the tail is %d.",
+            answer.getGap(),
+            answer.getTail()));
   }
 
   @Points(1)

@@ -21,6 +21,7 @@ import io.raftlessons.wire.Sealed;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Stored;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Node b opens segment s2 after segment s1, which has copies on three nodes. */
@@ -152,8 +153,10 @@ class SegmentOpenerTest {
     long first = reads.get(0).message().getReadRecords().getFirst();
     HarmlessFailure.throwIf(
         first >= LAST.base() && first < 3,
-        "A sealed copy knows that the records below 3 are committed. The node copies from record %d on, but it must begin at record 3."
-            .formatted(first));
+        String.format(
+            Locale.ROOT,
+            "A sealed copy knows that the records below 3 are committed. The node copies from record %d on, but it must begin at record 3.",
+            first));
     expect(situation, "The first record that b copies", first, 3);
     records(3, "x", "y");
     opener.send(step);

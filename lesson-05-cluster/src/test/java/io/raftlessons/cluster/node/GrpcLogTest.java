@@ -3,6 +3,7 @@ package io.raftlessons.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.runtime.CapturedLog;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class GrpcLogTest {
@@ -15,8 +16,10 @@ class GrpcLogTest {
     for (int channel = 1; channel <= 3; channel++) {
       java.util.logging.Logger.getLogger(CHANNEL)
           .warning(
-              "[Channel<%d>: (raft-2:5122)] Failed to resolve name. status=Status{code=UNAVAILABLE, description=Unable to resolve host raft-2, cause=java.net.UnknownHostException: raft-2\n\tat java.base/java.net.InetAddress.getAllByName(InetAddress.java:1306)\n}"
-                  .formatted(channel));
+              String.format(
+                  Locale.ROOT,
+                  "[Channel<%d>: (raft-2:5122)] Failed to resolve name. status=Status{code=UNAVAILABLE, description=Unable to resolve host raft-2, cause=java.net.UnknownHostException: raft-2\n\tat java.base/java.net.InetAddress.getAllByName(InetAddress.java:1306)\n}",
+                  channel));
     }
     log.close();
     assertThat(log.messages())

@@ -90,9 +90,9 @@ class RouterSimulationTest {
 
   private static void check(long seed, Result result) {
     assertThat(result.counter())
-        .as("seed %d: %s", seed, result)
+        .as("seed %s: %s", seed, result)
         .isBetween(result.acknowledged(), result.acknowledged() + result.unknown());
-    assertThat(result.acknowledged()).as("seed %d: enough calls succeed", seed).isGreaterThan(50);
+    assertThat(result.acknowledged()).as("seed %s: enough calls succeed", seed).isGreaterThan(50);
   }
 
   private static Result run(long seed, Limits limits, boolean evictions) {
@@ -122,7 +122,7 @@ class RouterSimulationTest {
           DEADLINE + MILLI,
           () ->
               assertThat(sent.endedAt)
-                  .as("seed %d: the call ends by its deadline", seed)
+                  .as("seed %s: the call ends by its deadline", seed)
                   .isBetween(sentAt, sentAt + DEADLINE));
       if (evictions && random.nextInt(30) == 0) {
         for (int session = 0; session < limits.maxSessions(); session++) {
@@ -137,14 +137,14 @@ class RouterSimulationTest {
               router.call(KeyValueCommands.get("k"), Optional.empty(), Reads.LEADER, DEADLINE)));
     }
     loop.advance(3 * DEADLINE);
-    assertThat(loop.pending()).as("seed %d: no timer is left", seed).isZero();
+    assertThat(loop.pending()).as("seed %s: no timer is left", seed).isZero();
     long answeredReads = 0;
     for (Read read : reads) {
       long seen = number(read.answer());
       if (seen >= 0) {
         answeredReads++;
         assertThat(seen)
-            .as("seed %d: the read is not stale", seed)
+            .as("seed %s: the read is not stale", seed)
             .isGreaterThanOrEqualTo(read.atLeast());
       }
     }

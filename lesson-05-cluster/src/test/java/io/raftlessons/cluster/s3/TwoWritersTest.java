@@ -118,7 +118,7 @@ class TwoWritersTest {
       InterleavedThreads.take(
           List.of(step -> write("a", step), step -> write("b", step)), random, this::check);
       Retained held = highest();
-      assertThat(held.newestIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(acknowledged);
+      assertThat(held.newestIndex()).as("seed %s", seed).isGreaterThanOrEqualTo(acknowledged);
     }
 
     private void write(String name, Runnable step) throws IOException {
@@ -175,9 +175,9 @@ class TwoWritersTest {
         return;
       }
       Retained held = highest();
-      assertThat(held.version()).as("seed %d", seed).isGreaterThanOrEqualTo(heldVersion);
-      assertThat(held.newestIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(heldIndex);
-      assertThat(held.newestIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(acknowledged);
+      assertThat(held.version()).as("seed %s", seed).isGreaterThanOrEqualTo(heldVersion);
+      assertThat(held.newestIndex()).as("seed %s", seed).isGreaterThanOrEqualTo(heldIndex);
+      assertThat(held.newestIndex()).as("seed %s", seed).isGreaterThanOrEqualTo(acknowledged);
       heldVersion = held.version();
       heldIndex = held.newestIndex();
       assertNamesWhatIsThere(held);

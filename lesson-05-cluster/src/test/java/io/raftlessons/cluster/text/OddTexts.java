@@ -8,6 +8,7 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
@@ -81,7 +82,12 @@ public final class OddTexts {
   public static void checkOne(
       String text, Class<? extends Exception> refusal, ThrowingConsumer<String> parser) {
     String which =
-        "seed %d, %d characters: %.80s".formatted(SEED, text.length(), text.replace('\0', '?'));
+        String.format(
+            Locale.ROOT,
+            "seed %d, %d characters: %.80s",
+            SEED,
+            text.length(),
+            text.replace('\0', '?'));
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long begin = threads.getCurrentThreadCpuTime();
     try {

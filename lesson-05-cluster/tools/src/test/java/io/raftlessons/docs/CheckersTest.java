@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,8 +202,9 @@ class CheckersTest {
   void linkToAMemberGetsTheLineOfThatMember(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("A.java"), "class A {\n  int b;\n\n  void c() {}\n}\n");
     String links = "[`A.b`](A.java#L%d), [`A.c`](A.java#L%d), [`A.c`](A.java), [text](A.java#L1).";
-    Page page = new Page(Path.of("page.md"), List.of(links.formatted(100, 1)));
-    assertThat(new MemberLinks(directory).lines(page)).containsExactly(links.formatted(2, 4));
+    Page page = new Page(Path.of("page.md"), List.of(String.format(Locale.ROOT, links, 100, 1)));
+    assertThat(new MemberLinks(directory).lines(page))
+        .containsExactly(String.format(Locale.ROOT, links, 2, 4));
   }
 
   @ParameterizedTest

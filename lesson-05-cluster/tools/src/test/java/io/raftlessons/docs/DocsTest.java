@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,7 @@ class DocsTest {
       at++;
     }
     return String.format(
+        Locale.ROOT,
         "%s:%d%n  page: %s%n  code: %s",
         page.path(),
         at + 1,

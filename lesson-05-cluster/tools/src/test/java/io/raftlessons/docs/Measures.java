@@ -50,8 +50,13 @@ final class Measures {
       int wrong = (n - 1) / 2 + 1;
       lines.add(
           String.format(
+              Locale.ROOT,
               "%6d  %6d  %11d  %9d%s",
-              n, quorum, n - quorum, wrong, wrong == quorum ? "" : "  not a majority"));
+              n,
+              quorum,
+              n - quorum,
+              wrong,
+              wrong == quorum ? "" : "  not a majority"));
     }
     return lines;
   }
@@ -139,7 +144,7 @@ final class Measures {
       }
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       machine.snapshot().writeTo(out);
-      lines.add(String.format("%7d  %17d  %17d", entries, bytes, out.size()));
+      lines.add(String.format(Locale.ROOT, "%7d  %17d  %17d", entries, bytes, out.size()));
     }
     return lines;
   }

@@ -30,7 +30,9 @@ final class Seeds {
   static List<String> run(String scenario, long seed) {
     Lesson lesson = lesson(scenario);
     List<String> lines = new ArrayList<>();
-    lines.add(String.format("$ ./lab reference %s#manySeeds -Dsim.seed=%d", lesson.suite(), seed));
+    lines.add(
+        String.format(
+            Locale.ROOT, "$ ./lab reference %s#manySeeds -Dsim.seed=%d", lesson.suite(), seed));
     SimBatch batch = new SimBatch(lesson.scenario(), "%d", line -> {});
     SimBatch.Result result = batch.run(seed, 1, 0, () -> 0);
     lines.add(String.format(Locale.ROOT, "%s: %,d events", scenario, result.events()));

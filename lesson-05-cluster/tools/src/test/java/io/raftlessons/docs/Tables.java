@@ -170,7 +170,10 @@ final class Tables {
     for (Map.Entry<Section, String> all : TOGETHER.entrySet()) {
       rows.add(
           String.format(
-              "| all | %s | %d | |", all.getValue(), worth.getOrDefault(all.getKey().name(), 0)));
+              Locale.ROOT,
+              "| all | %s | %d | |",
+              all.getValue(),
+              worth.getOrDefault(all.getKey().name(), 0)));
     }
     return rows;
   }

@@ -9,6 +9,7 @@ import io.raftlessons.course.Lesson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -94,12 +95,14 @@ class BugZooPageTest {
     List<Bug> cells = TermRuleBugs.all();
     page.append(
         String.format(
+            Locale.ROOT,
             """
 
             `core/TermRule.java` has a table with %d cells. Each wrong verdict in a cell is one more bug,
             %d in total, with the id `T-<message>-<column>`. `io.raftlessons.core.TermRuleBugs` creates them.
             """,
-            cells.stream().map(Bug::id).distinct().count(), cells.size()));
+            cells.stream().map(Bug::id).distinct().count(),
+            cells.size()));
     return page.toString();
   }
 

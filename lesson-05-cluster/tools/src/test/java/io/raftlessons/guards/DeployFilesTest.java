@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -86,8 +87,11 @@ class DeployFilesTest {
     for (Listener listener : Listener.values()) {
       assertThat(nodes)
           .containsPattern(
-              "- name: %s\\n *containerPort: %d\\n"
-                  .formatted(listener.label(), config.port(node, listener)));
+              String.format(
+                  Locale.ROOT,
+                  "- name: %s\\n *containerPort: %d\\n",
+                  listener.label(),
+                  config.port(node, listener)));
     }
   }
 

@@ -24,7 +24,7 @@ class PathLengthTest {
     assertThat(CommittedFiles.in(root).orElse(sources))
         .isNotEmpty()
         .filteredOn(path -> path.length() >= LIMIT)
-        .as("paths with %d characters or more: shorten them", LIMIT)
+        .as("paths with %s characters or more: shorten them", LIMIT)
         .isEmpty();
   }
 }

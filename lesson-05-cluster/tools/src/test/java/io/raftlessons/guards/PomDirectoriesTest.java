@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathExpressionException;
@@ -60,7 +61,7 @@ class PomDirectoriesTest {
   void directoryOutsideTheModuleIsFoundInAProfile(String build) throws Exception {
     String pom =
         "<project xmlns=\"http://maven.apache.org/POM/4.0.0\"><profile><build>%s</build></profile></project>";
-    assertThat(outside(pom.formatted(build))).hasSize(1);
+    assertThat(outside(String.format(Locale.ROOT, pom, build))).hasSize(1);
   }
 
   private static List<String> outside(String pom) throws XPathExpressionException {

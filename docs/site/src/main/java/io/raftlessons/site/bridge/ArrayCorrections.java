@@ -4,6 +4,7 @@ import io.raftlessons.site.bridge.Corrections.Before;
 import io.raftlessons.site.bridge.Corrections.Replaces;
 import java.lang.reflect.Array;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -93,7 +94,12 @@ final class ArrayCorrections {
             ? "object array"
             : Objects.requireNonNull(array.getClass().getComponentType()).getName();
     return new ArrayIndexOutOfBoundsException(
-        "arraycopy: %s index %d out of bounds for %s[%d]"
-            .formatted(kind, index, type, Array.getLength(array)));
+        String.format(
+            Locale.ROOT,
+            "arraycopy: %s index %d out of bounds for %s[%d]",
+            kind,
+            index,
+            type,
+            Array.getLength(array)));
   }
 }

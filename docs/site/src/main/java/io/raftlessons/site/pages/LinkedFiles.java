@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -115,7 +116,8 @@ final class LinkedFiles {
     html.append(path.endsWith(".java") ? " class=\"language-java\">" : ">");
     int number = 0;
     for (String line : text.lines().toList()) {
-      html.append("<span id=\"L%d\">%s</span>\n".formatted(++number, Html.escape(line)));
+      html.append(
+          String.format(Locale.ROOT, "<span id=\"L%d\">%s</span>\n", ++number, Html.escape(line)));
     }
     return html + "</code></pre>\n";
   }

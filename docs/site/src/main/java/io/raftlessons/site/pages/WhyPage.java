@@ -52,8 +52,11 @@ final class WhyPage {
     main.append("<nav class=\"step-links actions\" aria-label=\"Steps\">\n");
     for (Step step : steps) {
       main.append(
-          "<a class=\"button\" href=\"#step-%d\">%1$d %s</a>\n"
-              .formatted(step.number(), topic(step)));
+          String.format(
+              Locale.ROOT,
+              "<a class=\"button\" href=\"#step-%d\">%1$d %s</a>\n",
+              step.number(),
+              topic(step)));
     }
     main.append("</nav>\n");
     for (Step step : steps) {
@@ -74,9 +77,12 @@ final class WhyPage {
     StringBuilder html = new StringBuilder();
     // why.js shows the step that the address names. A layout of all steps would delay a story.
     html.append(
-        "<section class=\"step\" id=\"step-%d\"%s>\n"
-            .formatted(step.number(), step.number() == 1 ? "" : " hidden"));
-    html.append("<h2>Step %d: %s</h2>\n".formatted(step.number(), topic(step)));
+        String.format(
+            Locale.ROOT,
+            "<section class=\"step\" id=\"step-%d\"%s>\n",
+            step.number(),
+            step.number() == 1 ? "" : " hidden"));
+    html.append(String.format(Locale.ROOT, "<h2>Step %d: %s</h2>\n", step.number(), topic(step)));
     html.append(Html.resource("templates/signs.html"));
     if (step.files().size() > 1) {
       html.append("<nav class=\"actions\" aria-label=\"Files\">\n");
@@ -90,8 +96,11 @@ final class WhyPage {
     }
     if (step.number() < TOPICS.size()) {
       html.append(
-          "<p><a href=\"#step-%d\">Step %1$d: %s</a></p>\n"
-              .formatted(step.number() + 1, TOPICS.get(step.number())));
+          String.format(
+              Locale.ROOT,
+              "<p><a href=\"#step-%d\">Step %1$d: %s</a></p>\n",
+              step.number() + 1,
+              TOPICS.get(step.number())));
     }
     return html + "</section>\n";
   }
@@ -135,23 +144,32 @@ final class WhyPage {
     List<Mark> marks =
         step.marksAt(file, number).stream().sorted(Comparator.comparing(Mark::kind)).toList();
     if (marks.isEmpty()) {
-      return "<div class=\"line\" data-number=\"%d\">%s</div>\n".formatted(number, code);
+      return String.format(
+          Locale.ROOT, "<div class=\"line\" data-number=\"%d\">%s</div>\n", number, code);
     }
     Mark first = marks.get(0);
     boolean isNew = marks.stream().anyMatch(mark -> mark.step() == step.number());
     StringBuilder html = new StringBuilder();
     html.append(
-        "<details><summary class=\"line%s\" data-number=\"%d\" data-kind=\"%s\"><i class=\"sign\" title=\"%s\"></i>%s</summary>\n"
-            .formatted(isNew ? "" : " inherited", number, kind(first), heading(first), code));
+        String.format(
+            Locale.ROOT,
+            "<details><summary class=\"line%s\" data-number=\"%d\" data-kind=\"%s\"><i class=\"sign\" title=\"%s\"></i>%s</summary>\n",
+            isNew ? "" : " inherited",
+            number,
+            kind(first),
+            heading(first),
+            code));
     for (Mark mark : marks) {
       html.append(
-          "<div class=\"mark\" id=\"%d-%s\" data-kind=\"%s\" data-title=\"%s\">\n%s</div>\n"
-              .formatted(
-                  step.number(),
-                  mark.id(),
-                  kind(mark),
-                  "Step %d, %s, line %d".formatted(step.number(), file.name(), number),
-                  explanation(step, mark)));
+          String.format(
+              Locale.ROOT,
+              "<div class=\"mark\" id=\"%d-%s\" data-kind=\"%s\" data-title=\"%s\">\n%s</div>\n",
+              step.number(),
+              mark.id(),
+              kind(mark),
+              String.format(
+                  Locale.ROOT, "Step %d, %s, line %d", step.number(), file.name(), number),
+              explanation(step, mark)));
     }
     return html + "</details>\n";
   }
@@ -198,7 +216,13 @@ final class WhyPage {
         mark.realBugs().stream()
             .filter(bug -> bug.onlySimilar() == onlySimilar)
             .map(
-                bug -> "<a href=\"%s\">%s #%d</a>".formatted(bug.url(), bug.project(), bug.issue()))
+                bug ->
+                    String.format(
+                        Locale.ROOT,
+                        "<a href=\"%s\">%s #%d</a>",
+                        bug.url(),
+                        bug.project(),
+                        bug.issue()))
             .toList();
     return links.isEmpty()
         ? ""

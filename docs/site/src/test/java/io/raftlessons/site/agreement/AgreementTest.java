@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
@@ -106,8 +107,12 @@ class AgreementTest {
         BrowserGrader browser = new BrowserGrader(chromium, program, hasAssistant)) {
       for (Submission submission : submissions) {
         System.out.printf(
+            Locale.ROOT,
             "%s: %s (%d of %d)%n",
-            program, submission.name(), results.size() + 1, submissions.size());
+            program,
+            submission.name(),
+            results.size() + 1,
+            submissions.size());
         long began = System.nanoTime();
         String json = browser.grade(submission);
         results.add(new Timed(json, System.nanoTime() - began));
@@ -124,7 +129,7 @@ class AgreementTest {
         graded.isEmpty() ? "all" : graded,
         jvm.summary(),
         browser.summary(),
-        "%.1f s".formatted(nanos / 1e9),
+        String.format(Locale.ROOT, "%.1f s", nanos / 1e9),
         jvm.equals(browser) ? "equal" : browser.failsInCourseCode() ? "other words" : "DIFFERENT");
   }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +121,7 @@ class StudentCompilerTest {
     String source =
         "package io.raftlessons.emptypage.lesson5; class %s { double id = Math.random(); }";
     String file = "io/raftlessons/emptypage/lesson5/" + name + ".java";
-    assertThat(EMPTY_PAGE.compile(Map.of(file, source.formatted(name))).errors())
+    assertThat(EMPTY_PAGE.compile(Map.of(file, String.format(Locale.ROOT, source, name))).errors())
         .singleElement()
         .extracting(CompileError::message)
         .asString()

@@ -1,6 +1,7 @@
 package io.raftlessons.site.interpreter;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 
 /**
@@ -70,12 +71,12 @@ final class RandomProgram {
     for (method = 0; method < METHODS; method++) {
       members.append(method());
     }
-    return FRAME.formatted(fields, members, METHODS - 1);
+    return String.format(Locale.ROOT, FRAME, fields, members, METHODS - 1);
   }
 
   private String method() {
     StringBuilder code = new StringBuilder();
-    code.append("static double method%d(".formatted(method));
+    code.append(String.format(Locale.ROOT, "static double method%d(", method));
     code.append("int intLocal, long longLocal, double doubleLocal) {\n");
     for (String type : List.of("byte", "short", "char", "float")) {
       code.append("%s %sLocal = %s;\n".formatted(type, type, literal(type)));
@@ -119,14 +120,15 @@ final class RandomProgram {
       case 9 ->
           "for (%s %s : %1$sArray) { %1$sLocal += %2$s; %s }".formatted(type, name, block(inner));
       case 10 ->
-          "switch (%s %% 4) { case 0: %s case 1: %s break; case %d: %s default: %s }"
-              .formatted(
-                  number("int", 2),
-                  statement(inner),
-                  statement(inner),
-                  pick(List.of(2, -3, 1000)),
-                  statement(inner),
-                  statement(inner));
+          String.format(
+              Locale.ROOT,
+              "switch (%s %% 4) { case 0: %s case 1: %s break; case %d: %s default: %s }",
+              number("int", 2),
+              statement(inner),
+              statement(inner),
+              pick(List.of(2, -3, 1000)),
+              statement(inner),
+              statement(inner));
       case 11 ->
           "try { %s if (%s) throw new Odd(); } catch (Odd | ArithmeticException %s) { %s } finally { %s }"
               .formatted(block(inner), truth(1), name, statement(inner), statement(0));
@@ -145,7 +147,12 @@ final class RandomProgram {
       case 2 -> type + "Static";
       case 3 -> "cell." + type + "Field";
       default ->
-          "%sArray[%s & %d]".formatted(type, number("int", depth - 1), 1 + random.nextInt(3));
+          String.format(
+              Locale.ROOT,
+              "%sArray[%s & %d]",
+              type,
+              number("int", depth - 1),
+              1 + random.nextInt(3));
     };
   }
 
@@ -179,9 +186,13 @@ final class RandomProgram {
       case 11 ->
           method == 0 || random.nextBoolean()
               ? "Math.max(%s, %s)".formatted(any(depth), any(depth))
-              : "method%d(%s, %s, %s)"
-                  .formatted(
-                      random.nextInt(method), number("int", 0), number("long", depth), any(0));
+              : String.format(
+                  Locale.ROOT,
+                  "method%d(%s, %s, %s)",
+                  random.nextInt(method),
+                  number("int", 0),
+                  number("long", depth),
+                  any(0));
       case 12 ->
           "apply((x, y) -> x %s y + intStatic++, %s, %s)"
               .formatted(pick(List.of("*", "/", "^")), number("long", depth), number("int", depth));

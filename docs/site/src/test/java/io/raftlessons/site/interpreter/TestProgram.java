@@ -82,7 +82,7 @@ record TestProgram(String name, String source, Map<String, byte[]> classes) {
     assertThat(expected).isNotEmpty();
     for (int i = 0; i < Math.min(actual.size(), expected.size()); i++) {
       assertThat(actual.get(i))
-          .as("%s, line %d of the output", name, i + 1)
+          .as("%s, line %s of the output", name, i + 1)
           .isEqualTo(expected.get(i));
     }
     assertThat(actual).as(name).hasSameSizeAs(expected);

@@ -7,6 +7,7 @@ import io.raftlessons.course.exercise.Starter;
 import io.raftlessons.course.exercise.StudentPart;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,7 +23,9 @@ class EqualCodeTest {
 
   /** Returns a method that exists neither in the starter nor in the reference. */
   private static String method(int number) {
-    return """
+    return String.format(
+        Locale.ROOT,
+        """
         private void ask%d(Step step) {
           // everybody but this server
           for (String peer : electorate.members()) {
@@ -32,8 +35,9 @@ class EqualCodeTest {
             }
           }
         }
-        """
-        .formatted(number, number);
+        """,
+        number,
+        number);
   }
 
   private static String methods(int count) {

@@ -79,9 +79,11 @@ class SubmittedFilesTest {
   @Test
   void onlyTheRaftOfTheGradedLessonIsRead() throws IOException {
     String header = "package io.raftlessons.emptypage%s;";
-    read("2/MyRaft.java", header.formatted("").getBytes(StandardCharsets.UTF_8));
-    read("4/MyRaft.java", header.formatted(".lesson4").getBytes(StandardCharsets.UTF_8));
-    String wanted = header.formatted(".lesson3");
+    read("2/MyRaft.java", String.format(Locale.ROOT, header, "").getBytes(StandardCharsets.UTF_8));
+    read(
+        "4/MyRaft.java",
+        String.format(Locale.ROOT, header, ".lesson4").getBytes(StandardCharsets.UTF_8));
+    String wanted = String.format(Locale.ROOT, header, ".lesson3");
     assertThat(read("3/MyRaft.java", wanted.getBytes(StandardCharsets.UTF_8)).ownRaft())
         .isEqualTo(Map.of("io/raftlessons/emptypage/lesson3/MyRaft.java", wanted));
   }

@@ -14,6 +14,7 @@ import io.raftlessons.wire.Forward;
 import io.raftlessons.wire.ForwardReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -45,7 +46,13 @@ final class ChainStore {
         .setRequestId(request)
         .setCommand(
             ByteString.copyFromUtf8(
-                text.formatted(names(expected), names(next), expected.version(), next.text())))
+                String.format(
+                    Locale.ROOT,
+                    text,
+                    names(expected),
+                    names(next),
+                    expected.version(),
+                    next.text())))
         .build();
   }
 
@@ -117,11 +124,12 @@ final class ChainStore {
     return chain.segments().stream()
         .map(
             segment ->
-                "%s from %d on %s"
-                    .formatted(
-                        SegmentMessageText.name(segment.id()),
-                        segment.base(),
-                        String.join(" ", segment.disks().keySet())))
+                String.format(
+                    Locale.ROOT,
+                    "%s from %d on %s",
+                    SegmentMessageText.name(segment.id()),
+                    segment.base(),
+                    String.join(" ", segment.disks().keySet())))
         .collect(Collectors.joining(", "));
   }
 
@@ -131,13 +139,14 @@ final class ChainStore {
             .map(segment -> segment.base() + ":" + number(segment))
             .collect(Collectors.joining(" "));
     String state =
-        "role=%s currentTerm=%d votedFor=- leader=%s log=[%s] chain=%s"
-            .formatted(
-                ROLE,
-                chain.last().map(ChainStore::number).orElse(0L),
-                chain.last().map(Segment::writer).orElse("-"),
-                segments,
-                inWords());
+        String.format(
+            Locale.ROOT,
+            "role=%s currentTerm=%d votedFor=- leader=%s log=[%s] chain=%s",
+            ROLE,
+            chain.last().map(ChainStore::number).orElse(0L),
+            chain.last().map(Segment::writer).orElse("-"),
+            segments,
+            inWords());
     observer.stepped(new DescribedStep(input, state, done, sent, Set.of()));
   }
 

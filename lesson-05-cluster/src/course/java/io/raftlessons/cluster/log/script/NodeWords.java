@@ -8,6 +8,7 @@ import io.raftlessons.cluster.log.wire.CopyChange;
 import io.raftlessons.core.Role;
 import io.raftlessons.course.trace.SegmentMessageText;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -47,18 +48,19 @@ final class NodeWords {
     }
     Role role =
         log.leads() ? Role.LEADER : log.openingSince().isPresent() ? Role.CANDIDATE : Role.FOLLOWER;
-    return "role=%s currentTerm=%d votedFor=- leader=%s commitIndex=%d lastApplied=%d log=%s persisted=%d%s"
-        .formatted(
-            role,
-            log.chain().last().map(ChainStore::number).orElse(0L),
-            log.leader().orElse("-"),
-            log.committed() - 1,
-            applied,
-            entries.entrySet().stream()
-                .map(entry -> entry.getKey() + ":" + entry.getValue())
-                .collect(Collectors.joining(" ", "[", "]")),
-            persisted,
-            held);
+    return String.format(
+        Locale.ROOT,
+        "role=%s currentTerm=%d votedFor=- leader=%s commitIndex=%d lastApplied=%d log=%s persisted=%d%s",
+        role,
+        log.chain().last().map(ChainStore::number).orElse(0L),
+        log.leader().orElse("-"),
+        log.committed() - 1,
+        applied,
+        entries.entrySet().stream()
+            .map(entry -> entry.getKey() + ":" + entry.getValue())
+            .collect(Collectors.joining(" ", "[", "]")),
+        persisted,
+        held);
   }
 
   /** Returns what a write changes, such as "writes s1: 2 (x)". */

@@ -28,6 +28,7 @@ import io.raftlessons.wire.SegmentMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -347,8 +348,11 @@ final class PartitionNode implements PartitionLog.Listener {
         .ifPresent(
             last ->
                 done.add(
-                    "leads with %s from record %d"
-                        .formatted(SegmentMessageText.name(last.id()), last.base())));
+                    String.format(
+                        Locale.ROOT,
+                        "leads with %s from record %d",
+                        SegmentMessageText.name(last.id()),
+                        last.base())));
   }
 
   @Override

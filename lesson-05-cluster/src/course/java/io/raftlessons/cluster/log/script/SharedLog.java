@@ -3,6 +3,7 @@ package io.raftlessons.cluster.log.script;
 import com.google.protobuf.ByteString;
 import io.raftlessons.sim.Violation;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -32,8 +33,13 @@ final class SharedLog {
       if (known != null && !known.equals(records.get(i))) {
         throw new Violation(
             "OneRecordPerLsn",
-            "record %d is %s, but %s applies %s"
-                .formatted(first + i, known.toStringUtf8(), node, records.get(i).toStringUtf8()));
+            String.format(
+                Locale.ROOT,
+                "record %d is %s, but %s applies %s",
+                first + i,
+                known.toStringUtf8(),
+                node,
+                records.get(i).toStringUtf8()));
       }
     }
   }

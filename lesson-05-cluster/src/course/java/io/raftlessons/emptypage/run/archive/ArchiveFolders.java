@@ -162,13 +162,18 @@ public final class ArchiveFolders {
     Optional<Archive.Snapshot> found =
         new ArchiveDriver(writer, reader, bucket, prefix(confirmed.folder()), PATIENCE).restore();
     String loss =
-        "%s has confirmed the snapshot up to index %d, but restores %%s. %s"
-            .formatted(writer, confirmed.index(), ArchiveDriver.ADVICE);
-    String text = found.orElseThrow(() -> new IOException(loss.formatted("none"))).state();
+        String.format(
+            Locale.ROOT,
+            "%s has confirmed the snapshot up to index %d, but restores %%s. %s",
+            writer,
+            confirmed.index(),
+            ArchiveDriver.ADVICE);
+    String text =
+        found.orElseThrow(() -> new IOException(String.format(Locale.ROOT, loss, "none"))).state();
     try {
       return SnapshotText.parse(String.valueOf(text));
     } catch (IOException damaged) {
-      throw new IOException(loss.formatted("one that is damaged"), damaged);
+      throw new IOException(String.format(Locale.ROOT, loss, "one that is damaged"), damaged);
     }
   }
 

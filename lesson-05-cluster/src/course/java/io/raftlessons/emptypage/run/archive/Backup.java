@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -66,6 +67,7 @@ public final class Backup implements Finale.Uploads {
       snapshot = archive.restore();
       if (snapshot.index() < archive.confirmedIndex()) {
         out.printf(
+            Locale.ROOT,
             "FAILED: %s has confirmed the snapshot up to index %d, but restores the one up to index"
                 + " %d.%nThe writes between them are lost. %s.%n",
             archive.confirmedBy(),
@@ -88,7 +90,8 @@ public final class Backup implements Finale.Uploads {
         snapshot.index() == 0
             ? "No server has data, and S3 has no snapshot. The store begins empty."
             : "No server has data. The cluster comes back from the snapshot in S3, which goes up to"
-                + " index %d. Any later write is lost.".formatted(snapshot.index()));
+                + String.format(
+                    Locale.ROOT, " index %d. Any later write is lost.", snapshot.index()));
   }
 
   @Override

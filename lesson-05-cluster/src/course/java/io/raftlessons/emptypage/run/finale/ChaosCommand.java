@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
@@ -68,7 +69,9 @@ final class ChaosCommand {
   /** Causes faults while clients append and read. Returns true if all answers are linearizable. */
   boolean run(int seconds) throws IOException, InterruptedException {
     out.printf(
-        "Clients append and read for %d seconds, while servers are killed or cut off.%n", seconds);
+        Locale.ROOT,
+        "Clients append and read for %d seconds, while servers are killed or cut off.%n",
+        seconds);
     int firstId = ThreadLocalRandom.current().nextInt(1_000_000, 500_000_000);
     ChaosHistory history = new ChaosHistory("chaos" + firstId + "part", System::nanoTime);
     List<TestClient> clients = new ArrayList<>();
@@ -207,12 +210,14 @@ final class ChaosCommand {
 
   private boolean judge(ChaosHistory history, List<TestClient> clients, int faults) {
     out.printf(
+        Locale.ROOT,
         "Confirmed writes: %d. Reads: %d. Retries: %d. Faults: %d.%n",
         history.count(Kind.APPEND),
         history.count(Kind.GET),
         clients.stream().mapToInt(TestClient::retries).sum(),
         faults);
     out.printf(
+        Locale.ROOT,
         "Calls through the ingress: %d done, %d not done, %d unknown.%n",
         history.outcomes(Status.OK),
         history.outcomes(Status.FAIL),

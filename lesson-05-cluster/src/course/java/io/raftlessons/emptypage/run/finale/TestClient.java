@@ -8,6 +8,7 @@ import io.raftlessons.emptypage.run.Service;
 import io.raftlessons.emptypage.run.Workloads;
 import io.raftlessons.replication.history.Operation;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A client that appends numbered words and reads, and records its calls in a history. One thread at
@@ -69,7 +70,7 @@ public final class TestClient {
     if (!retry.output().equals(write.output())) {
       throw new RequestFailed(
           ChaosHistory.describe(List.of(write, retry))
-              + "Both calls are request %d of client %s. ".formatted(number, name)
+              + String.format(Locale.ROOT, "Both calls are request %d of client %s. ", number, name)
               + "A retry must get the first answer, and must not be applied again.\n"
               + "Check the sessions, also in snapshots.");
     }

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.log.driver;
 
 import io.raftlessons.cluster.log.Segment;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -73,9 +74,13 @@ final class CopyReporter {
       missing.put(node, REMINDED);
       write(
           node,
-          ("still does not count: %s. Check the network and the disk of %s. If they are only slow,"
-                  + " raise election-timeout, which is %d ms")
-              .formatted(reason(last, node, now), node, millis(electionTimeoutNanos)));
+          String.format(
+              Locale.ROOT,
+              "still does not count: %s. Check the network and the disk of %s. If they are only slow,"
+                  + " raise election-timeout, which is %d ms",
+              reason(last, node, now),
+              node,
+              millis(electionTimeoutNanos)));
     }
   }
 
@@ -86,7 +91,8 @@ final class CopyReporter {
     String peer = isSelf(node) ? last.writer() : node;
     long unanswered = peers.unansweredFor(peer, now);
     if (unanswered >= electionTimeoutNanos) {
-      return "no message has come from %s for %d ms".formatted(peer, millis(unanswered));
+      return String.format(
+          Locale.ROOT, "no message has come from %s for %d ms", peer, millis(unanswered));
     }
     String late =
         "%s did not confirm in time that it stores the segment that %s has opened"
@@ -99,7 +105,13 @@ final class CopyReporter {
 
   private void write(String node, String text) {
     log.accept(
-        "%s: the copy of partition %d on %s %s".formatted(self.node(), partition, node, text));
+        String.format(
+            Locale.ROOT,
+            "%s: the copy of partition %d on %s %s",
+            self.node(),
+            partition,
+            node,
+            text));
   }
 
   private boolean isSelf(String node) {

@@ -25,6 +25,7 @@ import io.raftlessons.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,11 @@ public final class ServiceCalls {
     public List<T> complete() {
       if (!silent.isEmpty()) {
         throw new ServiceCallException(
-            503, "partition %d does not answer at the moment, try again".formatted(silent.get(0)));
+            503,
+            String.format(
+                Locale.ROOT,
+                "partition %d does not answer at the moment, try again",
+                silent.get(0)));
       }
       return found;
     }
@@ -590,8 +595,11 @@ public final class ServiceCalls {
       oldest.answer.completeExceptionally(
           new ServiceCallException(
               503,
-              "more than %d clients wait at this node, and this one has waited longest. The handler continues; GET /restate/invocation/%s/attach returns its output"
-                  .formatted(maxCallers, oldest.invocation)));
+              String.format(
+                  Locale.ROOT,
+                  "more than %d clients wait at this node, and this one has waited longest. The handler continues; GET /restate/invocation/%s/attach returns its output",
+                  maxCallers,
+                  oldest.invocation)));
     }
     checkCallers();
   }

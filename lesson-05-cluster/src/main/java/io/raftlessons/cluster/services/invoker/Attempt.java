@@ -16,6 +16,7 @@ import io.raftlessons.cluster.services.wire.Told;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -645,8 +646,12 @@ final class Attempt {
    */
   private void explainSilence() {
     String problem =
-        "service %s has not answered %s for %d s. If it uses the TypeScript SDK, it needs Node 22"
-            .formatted(start.deployment().getUri(), start.path(), options.silence().toSeconds());
+        String.format(
+            Locale.ROOT,
+            "service %s has not answered %s for %d s. If it uses the TypeScript SDK, it needs Node 22",
+            start.deployment().getUri(),
+            start.path(),
+            options.silence().toSeconds());
     LOG.warn(problem);
     describe(problem);
   }
@@ -668,8 +673,11 @@ final class Attempt {
     describe(
         switch (lack) {
           case SLOT ->
-              "waits until one of the %d calls that run in deployment %s has ended or is suspended"
-                  .formatted(options.maxAttempts(), deployment());
+              String.format(
+                  Locale.ROOT,
+                  "waits until one of the %d calls that run in deployment %s has ended or is suspended",
+                  options.maxAttempts(),
+                  deployment());
           case CONNECTION ->
               "waits until service %s has accepted the earlier calls of this handler. The service is overloaded or unreachable"
                   .formatted(start.deployment().getUri());

@@ -7,6 +7,7 @@ import io.raftlessons.cluster.services.wire.Deployment;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
 
 /** Asks a service which handlers it has. Blocking. Thread-safe. */
@@ -62,8 +63,12 @@ public final class Discovery {
   }
 
   private static String describe(String uri, int status) {
-    return "%s/discover answered with HTTP status %d. %s"
-        .formatted(uri, status, DiscoveryAdvice.forStatus(status));
+    return String.format(
+        Locale.ROOT,
+        "%s/discover answered with HTTP status %d. %s",
+        uri,
+        status,
+        DiscoveryAdvice.forStatus(status));
   }
 
   /** Returns the error for a request that got no answer. */

@@ -13,6 +13,7 @@ import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -228,7 +229,9 @@ public final class Invoker {
 
   private String describeRunning() {
     List<String> ids = started().map(Attempt::id).toList();
-    return ids.size() == 1 ? ids.get(0) : "%s and %d more".formatted(ids.get(0), ids.size() - 1);
+    return ids.size() == 1
+        ? ids.get(0)
+        : String.format(Locale.ROOT, "%s and %d more", ids.get(0), ids.size() - 1);
   }
 
   private Stream<Attempt> started() {

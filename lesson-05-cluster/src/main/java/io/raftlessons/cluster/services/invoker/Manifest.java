@@ -6,6 +6,7 @@ import io.raftlessons.cluster.services.wire.Handler;
 import io.raftlessons.cluster.services.wire.RetryPolicy;
 import io.raftlessons.cluster.services.wire.Service;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -42,8 +43,12 @@ final class Manifest {
     if (lowest > PROTOCOL || highest < PROTOCOL) {
       throw new ServiceCallException(
           400,
-          "the service speaks versions %d to %d of the service protocol, and this server speaks %d. Use a version of the SDK that supports it"
-              .formatted(lowest, highest, PROTOCOL));
+          String.format(
+              Locale.ROOT,
+              "the service speaks versions %d to %d of the service protocol, and this server speaks %d. Use a version of the SDK that supports it",
+              lowest,
+              highest,
+              PROTOCOL));
     }
     Deployment.Builder deployment =
         Deployment.newBuilder()

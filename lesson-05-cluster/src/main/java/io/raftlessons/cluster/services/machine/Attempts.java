@@ -24,6 +24,7 @@ import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -245,8 +246,11 @@ final class Attempts {
     if (awaited > limits.maxJournalEntries()) {
       throw RefusedCommandException.terminal(
           429,
-          "the service waits for %d results at once; at most %d are allowed"
-              .formatted(awaited, limits.maxJournalEntries()));
+          String.format(
+              Locale.ROOT,
+              "the service waits for %d results at once; at most %d are allowed",
+              awaited,
+              limits.maxJournalEntries()));
     }
   }
 

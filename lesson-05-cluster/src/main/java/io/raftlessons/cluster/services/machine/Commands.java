@@ -29,6 +29,7 @@ import io.raftlessons.cluster.services.wire.Invoke;
 import io.raftlessons.cluster.services.wire.InvokeHeader;
 import io.raftlessons.cluster.services.wire.ServiceReply;
 import io.raftlessons.cluster.services.wire.ServiceReply.Status;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
@@ -119,8 +120,10 @@ final class Commands {
     if (journal.size() >= (isResult ? 2 : 1) * limits.maxJournalEntries()) {
       throw RefusedCommandException.terminal(
           429,
-          "the journal is full: it has %d entries. Divide the work among several calls"
-              .formatted(journal.size()));
+          String.format(
+              Locale.ROOT,
+              "the journal is full: it has %d entries. Divide the work among several calls",
+              journal.size()));
     }
     int size = frame.content().size();
     boolean passesWithoutAllowance =

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.protocol.Frame;
 import io.raftlessons.cluster.services.protocol.wire.InputCommand;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -133,9 +134,15 @@ public record Invocation(InvocationState state, Journal journal) {
   /** Simulations compare this text between servers, so it must depend only on the state. */
   @Override
   public String toString() {
-    return "%s of %s, %s with %d entries, %d failures: %s"
-        .formatted(
-            id(), target(), status(), journal.size(), state.getFailures(), state.getLastError());
+    return String.format(
+        Locale.ROOT,
+        "%s of %s, %s with %d entries, %d failures: %s",
+        id(),
+        target(),
+        status(),
+        journal.size(),
+        state.getFailures(),
+        state.getLastError());
   }
 
   /** Returns whether the leader may run an attempt at this log time. */

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -383,8 +384,11 @@ final class Invocations {
     int keyLength = Math.max(call.getKey().length(), call.getIdempotencyKey().length());
     if (keyLength > limits.maxKeyLength()) {
       return Replies.invalid(
-          "the key has %d characters; at most %d are allowed"
-              .formatted(keyLength, limits.maxKeyLength()));
+          String.format(
+              Locale.ROOT,
+              "the key has %d characters; at most %d are allowed",
+              keyLength,
+              limits.maxKeyLength()));
     }
     int inputBytes = call.getInput().size() + call.getMissing();
     boolean isTooLong = inputBytes > limits.maxMessageBytes();
@@ -470,8 +474,11 @@ final class Invocations {
 
   private ServiceReply tooLong(int inputBytes) {
     return Replies.invalid(
-        "the input has %d bytes; at most %d are allowed"
-            .formatted(inputBytes, limits.maxMessageBytes()));
+        String.format(
+            Locale.ROOT,
+            "the input has %d bytes; at most %d are allowed",
+            inputBytes,
+            limits.maxMessageBytes()));
   }
 
   private static Frame input(Invoke call) {

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.log.Rules.Rule;
 import io.raftlessons.cluster.services.machine.wire.InvocationState.Status;
 import io.raftlessons.cluster.services.wire.Usage;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -288,8 +289,12 @@ final class JournalRoom {
   private RefusedCommandException neverFits(long needed, long held) {
     return RefusedCommandException.terminal(
         413,
-        "the journal of this call needs %d bytes, but the limit for all journals is %d bytes, of which calls that wait for room and their callers hold %d. Store less in one call, nest fewer calls, or raise 'heap' on all nodes"
-            .formatted(needed, ceiling(), held));
+        String.format(
+            Locale.ROOT,
+            "the journal of this call needs %d bytes, but the limit for all journals is %d bytes, of which calls that wait for room and their callers hold %d. Store less in one call, nest fewer calls, or raise 'heap' on all nodes",
+            needed,
+            ceiling(),
+            held));
   }
 
   private boolean admitsInDeadlock(long bytes) {
@@ -333,8 +338,10 @@ final class JournalRoom {
 
   /** Returns the message for a caller or a service that must wait until there is room. */
   String full() {
-    return "the journals of all running calls have reached the limit of %d bytes; wait until calls end, or kill some"
-        .formatted(maxBytes);
+    return String.format(
+        Locale.ROOT,
+        "the journals of all running calls have reached the limit of %d bytes; wait until calls end, or kill some",
+        maxBytes);
   }
 
   WithoutAllowance withoutAllowance() {

@@ -33,6 +33,7 @@ import io.raftlessons.cluster.services.wire.Usage;
 import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -134,7 +135,8 @@ public final class ServiceMachine {
       if (command.getEpoch() < epoch) {
         return Replies.refused(
             Status.STALE_EPOCH,
-            "epoch %d is over, the present one is %d".formatted(command.getEpoch(), epoch));
+            String.format(
+                Locale.ROOT, "epoch %d is over, the present one is %d", command.getEpoch(), epoch));
       }
       epoch = command.getEpoch();
       if (command.getHeap() > 0 && command.getHeap() != heap) {
@@ -291,7 +293,10 @@ public final class ServiceMachine {
     }
     if (deployment.getSerializedSize() > Limits.PART_BYTES) {
       return Replies.invalid(
-          "the description of the deployment is longer than %d bytes".formatted(Limits.PART_BYTES));
+          String.format(
+              Locale.ROOT,
+              "the description of the deployment is longer than %d bytes",
+              Limits.PART_BYTES));
     }
     Optional<Deployment> known =
         command.getKeep()

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.services.machine;
 
 import io.raftlessons.replication.keyvalue.PersistentMap;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** Stores the states of virtual objects and workflows, except empty states. */
@@ -73,16 +74,22 @@ final class VirtualObjects {
     if (growth > 0 && changed.weight() > limits.maxObjectBytes()) {
       throw RefusedCommandException.terminal(
           429,
-          "the state of %s/%s would be larger than %d bytes; keep less in one object"
-              .formatted(id.service(), id.key(), limits.maxObjectBytes()));
+          String.format(
+              Locale.ROOT,
+              "the state of %s/%s would be larger than %d bytes; keep less in one object",
+              id.service(),
+              id.key(),
+              limits.maxObjectBytes()));
     }
     if (growth > 0 && !isApproval) {
       requireNotFull();
     }
     if (growth > 0 && weight + growth > maxWeight) {
       throw RefusedCommandException.lacksRoom(
-          "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it"
-              .formatted(limits.maxStateBytes()));
+          String.format(
+              Locale.ROOT,
+              "the state of all objects would be larger than %d bytes; clear state that is no longer needed, and this call continues, or kill it",
+              limits.maxStateBytes()));
     }
     put(id, changed);
   }

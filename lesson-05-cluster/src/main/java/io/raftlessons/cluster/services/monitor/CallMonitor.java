@@ -11,6 +11,7 @@ import io.raftlessons.runtime.EventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -183,8 +184,11 @@ public final class CallMonitor {
       pauses.add(
           watched.tally.name,
           call,
-          "is paused after failure %d; 'cluster invocations %s --resume' continues it"
-              .formatted(state.getFailures(), call.id()));
+          String.format(
+              Locale.ROOT,
+              "is paused after failure %d; 'cluster invocations %s --resume' continues it",
+              state.getFailures(),
+              call.id()));
     } else if (!watched.hasFailed) {
       firstFailures.add(watched.tally.name, call, "has failed and will be retried");
     }

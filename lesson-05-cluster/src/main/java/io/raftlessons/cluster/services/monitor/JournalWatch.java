@@ -126,8 +126,11 @@ final class JournalWatch {
         report.stalled()
             ? "the journals are full and stalled: hardly any call has ended for 30 s, and new calls get status 429 from %s on, or 507 if the cluster is full too"
                 .formatted(limit)
-            : "the journals are %d %% full. New calls get status 429 if they do not fit into %s, or 507 if the cluster is full"
-                .formatted(percent, limit);
+            : String.format(
+                Locale.ROOT,
+                "the journals are %d %% full. New calls get status 429 if they do not fit into %s, or 507 if the cluster is full",
+                percent,
+                limit);
     if (!standsStill()) {
       return Optional.of(
           state
@@ -148,13 +151,14 @@ final class JournalWatch {
     return handlers.stream()
         .map(
             one ->
-                "%s (%s in %d %s, waiting for %s)"
-                    .formatted(
-                        one.handler(),
-                        size(one.bytes()),
-                        one.calls(),
-                        one.calls() == 1 ? "call" : "calls",
-                        String.join(" or ", one.waitsFor())))
+                String.format(
+                    Locale.ROOT,
+                    "%s (%s in %d %s, waiting for %s)",
+                    one.handler(),
+                    size(one.bytes()),
+                    one.calls(),
+                    one.calls() == 1 ? "call" : "calls",
+                    String.join(" or ", one.waitsFor())))
         .collect(Collectors.joining(", "));
   }
 

@@ -13,6 +13,7 @@ import io.raftlessons.wire.Sealed;
 import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Store;
 import io.raftlessons.wire.Stored;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -78,7 +79,11 @@ final class CopyChecks {
       throw violation(
           "CopiesHaveNoGaps",
           id,
-          "appends at %d, but its copy ends at %d (LS-4)".formatted(append.getFirst(), copy.tail));
+          String.format(
+              Locale.ROOT,
+              "appends at %d, but its copy ends at %d (LS-4)",
+              append.getFirst(),
+              copy.tail));
     }
     ObservedSegment segment = cluster.segment(id);
     segment.sawRecords(node, append.getFirst(), append.getRecordsList());
@@ -94,8 +99,13 @@ final class CopyChecks {
       throw violation(
           "TrimsOnlyOwnRecords",
           id,
-          "keeps the records from %d on, but has %d to %d and a snapshot below %d (SW-7)"
-              .formatted(first, copy.first, copy.tail - 1, partition.snapshotOf(node)));
+          String.format(
+              Locale.ROOT,
+              "keeps the records from %d on, but has %d to %d and a snapshot below %d (SW-7)",
+              first,
+              copy.first,
+              copy.tail - 1,
+              partition.snapshotOf(node)));
     }
     if (trim.getSealed() != copy.sealed) {
       throw violation("TrimsKeepTheSeal", id, "changes the seal when it deletes records (LS-8)");
@@ -180,12 +190,13 @@ final class CopyChecks {
       throw violation(
           "SealsOnlyWithoutWriter",
           id,
-          "%s the seal of %s, %d ms after it heard the writer %s (LS-7)"
-              .formatted(
-                  sealed ? "accepts" : "refuses",
-                  from,
-                  silentNanos / 1_000_000,
-                  begin.getWriter()));
+          String.format(
+              Locale.ROOT,
+              "%s the seal of %s, %d ms after it heard the writer %s (LS-7)",
+              sealed ? "accepts" : "refuses",
+              from,
+              silentNanos / 1_000_000,
+              begin.getWriter()));
     }
   }
 
@@ -203,8 +214,10 @@ final class CopyChecks {
         throw violation(
             "DeletedRecordsAreReported",
             id,
-            "neither sends record %d nor refers to a snapshot (SW-7)"
-                .formatted(records.getFirst()));
+            String.format(
+                Locale.ROOT,
+                "neither sends record %d nor refers to a snapshot (SW-7)",
+                records.getFirst()));
       }
     }
   }
@@ -218,8 +231,11 @@ final class CopyChecks {
       throw violation(
           "RecordsSyncedBeforeAnswer",
           id,
-          "acknowledges the records below %d, but has synced those below %d (LS-5)"
-              .formatted(answer.getTail(), copy.tail));
+          String.format(
+              Locale.ROOT,
+              "acknowledges the records below %d, but has synced those below %d (LS-5)",
+              answer.getTail(),
+              copy.tail));
     }
   }
 
@@ -229,8 +245,12 @@ final class CopyChecks {
       throw violation(
           "SealSyncedBeforeAnswer",
           id,
-          "answers that its copy is sealed at %d, but its disk has %s copy that ends at %d (LS-8)"
-              .formatted(answer.getTail(), copy.sealed ? "a sealed" : "an open", copy.tail));
+          String.format(
+              Locale.ROOT,
+              "answers that its copy is sealed at %d, but its disk has %s copy that ends at %d (LS-8)",
+              answer.getTail(),
+              copy.sealed ? "a sealed" : "an open",
+              copy.tail));
     }
     if (answer.getInSnapshots() > partition.snapshotOf(node)) {
       throw violation("SnapshotsExist", id, "reports records that its snapshot lacks (SO-8)");

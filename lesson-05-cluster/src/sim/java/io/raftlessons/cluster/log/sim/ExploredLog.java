@@ -22,6 +22,7 @@ import io.raftlessons.wire.TakeOver;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -237,7 +238,8 @@ final class ExploredLog implements StateSearch.State<ExploredLog.Choice> {
                   .count();
           if (copies < segment.copiesToCommit() - (scope.wipes() - wipes)) {
             throw new Violation(
-                "EnoughCopies", "record %d is on %d nodes of %s".formatted(lsn, copies, segment));
+                "EnoughCopies",
+                String.format(Locale.ROOT, "record %d is on %d nodes of %s", lsn, copies, segment));
           }
         });
   }

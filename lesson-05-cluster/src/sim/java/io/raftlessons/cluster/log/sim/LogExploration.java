@@ -5,6 +5,7 @@ import io.raftlessons.cluster.log.sim.ExploredLog.Choice;
 import io.raftlessons.sim.StateSearch;
 import io.raftlessons.sim.Violation;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -38,7 +39,12 @@ public final class LogExploration {
   private static AssertionError report(List<Choice> choices, Violation broken, int states) {
     String run = choices.stream().map(Choice::toString).collect(Collectors.joining("\n  "));
     return new AssertionError(
-        "%s%nafter %d states, by these choices:%n  %s".formatted(broken.getMessage(), states, run),
+        String.format(
+            Locale.ROOT,
+            "%s%nafter %d states, by these choices:%n  %s",
+            broken.getMessage(),
+            states,
+            run),
         broken);
   }
 }

@@ -6,6 +6,7 @@ import io.raftlessons.cluster.log.wire.Begin;
 import io.raftlessons.sim.Violation;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -80,8 +81,14 @@ final class ObservedSegment {
       if (known != null && !known.equals(record)) {
         throw new Violation(
             "CopiesAreEqual",
-            "record %d of segment %s is %s, but %s has %s (LS-4)"
-                .formatted(lsn, id, known.toStringUtf8(), node, record.toStringUtf8()));
+            String.format(
+                Locale.ROOT,
+                "record %d of segment %s is %s, but %s has %s (LS-4)",
+                lsn,
+                id,
+                known.toStringUtf8(),
+                node,
+                record.toStringUtf8()));
       }
       lsn++;
     }

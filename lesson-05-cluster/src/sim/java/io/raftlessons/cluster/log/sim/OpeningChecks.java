@@ -4,6 +4,7 @@ import io.raftlessons.cluster.log.Chain;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.sim.Violation;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -45,7 +46,11 @@ record OpeningChecks(SimLogCluster cluster, PartitionChecks partition, String no
         || opened.copiesToCommit() < cluster.config().minCopies()) {
       throw violation(
           "CommitsNeedAMajority",
-          "lets %d of %d nodes commit a record (SQ-1)".formatted(opened.copiesToCommit(), nodes));
+          String.format(
+              Locale.ROOT,
+              "lets %d of %d nodes commit a record (SQ-1)",
+              opened.copiesToCommit(),
+              nodes));
     }
   }
 
@@ -60,16 +65,23 @@ record OpeningChecks(SimLogCluster cluster, PartitionChecks partition, String no
     if (opened.base() > old.committable()) {
       throw violation(
           "OldRecordsOnEnoughDisks",
-          "begins a segment at %d, but enough disks have only the records below %d (SO-3)"
-              .formatted(opened.base(), old.committable()));
+          String.format(
+              Locale.ROOT,
+              "begins a segment at %d, but enough disks have only the records below %d (SO-3)",
+              opened.base(),
+              old.committable()));
     }
     ObservedSegment fresh = cluster.segment(opened.id());
     long copied = fresh.reachedByQuorum(opened, copy -> copy.tail);
     if (copied < end) {
       throw violation(
           "CopiedRecordsOnEnoughDisks",
-          "has copied the records below %d, but %s may commit those below %d (SO-4)"
-              .formatted(copied, last.writer(), end));
+          String.format(
+              Locale.ROOT,
+              "has copied the records below %d, but %s may commit those below %d (SO-4)",
+              copied,
+              last.writer(),
+              end));
     }
     for (long lsn = opened.base(); lsn < end; lsn++) {
       if (!Objects.equals(old.record(lsn), fresh.record(lsn))) {
@@ -88,8 +100,11 @@ record OpeningChecks(SimLogCluster cluster, PartitionChecks partition, String no
     if (snapshots < opened.copiesToCommit()) {
       throw violation(
           "DroppedRecordsInEnoughSnapshots",
-          "drops the records below %d, which only %d nodes have in snapshots (SO-8)"
-              .formatted(first, snapshots));
+          String.format(
+              Locale.ROOT,
+              "drops the records below %d, which only %d nodes have in snapshots (SO-8)",
+              first,
+              snapshots));
     }
     cluster.world().reach().count("chain: trimmed");
   }

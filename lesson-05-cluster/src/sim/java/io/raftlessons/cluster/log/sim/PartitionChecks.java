@@ -8,6 +8,7 @@ import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
 import io.raftlessons.wire.Store;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -106,7 +107,8 @@ final class PartitionChecks {
       if (known != null && !known.equals(record)) {
         throw violation(
             "OneRecordPerLsn",
-            "%d is %s, but %s delivers %s".formatted(lsn, text(known), node, text(record)));
+            String.format(
+                Locale.ROOT, "%d is %s, but %s delivers %s", lsn, text(known), node, text(record)));
       }
       lsn++;
     }
@@ -141,7 +143,12 @@ final class PartitionChecks {
     if (index < before) {
       throw violation(
           "ReadsSeeAcknowledged",
-          "%s reads up to %d, but %d was acknowledged before".formatted(node, index, before));
+          String.format(
+              Locale.ROOT,
+              "%s reads up to %d, but %d was acknowledged before",
+              node,
+              index,
+              before));
     }
   }
 

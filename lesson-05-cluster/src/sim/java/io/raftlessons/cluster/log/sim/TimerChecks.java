@@ -3,6 +3,7 @@ package io.raftlessons.cluster.log.sim;
 import io.raftlessons.cluster.log.LogStep;
 import io.raftlessons.cluster.log.PartitionLog;
 import io.raftlessons.wire.SegmentMessage;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -77,8 +78,11 @@ final class TimerChecks {
     } else if (now > overdueAt.get()) {
       throw partition.violation(
           "VotersOpenInTime",
-          "%s has heard neither a leader nor a new attempt for %d ms, but opens no segment (SW-1)"
-              .formatted(node, (now - waitsSince) / 1_000_000));
+          String.format(
+              Locale.ROOT,
+              "%s has heard neither a leader nor a new attempt for %d ms, but opens no segment (SW-1)",
+              node,
+              (now - waitsSince) / 1_000_000));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.wire.Envelope;
 import io.raftlessons.wire.Store;
 import io.raftlessons.wire.Stored;
+import java.util.Locale;
 
 /** Checks the rules for one node as the writer of a partition, from its start to its crash. */
 final class WriterChecks {
@@ -58,8 +59,13 @@ final class WriterChecks {
     if (store.getCommit() > Math.max(store.getBase(), segment.committable())) {
       throw partition.violation(
           "CommittedOnEnoughDisks",
-          "%s commits the records below %d, but enough disks of segment %s have only those below %d (SQ-1)"
-              .formatted(node, store.getCommit(), id, segment.committable()));
+          String.format(
+              Locale.ROOT,
+              "%s commits the records below %d, but enough disks of segment %s have only those below %d (SQ-1)",
+              node,
+              store.getCommit(),
+              id,
+              segment.committable()));
     }
     partition.sent(store);
     if (!id.equals(led)) {

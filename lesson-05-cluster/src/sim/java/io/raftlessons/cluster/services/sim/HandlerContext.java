@@ -21,6 +21,7 @@ import io.raftlessons.sim.Violation;
 import java.io.Serial;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -105,14 +106,15 @@ final class HandlerContext {
     if (stored.type() != type || !(mayDiffer || stored.content().equals(command.content()))) {
       throw new Violation(
           "JournalFitsHandler",
-          "%s repeats command %d as type 0x%04X %s, but the journal has type 0x%04X %s"
-              .formatted(
-                  start.getDebugId(),
-                  position,
-                  type,
-                  command.content().toStringUtf8(),
-                  stored.type(),
-                  stored.content().toStringUtf8()));
+          String.format(
+              Locale.ROOT,
+              "%s repeats command %d as type 0x%04X %s, but the journal has type 0x%04X %s",
+              start.getDebugId(),
+              position,
+              type,
+              command.content().toStringUtf8(),
+              stored.type(),
+              stored.content().toStringUtf8()));
     }
     position++;
     return stored;

@@ -4,6 +4,7 @@ import io.raftlessons.cluster.services.sim.Program.Target;
 import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -47,8 +48,12 @@ final class HeadOfLineCheck {
     if (!world.runUntil(world.now() + LONGEST_DELAY, () -> unanswered <= running)) {
       throw new Violation(
           "RunningCallsDelayNoOthers",
-          "%d calls have waited %d s for calls of the service %s"
-              .formatted(unanswered - running, LONGEST_DELAY / SECOND, stalled));
+          String.format(
+              Locale.ROOT,
+              "%d calls have waited %d s for calls of the service %s",
+              unanswered - running,
+              LONGEST_DELAY / SECOND,
+              stalled));
     }
     world.reach().count("full: call passes stalled calls");
     services.endStall();

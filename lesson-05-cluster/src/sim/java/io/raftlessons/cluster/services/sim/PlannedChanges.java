@@ -11,6 +11,7 @@ import io.raftlessons.sim.Violation;
 import io.raftlessons.snapshots.Raft;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +121,10 @@ final class PlannedChanges {
     if (!world.runUntil(world.now() + LONGEST_DRAIN, drained::isDone)) {
       throw new Violation(
           "DrainEndsWithItsClosures",
-          "a node still waits for its handlers after %d ms".formatted(LONGEST_DRAIN / MILLI));
+          String.format(
+              Locale.ROOT,
+              "a node still waits for its handlers after %d ms",
+              LONGEST_DRAIN / MILLI));
     }
   }
 

@@ -16,6 +16,7 @@ import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.Violation;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -72,8 +73,12 @@ final class ServiceChecks {
     if (other != null && other != hash) {
       throw new Violation(
           "ReplicasAreEqual",
-          "%s has another state than an earlier server after entry %d of %s"
-              .formatted(server, index, place));
+          String.format(
+              Locale.ROOT,
+              "%s has another state than an earlier server after entry %d of %s",
+              server,
+              index,
+              place));
     }
     if (index > checkedTo) {
       checkedTo = index;

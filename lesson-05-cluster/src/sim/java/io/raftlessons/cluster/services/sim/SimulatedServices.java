@@ -6,6 +6,7 @@ import io.raftlessons.sim.SimWorld;
 import io.raftlessons.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -155,7 +156,7 @@ final class SimulatedServices {
     if (faultless && !closures.computeIfAbsent(invocation, id -> new TreeSet<>()).add(completion)) {
       throw new Violation(
           "NoStepRepeatsWithoutAFault",
-          "closure %d of %s runs twice".formatted(completion, invocation));
+          String.format(Locale.ROOT, "closure %d of %s runs twice", completion, invocation));
     }
     long longest = faultless ? LONG_CLOSURE : 200 * MILLI;
     return of.between(0, of.chance(faultless ? 0.3 : 0.1) ? longest : 3 * MILLI);

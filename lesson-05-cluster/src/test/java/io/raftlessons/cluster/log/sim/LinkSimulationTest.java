@@ -71,7 +71,7 @@ class LinkSimulationTest {
     for (int clients : List.of(1, 16, 200)) {
       List<Long> times = write(20 * clients, 10, clients).stream().sorted().toList();
       assertThat(times.get(times.size() / 2) / MILLI)
-          .as("median milliseconds with %d clients", clients)
+          .as("median milliseconds with %s clients", clients)
           .isBetween(100L, 130L);
     }
   }
@@ -137,7 +137,7 @@ class LinkSimulationTest {
     long first = Math.max(1, partition.acknowledged());
     long deadline = world.now() + 60 * SECOND;
     while (times.size() < count) {
-      assertThat(world.now()).as("time, with %d commits", times.size()).isLessThan(deadline);
+      assertThat(world.now()).as("time, with %s commits", times.size()).isLessThan(deadline);
       if (starts.size() < clients && times.size() + starts.size() < count) {
         cluster.node(cluster.leader(0)).orElseThrow().append(0, record(bytes));
         starts.add(world.now());

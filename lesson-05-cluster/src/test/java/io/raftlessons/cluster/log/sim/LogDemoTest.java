@@ -8,6 +8,7 @@ import io.raftlessons.cluster.log.LogConfig;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.TestedLog;
 import io.raftlessons.sim.SimWorld;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -61,8 +62,12 @@ class LogDemoTest {
       untilSegment(crash + 1);
       assertThat(leader()).as("the leader after the crash of " + crashed).isNotEqualTo(crashed);
       times.append(
-          "%s crashed, and %s led after %d ms%n"
-              .formatted(crashed, leader(), (world.now() - since) / MILLI));
+          String.format(
+              Locale.ROOT,
+              "%s crashed, and %s led after %d ms%n",
+              crashed,
+              leader(),
+              (world.now() - since) / MILLI));
       world.start(crashed);
     }
     world.runUntil(world.now() + 1_000 * MILLI);
@@ -76,9 +81,12 @@ class LogDemoTest {
     StringBuilder text = new StringBuilder("first record  leader  copies on\n");
     for (Segment segment : chain.segments()) {
       text.append(
-          "%12d  %-6s  %s%n"
-              .formatted(
-                  segment.base(), segment.writer(), String.join(" ", segment.disks().keySet())));
+          String.format(
+              Locale.ROOT,
+              "%12d  %-6s  %s%n",
+              segment.base(),
+              segment.writer(),
+              String.join(" ", segment.disks().keySet())));
     }
     return text.toString();
   }

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.services.wire.Service;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,14 +142,17 @@ class ManifestTest {
   void serviceMustSpeakVersion6OfTheProtocol(int lowest, int highest, boolean accepted)
       throws ServiceCallException {
     String manifest =
-        "{\"minProtocolVersion\":%d,\"maxProtocolVersion\":%d,\"services\":[{\"name\":\"A\",\"ty\":\"SERVICE\"}]}"
-            .formatted(lowest, highest);
+        String.format(
+            Locale.ROOT,
+            "{\"minProtocolVersion\":%d,\"maxProtocolVersion\":%d,\"services\":[{\"name\":\"A\",\"ty\":\"SERVICE\"}]}",
+            lowest,
+            highest);
     if (accepted) {
       assertThat(read(manifest).getServicesCount()).isEqualTo(1);
     } else {
       assertThatExceptionOfType(ServiceCallException.class)
           .isThrownBy(() -> read(manifest))
-          .withMessageContaining("versions %d to %d", lowest, highest)
+          .withMessageContaining("versions %s to %s", lowest, highest)
           .withMessageContaining("this server speaks 6")
           .satisfies(e -> assertThat(e.httpStatus()).isEqualTo(400));
     }

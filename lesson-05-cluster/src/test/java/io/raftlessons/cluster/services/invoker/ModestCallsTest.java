@@ -23,7 +23,7 @@ class ModestCallsTest {
     for (int step = 1; step <= InvokerFixture.MEMORY_BYTES / STEP_BYTES / 2; step++) {
       for (ScriptedStream call : calls) {
         ByteString rest = beginStep(call, step, STEP_BYTES);
-        assertThat(call.unread).as("unread chunks in step %d", step).isZero();
+        assertThat(call.unread).as("unread chunks in step %s", step).isZero();
         call.says(rest);
       }
       test.pass(Duration.ofSeconds(1));

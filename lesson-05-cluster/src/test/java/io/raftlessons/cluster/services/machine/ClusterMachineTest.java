@@ -83,7 +83,7 @@ class ClusterMachineTest {
     for (int length = 0; length < snapshot.length; length++) {
       byte[] truncated = Arrays.copyOf(snapshot, length);
       assertThatThrownBy(() -> machine.restore(new ByteArrayInputStream(truncated)))
-          .as("length %d", length)
+          .as("length %s", length)
           .isInstanceOf(IOException.class);
     }
     assertThat(bytes(machine)).isEqualTo(snapshot);

@@ -24,6 +24,7 @@ import io.raftlessons.cluster.services.wire.ServiceReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -100,7 +101,9 @@ class FullJournalsReportTest {
     assertThat(after(2).stalled()).isTrue();
     assertThat(problem())
         .contains("the journals are full", "429", "507", "Signup/run (", "--heap")
-        .contains("KiB in %d calls, waiting for the promise 'ok')".formatted(workflows.size()))
+        .contains(
+            String.format(
+                Locale.ROOT, "KiB in %d calls, waiting for the promise 'ok')", workflows.size()))
         .doesNotContain("anna", "inv_");
 
     workflows.forEach(id -> cluster.apply(cluster.placeOf(id), pause(id)));

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -225,7 +226,8 @@ public final class LocalPartitions {
   ServiceReply invoke(String target, String idempotencyKey, String input) {
     String[] parts = target.split("/");
     String key = parts.length == 3 ? parts[1] : "";
-    byte[] unique = ByteString.copyFromUtf8("new%09d".formatted(++ids)).toByteArray();
+    byte[] unique =
+        ByteString.copyFromUtf8(String.format(Locale.ROOT, "new%09d", ++ids)).toByteArray();
     Invoke call =
         placement()
             .placed(

@@ -90,13 +90,13 @@ class ObjectOrderTest {
     for (int seed = 0; seed < 20; seed++) {
       Replica leader = new RandomHistory(seed).play(300);
       assertThat(leader.machine.invocations(1))
-          .as("calls in the snapshot of seed %d", seed)
+          .as("calls in the snapshot of seed %s", seed)
           .isNotEmpty();
       ServiceMachine follower = new ServiceMachine(Replica.SMALL, new ReferenceSuspensionRules());
       for (LogEntry entry : leader.log) {
         follower.apply(entry.command(), entry.time());
       }
-      assertThat(Replica.snapshot(follower)).as("seed %d", seed).isEqualTo(leader.snapshot());
+      assertThat(Replica.snapshot(follower)).as("seed %s", seed).isEqualTo(leader.snapshot());
     }
   }
 

@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -162,7 +163,9 @@ final class Replica {
   String newId(String service, String key) {
     ids++;
     return InvocationIds.create(
-        service, key, ByteString.copyFromUtf8("%012d".formatted(ids)).toByteArray());
+        service,
+        key,
+        ByteString.copyFromUtf8(String.format(Locale.ROOT, "%012d", ids)).toByteArray());
   }
 
   /** Calls a handler such as {@code Greeter/greet} or {@code Counter/visits/add}. */

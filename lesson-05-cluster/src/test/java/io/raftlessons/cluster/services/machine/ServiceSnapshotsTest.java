@@ -30,15 +30,15 @@ class ServiceSnapshotsTest {
       whole.takeEvents();
       byte[] snapshot = Replica.snapshot(whole);
       ServiceMachine restored = restored(snapshot);
-      assertThat(Replica.snapshot(restored)).as("seed %d", seed).isEqualTo(snapshot);
+      assertThat(Replica.snapshot(restored)).as("seed %s", seed).isEqualTo(snapshot);
       assertThat(restored.takeEvents().get(0)).isEqualTo(new ServiceEvent.Restored());
 
       List<LogEntry> rest = original.log.subList(cut, original.log.size());
       List<ServiceReply> replies = apply(whole, rest);
-      assertThat(apply(restored, rest)).as("seed %d", seed).isEqualTo(replies);
-      assertThat(withoutTimers(restored)).as("seed %d", seed).isEqualTo(withoutTimers(whole));
+      assertThat(apply(restored, rest)).as("seed %s", seed).isEqualTo(replies);
+      assertThat(withoutTimers(restored)).as("seed %s", seed).isEqualTo(withoutTimers(whole));
       assertThat(Replica.snapshot(restored))
-          .as("seed %d", seed)
+          .as("seed %s", seed)
           .isEqualTo(Replica.snapshot(whole))
           .isEqualTo(original.snapshot());
       replies.forEach(reply -> seen.merge(reply.getStatus(), 1, Integer::sum));
