@@ -391,7 +391,7 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
           <version>3.6.1</version>
-          <!-- The source roots that several lessons have. See docs/architecture.md. -->
+          <!-- The source roots that several lessons have. See docs/internals/architecture.md. -->
           <configuration>
             <skipAddSourceIfMissing>true</skipAddSourceIfMissing>
             <skipAddTestSourceIfMissing>true</skipAddTestSourceIfMissing>
@@ -1034,7 +1034,7 @@
             </configuration>
             <!--
               Changes the methods that students write, and runs only the graded rule tests and
-              scenarios. See docs/course/grading.md.
+              scenarios. See docs/teach/grading.md.
             -->
             <executions>
               <execution>
@@ -1267,7 +1267,7 @@
     <profile>
       <!--
         mvn -q -Plong … test
-        For simulations that run for minutes or hours. See docs/simulation.md.
+        For simulations that run for minutes or hours. See docs/internals/simulation.md.
       -->
       <id>long</id>
       <properties>

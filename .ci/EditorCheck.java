@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Opens a fresh copy of the project in the language server of VS Code and Eclipse, and checks what
- * docs/setup.md promises. The exit code is 0 if all checks pass, 1 if a check fails, and 2 if
+ * docs/learn/setup.md promises. The exit code is 0 if all checks pass, 1 if a check fails, and 2 if
  * something that {@link #USAGE} names is missing.
  */
 final class EditorCheck {

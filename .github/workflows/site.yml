@@ -1,6 +1,6 @@
 # Builds the course as a web site, checks that the site and a JVM give the same verdicts, and publishes
 # the site with GitHub Pages. It runs only if the repository variable PUBLISH_SITE is 'true', so that it
-# does not fail in a student's copy. docs/instructor.md says how to turn it on.
+# does not fail in a student's copy. docs/teach/instructor.md says how to turn it on.
 name: site
 
 on:

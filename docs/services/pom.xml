@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- A project of its own: nothing in it is built with the lessons. See ../services.md. -->
+  <!-- A project of its own: nothing in it is built with the lessons. See ../operate/services.md. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId>
   <artifactId>visits</artifactId>

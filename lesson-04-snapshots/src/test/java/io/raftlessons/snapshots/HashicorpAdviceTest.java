@@ -19,7 +19,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the advice of {@code docs/hashicorp-map.md} for names that have no counterpart. */
+/**
+ * Follows the advice of {@code docs/reference/hashicorp-map.md} for names that have no counterpart.
+ */
 class HashicorpAdviceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

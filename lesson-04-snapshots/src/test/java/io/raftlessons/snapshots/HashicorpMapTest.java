@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that every name in {@code docs/hashicorp-map.md} exists in the code, and that the page
- * contains all methods of {@link Raft}.
+ * Tests that every name in {@code docs/reference/hashicorp-map.md} exists in the code, and that the
+ * page contains all methods of {@link Raft}.
  */
 class HashicorpMapTest {
   private static final List<String> PACKAGES =
@@ -60,7 +60,7 @@ class HashicorpMapTest {
   private static List<Row> rows() throws IOException {
     List<Row> rows = new ArrayList<>();
     String section = "";
-    for (String line : Files.readAllLines(Path.of("..", "docs", "hashicorp-map.md"))) {
+    for (String line : Files.readAllLines(Path.of("../docs/reference/hashicorp-map.md"))) {
       if (line.startsWith("## ")) {
         section = line.substring(3);
       } else if (line.startsWith("| ") && !line.startsWith("| Go ")) {

@@ -66,7 +66,7 @@ class OurCostsTest {
   @EnumSource
   void manualNamesTheRowAndLinksToItsProductionClass(Cost cost) throws IOException {
     assertThat(Path.of("..", cost.path())).isRegularFile();
-    assertThat(TextFile.readString(Path.of("../docs/plain-raft.md")).lines())
+    assertThat(TextFile.readString(Path.of("../docs/learn/plain-raft.md")).lines())
         .filteredOn(line -> line.startsWith("|") && line.contains("`" + cost.id() + "`"))
         .singleElement()
         .asString()

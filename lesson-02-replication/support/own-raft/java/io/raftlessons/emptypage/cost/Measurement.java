@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Runs the fixed workloads for one solution. {@code docs/plain-raft.md} describes them. */
+/** Runs the fixed workloads for one solution. {@code docs/learn/plain-raft.md} describes them. */
 final class Measurement {
   /** Ticks in which a group finishes the work that an election or a command has left. */
   private static final int SETTLE_TICKS = 30;

@@ -15,7 +15,8 @@ record Tuning(RaftLesson lesson) {
     for (Cost cost : Cost.upTo(Collections.max(lesson.goals()))) {
       lines.addAll(List.of(cost.title(), "  " + cost.hint(), "  ../" + cost.path(), ""));
     }
-    lines.add("./lab raft measures these costs. ../docs/plain-raft.md describes the workloads.");
+    lines.add(
+        "./lab raft measures these costs. ../docs/learn/plain-raft.md describes the workloads.");
     return lines;
   }
 

@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 
 /**
  * Which node answers a client's read, and how recent the answer is. Applies to the services'
- * handlers that only read. {@code docs/configuration.md} describes what each value guarantees.
+ * handlers that only read. {@code docs/reference/configuration.md} describes what each value
+ * guarantees.
  */
 public enum Reads {
   LEADER,

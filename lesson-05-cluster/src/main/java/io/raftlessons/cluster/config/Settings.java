@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * All settings. The flags of the commands, the environment of the nodes and the table in {@code
- * docs/configuration.md} are generated from this list.
+ * docs/reference/configuration.md} are generated from this list.
  */
 public final class Settings {
   /** Number of nodes of a new cluster. */

@@ -79,7 +79,7 @@ public final class ClusterCommand {
       cluster
           .getErr()
           .println(
-              "error: the cluster does not run on Windows itself: run this command in WSL2, as docs/setup.md describes");
+              "error: the cluster does not run on Windows itself: run this command in WSL2, as docs/learn/setup.md describes");
       return CommandLine.ExitCode.SOFTWARE;
     }
     cluster.setOut(new EscapingWriter(cluster.getOut()));

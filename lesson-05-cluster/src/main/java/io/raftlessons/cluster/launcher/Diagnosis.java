@@ -195,7 +195,7 @@ final class Diagnosis {
               "A slow node may still serve clients: check the processors, memory and disk of its machine, and its log");
       case EXPIRED ->
           Optional.of(
-              "Running nodes keep their connections and may still serve clients, but they cannot open new ones. Do not restart a node before all machines have valid certificates. Check the clock of this machine, then follow 'Replace certificates' in docs/security.md");
+              "Running nodes keep their connections and may still serve clients, but they cannot open new ones. Do not restart a node before all machines have valid certificates. Check the clock of this machine, then follow 'Replace certificates' in docs/operate/security.md");
       case NOT_YET_VALID ->
           Optional.of(
               "Correct the clock of this machine, or that of the machine that has created the certificate. The cluster may be serving clients, so do not restart a node for this");

@@ -1,6 +1,9 @@
 package io.raftlessons.cluster.log;
 
-/** The timer of a node that does not lead. Rule SW-1 in {@code docs/figure2.md} describes it. */
+/**
+ * The timer of a node that does not lead. Rule SW-1 in {@code docs/reference/figure2.md} describes
+ * it.
+ */
 public class ReferenceLeaderWatch implements LeaderWatch {
   protected final OpeningDelay delay;
 

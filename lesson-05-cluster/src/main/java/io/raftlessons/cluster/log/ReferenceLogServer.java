@@ -4,7 +4,7 @@ import io.raftlessons.wire.SegmentMessage;
 import io.raftlessons.wire.Store;
 import io.raftlessons.wire.Stored;
 
-/** The rules of a log server, LS-1 to LS-8 in {@code docs/figure2.md}. */
+/** The rules of a log server, LS-1 to LS-8 in {@code docs/reference/figure2.md}. */
 public class ReferenceLogServer extends AbstractLogServer {
   public ReferenceLogServer(LogConfig config) {
     super(config);

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.function.Supplier;
 
-/** The rules for opening a segment, SO-1 to SO-8 in {@code docs/figure2.md}. */
+/** The rules for opening a segment, SO-1 to SO-8 in {@code docs/reference/figure2.md}. */
 public class ReferenceSegmentOpener extends AbstractSegmentOpener {
   public ReferenceSegmentOpener(
       LogConfig config,

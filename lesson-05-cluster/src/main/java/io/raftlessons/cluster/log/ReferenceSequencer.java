@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The rules of a sequencer, SQ-1 to SQ-7 in {@code docs/figure2.md}. */
+/** The rules of a sequencer, SQ-1 to SQ-7 in {@code docs/reference/figure2.md}. */
 public class ReferenceSequencer extends AbstractSequencer {
   public ReferenceSequencer(
       LogConfig config,

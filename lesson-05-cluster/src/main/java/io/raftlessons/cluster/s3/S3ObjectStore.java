@@ -282,7 +282,9 @@ public final class S3ObjectStore implements ObjectStore {
       case 301, 307 -> new ObjectStoreException(message + otherRegion(e), e);
       case 501 ->
           new ObjectStoreException(
-              message + ". The store does not implement this request, see docs/snapshots.md", e);
+              message
+                  + ". The store does not implement this request, see docs/operate/snapshots.md",
+              e);
       default ->
           status >= 500 || TRANSIENT.contains(code(e))
               ? new ObjectStoreException.Unavailable(message, e)

@@ -58,7 +58,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 public final class S3SnapshotStore implements Archive.Destination, Closeable {
   /** Advice for the operator of a cluster that finds another cluster's snapshots. */
   public static final String RESTORE_ADVICE =
-      "If that cluster has lost its disks, restore it: stop the new nodes, move their data away, and run 'cluster restore --from-s3' (docs/snapshots.md). Set another destination for this cluster if you want to keep it";
+      "If that cluster has lost its disks, restore it: stop the new nodes, move their data away, and run 'cluster restore --from-s3' (docs/operate/snapshots.md). Set another destination for this cluster if you want to keep it";
 
   /** Maximum size of a snapshot: S3 accepts 5 GiB in a single upload. */
   static final long MAX_BYTES = 5L << 30;

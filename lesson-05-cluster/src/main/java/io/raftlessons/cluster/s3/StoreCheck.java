@@ -50,7 +50,7 @@ final class StoreCheck {
             + " replaces objects although the request forbids it (If-None-Match). A node of an old"
             + " cluster could take the snapshots back from a restored one, so nothing is written"
             + " there. Use another store; or accept the risk with"
-            + " RAFT_WORKER__SNAPSHOTS__REQUIRE_CONDITIONAL_WRITES=false, see docs/snapshots.md");
+            + " RAFT_WORKER__SNAPSHOTS__REQUIRE_CONDITIONAL_WRITES=false, see docs/operate/snapshots.md");
   }
 
   private static boolean refusesSecondWrite(ObjectStore objects, String key) throws IOException {

@@ -40,7 +40,7 @@ public final class ReachablePorts {
               .formatted(config.bindAddress()));
     }
     throw new ConfigException(
-        "bind-address is %s, so other machines can reach this node, but %s. See docs/security.md ('cluster certs' creates files for a test), or accept the risk with --insecure"
+        "bind-address is %s, so other machines can reach this node, but %s. See docs/operate/security.md ('cluster certs' creates files for a test), or accept the risk with --insecure"
             .formatted(
                 config.bindAddress(),
                 config.tls().isEmpty()

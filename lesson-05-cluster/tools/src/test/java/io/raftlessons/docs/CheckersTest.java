@@ -149,7 +149,11 @@ class CheckersTest {
   @Test
   void ruleRowsHaveLinksRelativeToTheirPage() throws IOException {
     List<String> rows = generate("<!-- table rules LD-4 AE-1..AE-3 -->");
-    assertThat(rows).hasSize(7).element(3).asString().contains("[LD-4](docs/figure2.md#ld-4)");
+    assertThat(rows)
+        .hasSize(7)
+        .element(3)
+        .asString()
+        .contains("[LD-4](docs/reference/figure2.md#ld-4)");
     assertThat(rows).noneMatch(row -> row.contains("](../"));
   }
 

@@ -16,7 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/figure2.md}: all rules with links to their code, tests and bugs. */
+/**
+ * Generates {@code docs/reference/figure2.md}: all rules with links to their code, tests and bugs.
+ */
 class Figure2PageTest {
   private static final String INTRODUCTION =
       """
@@ -46,7 +48,7 @@ class Figure2PageTest {
 
   @Test
   void figure2PageMatchesTheRuleBook() throws IOException {
-    Path page = ScriptSuite.root().resolve("docs/figure2.md");
+    Path page = ScriptSuite.root().resolve("docs/reference/figure2.md");
     String fresh = markdown();
     GeneratedFile.assertUpToDate(page, fresh);
   }
@@ -156,7 +158,7 @@ class Figure2PageTest {
         chapter = rule.chapter();
         page.append("\n## ").append(chapter).append("\n\n").append(RuleTable.HEAD).append('\n');
       }
-      page.append(table.row(rule, "../")).append('\n');
+      page.append(table.row(rule, "../../")).append('\n');
     }
     return page.toString();
   }

@@ -39,7 +39,7 @@ final class RuleTable {
   /**
    * Returns the row of a rule.
    *
-   * @param up path from the page to the root: "" or "../"
+   * @param up path from the page to the root, such as "../../"
    * @throws DocsException if the rule names code, a test or a bug that does not exist
    */
   String row(RuleBook.Entry rule, String up) {
@@ -55,11 +55,12 @@ final class RuleTable {
   }
 
   /**
-   * Returns a short row for a chapter. The row links to the full one in {@code docs/figure2.md}.
+   * Returns a short row for a chapter. The row links to the full one in {@code
+   * docs/reference/figure2.md}.
    */
   static String shortRow(RuleBook.Entry rule, String up) {
     return String.format(
-        "| [%s](%sdocs/figure2.md#%s) | %s |",
+        "| [%s](%sdocs/reference/figure2.md#%s) | %s |",
         rule.id(), up, rule.id().toLowerCase(Locale.ROOT), rule.sentence());
   }
 

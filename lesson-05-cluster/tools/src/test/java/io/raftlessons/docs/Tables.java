@@ -184,7 +184,8 @@ final class Tables {
       if (RuleBook.read().find(id).isEmpty()) {
         throw new DocsException("no rule " + id);
       }
-      links.add("[" + id + "](" + up + "docs/figure2.md#" + id.toLowerCase(Locale.ROOT) + ")");
+      links.add(
+          "[" + id + "](" + up + "docs/reference/figure2.md#" + id.toLowerCase(Locale.ROOT) + ")");
     }
     return String.join(", ", links);
   }

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/bug-zoo.md}, which lists the known bugs of all lessons. */
+/** Generates {@code docs/reference/bug-zoo.md}, which lists the known bugs of all lessons. */
 class BugZooPageTest {
   private static final String INTRODUCTION =
       """
@@ -36,7 +36,7 @@ class BugZooPageTest {
       ```
 
       `./lab zoo E01` checks one bug, and `--quick` runs only the first test of each bug. To add a bug, see
-      [contributing.md](contributing.md#working-on-the-project). Put bugs that students should not see into
+      [contributing.md](../contributing.md#working-on-the-project). Put bugs that students should not see into
       `src/test/bugs/private/`, which git ignores.
 
       Many bugs also make the lesson's simulation fail. The field `seeds` of the file says within how many seeds that must
@@ -56,7 +56,7 @@ class BugZooPageTest {
 
   @Test
   void bugPageMatchesTheBugFiles() throws IOException {
-    Path page = Repository.root().resolve("docs").resolve("bug-zoo.md");
+    Path page = Repository.root().resolve("docs/reference/bug-zoo.md");
     GeneratedFile.assertUpToDate(page, markdown());
   }
 
@@ -110,7 +110,7 @@ class BugZooPageTest {
     String also = bug.also().isEmpty() ? "" : " (" + String.join(", ", bug.also()) + ")";
     String title = bug.title().replace("\n", " ").replaceAll("\\.$", "");
     return String.format(
-        "* [%s](../%s/src/test/bugs/%s.bug)%s: %s\n",
+        "* [%s](../../%s/src/test/bugs/%s.bug)%s: %s\n",
         bug.id(), lesson.name(), bug.id(), also, title);
   }
 }

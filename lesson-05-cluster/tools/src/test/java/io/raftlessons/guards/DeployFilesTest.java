@@ -129,8 +129,9 @@ class DeployFilesTest {
   void serviceManagersWaitForTheLongestStop() throws IOException {
     long stop = new StopLimits(Duration.ofSeconds(1)).total().toSeconds();
     String nodes = read("kubernetes/nodes.yaml");
-    String manual = Files.readString(Repository.root().resolve("docs/operations.md"));
-    String settings = Files.readString(Repository.root().resolve("docs/configuration.md"));
+    String manual = Files.readString(Repository.root().resolve("docs/operate/operations.md"));
+    String settings =
+        Files.readString(Repository.root().resolve("docs/reference/configuration.md"));
 
     assertThat(number(read("compose.yaml"), "stop_grace_period: (\\d+)s"))
         .isGreaterThanOrEqualTo(stop);

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes {@code docs/scenarios.md}: how to read and run the scripts, and a link to each. */
+/**
+ * Writes {@code docs/reference/scenarios.md}: how to read and run the scripts, and a link to each.
+ */
 final class ScenarioPage {
   /** The lessons whose scripts the servers of later lessons replay. */
   static final List<String> LESSONS =
@@ -46,7 +48,7 @@ final class ScenarioPage {
         String title = Script.parse(name, TextFile.readString(file)).title();
         page.append(
             String.format(
-                "* [%s](../%s/src/test/scripts/%s): %s.\n",
+                "* [%s](../../%s/src/test/scripts/%s): %s.\n",
                 name.replace(".script", ""), lesson, name, title));
       }
     }

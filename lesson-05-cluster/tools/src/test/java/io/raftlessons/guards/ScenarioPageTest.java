@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ScenarioPageTest {
   @Test
   void scenarioPageListsAllScripts() throws IOException {
-    Path page = Repository.root().resolve("docs").resolve("scenarios.md");
+    Path page = Repository.root().resolve("docs/reference/scenarios.md");
     GeneratedFile.assertUpToDate(page, ScenarioPage.markdown());
   }
 

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the list of files in docs/plain-raft.md hides no part of the program. */
+/** Checks that the list of files in docs/learn/plain-raft.md hides no part of the program. */
 class SmallProgramTest {
   /** The classes that the page names as not counted, besides the interfaces of the course. */
   private static final String GIVEN =
       "io\\.raftlessons\\.(runtime\\.(Disk|RealDisk|MapDbVolume)|wire\\.plain\\.\\w+|emptypage\\.members\\.Voters)";
 
   private static List<Path> listedFiles() throws IOException {
-    String page = Files.readString(Repository.root().resolve("docs/plain-raft.md"));
+    String page = Files.readString(Repository.root().resolve("docs/learn/plain-raft.md"));
     String table = page.substring(page.indexOf("| file | job |")).split("\n\n", 2)[0];
     return Pattern.compile("\\]\\(\\.\\./([^)]+)\\)")
         .matcher(table)

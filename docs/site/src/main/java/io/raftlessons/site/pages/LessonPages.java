@@ -22,7 +22,7 @@ final class LessonPages {
   private static final String NEEDS_A_CLONE =
       """
       <p class="note">You can read this text here. Its tasks and commands need a clone
-      of the repository and a JDK (<a href="%sdocs/setup.html">setup</a>).</p>
+      of the repository and a JDK (<a href="%sdocs/learn/setup.html">setup</a>).</p>
       """;
   private static final String WITH_EDITOR =
       """

@@ -20,8 +20,12 @@ final class ReleasedAddresses {
   }
 
   /** Keeps each released file and trace in the site, even if no text links to it. */
-  static void keep(Path root, Addresses addresses, Diagrams diagrams) throws IOException {
+  static void keep(Path root, Addresses addresses, Diagrams diagrams, Redirects redirects)
+      throws IOException {
     for (String address : anchors().keySet()) {
+      if (redirects.replaces(address)) {
+        continue;
+      }
       String name = address.replaceFirst("\\.html$", "").replaceAll("(^|/)dot-", "$1.");
       if (name.startsWith("traces/")) {
         diagrams.addTraces(List.of(name.substring("traces/".length())));

@@ -12,15 +12,16 @@ import java.util.Optional;
 /** Writes the course as static files that work from a disk and from any web server. */
 public final class Site {
   /** The page of the manual that describes the site. */
-  static final String MANUAL_PAGE = "docs/browser.md";
+  static final String MANUAL_PAGE = "docs/learn/browser.md";
 
   /** The files that the templates link to. */
   private static final List<String> ALWAYS_LINKED =
       List.of(
           "README.md",
           "docs/README.md",
-          "docs/setup.md",
-          "docs/plain-raft.md",
+          "docs/learn/setup.md",
+          "docs/learn/plain-raft.md",
+          "docs/reference/solution-diffs.md",
           "docs/play.html",
           MANUAL_PAGE,
           "docs/play.svg");
@@ -69,7 +70,7 @@ public final class Site {
         .add(new Markdown(root, WhyPage.PATH), layout);
     ALWAYS_LINKED.forEach(path -> addresses.href(FrontPage.ADDRESS, path, ""));
     Redirects redirects = new Redirects(addresses);
-    ReleasedAddresses.keep(root, addresses, diagrams);
+    ReleasedAddresses.keep(root, addresses, diagrams, redirects);
     LinkedFiles files = new LinkedFiles(root, workbenches, addresses, layout, diagrams, folder);
     for (Optional<String> path = addresses.nextLinked();
         path.isPresent();

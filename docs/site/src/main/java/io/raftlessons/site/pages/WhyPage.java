@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Adds the page "Why is this line here?": our solutions with their marks, and the stories. */
 final class WhyPage {
   /** The page of the manual whose text stands above the solutions. */
-  static final String PATH = "docs/why.md";
+  static final String PATH = "docs/learn/why.md";
 
   /** The scripts and style sheets of only this page, in the order in which they run. */
   static final List<String> ASSETS = List.of("why.css", "story-player.js", "why.js");

@@ -102,7 +102,7 @@ class SiteBrowserTest {
 
   @Test
   void readerOfALineGuessesFollowsItsStoryByKeyboardAndSharesItWithAPhone() {
-    open(page, "docs/why.html#step-2");
+    open(page, "docs/learn/why.html#step-2");
     Locator mark = page.locator("[id='2-commitByCounting']");
     page.locator("details:has(> [id='2-commitByCounting']) > summary").press("Enter");
     assertThat(mark.locator(".removed")).containsText("termAt(index) == currentTerm");
@@ -156,7 +156,7 @@ class SiteBrowserTest {
 
   @Test
   void readerOfAStoryGoesOnToALineWithAnotherStory() {
-    open(page, "docs/why.html#1-oldVoteReply/99");
+    open(page, "docs/learn/why.html#1-oldVoteReply/99");
     assertThat(page.frameLocator("#story iframe").locator(".roles .hurt"))
         .containsText(new String[] {"leader", "leader"});
     click("Go to the next line with a story");
@@ -521,7 +521,7 @@ class SiteBrowserTest {
 
   @Test
   void storyOfALineOfTheArchiveHasNoDiagramAndEndsInTheHarm() {
-    open(page, "docs/why.html#step-5");
+    open(page, "docs/learn/why.html#step-5");
     page.click(".step:visible nav a:text-is('PlainArchive.java')");
     Locator line =
         page.locator("[id='5-PlainArchive.java'] + .solution details:has(.tell)").first();
@@ -815,7 +815,7 @@ class SiteBrowserTest {
 
   @Test
   void searchFindsNamesFlagsAndMisspeltWordsAndKeepsTheQueryAsText() {
-    open(page, "docs/setup.html");
+    open(page, "docs/learn/setup.html");
     page.click("#open-search");
     assertThat(search("commitIndex").first()).containsText("commitIndex");
     assertThat(search("--detach").first()).containsText("up --detach");

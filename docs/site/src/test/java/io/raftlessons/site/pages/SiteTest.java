@@ -114,8 +114,8 @@ class SiteTest {
   void everyEntryOfTheSearchLeadsToAnAnchorOfItsOwn() {
     assertThat(SearchIndex.entries(PAGES).stream().map(SearchIndex.Entry::address))
         .contains(
-            "docs/operations.html#monitor",
-            "docs/glossary.html#barrier",
+            "docs/operate/operations.html#monitor",
+            "docs/reference/glossary.html#barrier",
             "lesson-02-replication/index.html#2.1-log")
         .doesNotHaveDuplicates()
         .allSatisfy(
@@ -140,7 +140,7 @@ class SiteTest {
             .toList();
     assertThat(searched).contains("commitIndex");
     assertThat(statements)
-        .anyMatch(String.valueOf(PAGES.get("docs/plain-raft.html"))::contains)
+        .anyMatch(String.valueOf(PAGES.get("docs/reference/solution-diffs.html"))::contains)
         .noneMatch(searched::contains);
   }
 
@@ -177,9 +177,9 @@ class SiteTest {
   void addressesOfRemovedPagesRedirectToTheirSuccessors() {
     Map.of(
             "docs/one-evening.html", "../overview.html#one-evening",
-            "docs/plain-raft-steps.html", "../docs/plain-raft.html",
+            "docs/plain-raft-steps.html", "../docs/reference/solution-diffs.html",
             "docs/releasing.html", "../docs/contributing.html#make-a-release",
-            "docs/writing.html", "../docs/contributing.html#write-documentation")
+            "docs/writing.html", "../docs/internals/writing.html#write-documentation")
         .forEach(
             (address, target) ->
                 assertThat(PAGES.get(address))
@@ -350,7 +350,7 @@ class SiteTest {
   @Test
   void linkToAMissingFileStopsTheBuild() {
     Addresses addresses = new Addresses(site());
-    assertThatThrownBy(() -> addresses.link("docs/setup.md", "missing.md"))
-        .hasMessage("docs/setup.md links to missing.md, which does not exist");
+    assertThatThrownBy(() -> addresses.link("docs/learn/setup.md", "missing.md"))
+        .hasMessage("docs/learn/setup.md links to missing.md, which does not exist");
   }
 }

@@ -23,7 +23,7 @@ public final class InstructorCommand {
               """
               Grades all submissions in a folder for this lesson. A submission is a directory, a zip file, or
               the files of one student from Moodle or Canvas. The results replace the contents of target/grades
-              in the lesson. A relative path starts at your working directory. See docs/course/grading.md.
+              in the lesson. A relative path starts at your working directory. See docs/teach/grading.md.
               """,
               "0 if every submission was graded, even with 0 points, 1 if the grader failed",
               InstructorOption.ROSTER,
@@ -38,7 +38,7 @@ public final class InstructorCommand {
               "",
               """
               Writes target/gradescope.zip in this lesson, which is the autograder that you upload to
-              Gradescope. See docs/course/grading.md.
+              Gradescope. See docs/teach/grading.md.
               """,
               "0 if the file was written, 1 if writing failed",
               InstructorOption.TRACK),
@@ -47,7 +47,7 @@ public final class InstructorCommand {
               "[BUG]",
               """
               Checks that the tests that a known bug names pass on the reference and fail with the bug.
-              Without an id such as E10, the command checks all bugs of this lesson. See docs/bug-zoo.md.
+              Without an id such as E10, the command checks all bugs of this lesson. See docs/reference/bug-zoo.md.
               """,
               "0 if every test detects its bug, 1 if a check failed",
               InstructorOption.QUICK),
@@ -56,7 +56,7 @@ public final class InstructorCommand {
               "[BUG]",
               """
               Runs all graded tests and the simulation with a known bug. Without an id such as E10, the
-              command runs all bugs of this lesson, which takes some minutes. See docs/bug-zoo.md.
+              command runs all bugs of this lesson, which takes some minutes. See docs/reference/bug-zoo.md.
               """,
               "0 if the tests and the simulation detect every bug, 1 if a check failed"));
 

@@ -123,7 +123,7 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
       case "bug":
         require(
             !word(1).isEmpty() && !word(1).startsWith("--"),
-            "name a bug: ./lab bug E10. docs/bug-zoo.md lists them");
+            "name a bug: ./lab bug E10. docs/reference/bug-zoo.md lists them");
         for (String option : words.subList(2, words.size())) {
           require(
               option.equals("--all") || option.equals("--diff"),

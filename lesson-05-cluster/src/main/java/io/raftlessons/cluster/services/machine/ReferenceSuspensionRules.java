@@ -4,8 +4,8 @@ import io.raftlessons.replication.keyvalue.PersistentMap;
 import java.util.List;
 
 /**
- * Decides when a suspended invocation continues. The rules JN-3 and JN-4 in {@code docs/figure2.md}
- * say what it must do.
+ * Decides when a suspended invocation continues. The rules JN-3 and JN-4 in {@code
+ * docs/reference/figure2.md} say what it must do.
  */
 public class ReferenceSuspensionRules implements SuspensionRules {
   /** A handler may have continued with the first result, so a replay must get the same one. */
