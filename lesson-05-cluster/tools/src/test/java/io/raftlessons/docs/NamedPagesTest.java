@@ -1,0 +1,62 @@
+package io.raftlessons.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.script.ScriptSuite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Checks that a path which a message or a comment names leads to a page in a clone. */
+class NamedPagesTest {
+  /** Pages that released messages, students' files and deployment files name. Never remove one. */
+  private static final List<String> RELEASED =
+      List.of(
+          "docs/bug-zoo.md",
+          "docs/configuration.md",
+          "docs/course/grading.md",
+          "docs/figure2.md",
+          "docs/plain-raft.md",
+          "docs/security.md",
+          "docs/setup.md",
+          "docs/snapshots.md");
+
+  private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
+  private static final Pattern MOVED = Pattern.compile("^This page has moved to .*\\((.+)\\)");
+
+  private final Path root = ScriptSuite.root();
+
+  @Test
+  void pagesThatReleasesNameLeadToTheirTextWithOneLink() throws IOException {
+    for (String page : RELEASED) {
+      Path file = root.resolve(page);
+      var moved = MOVED.matcher(Files.readString(file));
+      assertHasText(moved.find() ? file.resolveSibling(moved.group(1)) : file);
+    }
+  }
+
+  @Test
+  void sourcesNameOnlyPagesThatHaveTheirText() throws IOException {
+    Set<String> named = new TreeSet<>();
+    for (Lesson lesson : Lesson.all()) {
+      for (Path file : lesson.javaFiles()) {
+        // Students' files and the tests of this module may name pages of earlier releases.
+        Path inLesson = lesson.directory().relativize(file);
+        if (!inLesson.startsWith("src/exercise") && !inLesson.startsWith("tools")) {
+          PAGE.matcher(Files.readString(file)).results().forEach(page -> named.add(page.group()));
+        }
+      }
+    }
+    assertThat(named).isNotEmpty().allSatisfy(page -> assertHasText(root.resolve(page)));
+  }
+
+  private static void assertHasText(Path page) throws IOException {
+    assertThat(Files.readString(page)).as("%s", page).startsWith("# ");
+  }
+}
