@@ -58,6 +58,15 @@ final class Cluster {
         after.otherCoresSince(before));
   }
 
+  /** Returns how long the JIT compilers of all replicas have worked so far, in seconds. */
+  double compilationSeconds() throws IOException, InterruptedException {
+    double sum = 0;
+    for (ReplicaProcess replica : replicas) {
+      sum += replica.compilationSeconds();
+    }
+    return sum;
+  }
+
   /** Lets the replicas exit, and waits for them. */
   void stop() throws IOException, InterruptedException {
     replicas.forEach(ReplicaProcess::requestExit);

@@ -116,10 +116,12 @@ final class Comparison {
     return result;
   }
 
-  /** Runs the load of each column for an equal part of the time, and returns the mean rate. */
-  private double runWindow(Cluster cluster, double seconds)
+  /** Runs the load of each column for an equal part of the time. */
+  private WarmUp.Sample runWindow(Cluster cluster, double seconds)
       throws IOException, InterruptedException {
     List<Step> steps = Step.afterWarmUp(options);
+    double start = clock();
+    double compiledBefore = cluster.compilationSeconds();
     // In a geometric mean, a slow column weighs as much as a fast one.
     double mean = 1;
     for (Step step : steps) {
@@ -127,8 +129,14 @@ final class Comparison {
           new Load(step.load().payload(), step.load().inFlight(), 0, seconds / steps.size());
       mean *= Math.pow(cluster.measure(load).commandsPerSecond(), 1.0 / steps.size());
     }
-    System.err.printf(Locale.ROOT, "  %-22s %,9.0f commands/s%n", "warm-up, all loads", mean);
-    return mean;
+    double compiling = (cluster.compilationSeconds() - compiledBefore) / (clock() - start);
+    System.err.printf(
+        Locale.ROOT,
+        "  %-22s %,9.0f commands/s   busy compilers: %.2f%n",
+        "warm-up, all loads",
+        mean,
+        compiling);
+    return new WarmUp.Sample(mean, compiling);
   }
 
   private static double clock() {

@@ -58,7 +58,7 @@ final class Options {
       paramLabel = "S",
       showDefaultValue = Visibility.NEVER,
       description =
-          "Fixed duration of the warm-up that follows. Default: until the rates no longer rise.")
+          "Fixed duration of the warm-up that follows. Default: until the rates no longer rise and the JIT compilers are almost idle.")
   @Nullable Double warmUpSeconds;
 
   @Option(
@@ -66,7 +66,7 @@ final class Options {
       paramLabel = "S",
       description =
           "Time that a warm-up without a fixed duration may take on average. A slow engine gets more, and a fast one leaves time for the others.")
-  double warmUpBudgetSeconds = 36;
+  double warmUpBudgetSeconds = 120;
 
   @Option(
       names = "--seconds",

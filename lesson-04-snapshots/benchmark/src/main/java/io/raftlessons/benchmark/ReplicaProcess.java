@@ -52,6 +52,10 @@ final class ReplicaProcess {
     return ReplicaStatus.parse(ask(ReplicaServer.STATUS, ANSWER_SECONDS));
   }
 
+  double compilationSeconds() throws IOException, InterruptedException {
+    return Long.parseLong(ask(ReplicaServer.COMPILATION, ANSWER_SECONDS)) / 1e3;
+  }
+
   LoadResult run(Load load) throws IOException, InterruptedException {
     return LoadResult.parse(ask(load.toLine(), (long) load.totalSeconds() + ANSWER_SECONDS));
   }

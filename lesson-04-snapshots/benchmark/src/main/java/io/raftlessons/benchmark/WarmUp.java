@@ -15,13 +15,24 @@ final class WarmUp {
   /** Largest ratio between the rates of two groups that does not count as a rise. */
   private static final double TOLERANCE = 1.03;
 
+  /** Largest average number of busy JIT compilers, in all replicas together, of a warm engine. */
+  private static final double QUIET_COMPILERS = 0.1;
+
+  /**
+   * The result of a window.
+   *
+   * @param rate mean number of commands per second
+   * @param busyCompilers time that the JIT compilers have worked, divided by the elapsed time
+   */
+  record Sample(double rate, double busyCompilers) {}
+
   /** A short run of the loads of all columns. */
   interface Window {
-    /** Runs the loads for the given time in all, and returns their mean rate. */
-    double run(double seconds) throws IOException, InterruptedException;
+    /** Runs the loads for the given time in all. */
+    Sample run(double seconds) throws IOException, InterruptedException;
   }
 
-  /** The duration of a warm-up, and whether its limit ended it before the rates levelled off. */
+  /** The duration of a warm-up, and whether its limit ended it before the engine was warm. */
   record Result(double seconds, boolean reachedLimit) {
     String text() {
       return Math.round(seconds) + " s" + (reachedLimit ? " (time limit)" : "");
@@ -49,16 +60,26 @@ final class WarmUp {
     return new Result(elapsed, false);
   }
 
-  /** Runs windows until the rates no longer rise, or until no further window fits in the limit. */
+  /** Runs windows until the engine is warm, or until no further window fits in the limit. */
   Result runUntilLevel(double limitSeconds) throws IOException, InterruptedException {
     double start = clock.getAsDouble();
     double elapsed = 0;
-    List<Double> rates = new ArrayList<>();
-    while (!hasLevelledOff(rates) && elapsed + WINDOW_SECONDS <= limitSeconds) {
-      rates.add(window.run(WINDOW_SECONDS));
+    List<Sample> samples = new ArrayList<>();
+    while (!isWarm(samples) && elapsed + WINDOW_SECONDS <= limitSeconds) {
+      samples.add(window.run(WINDOW_SECONDS));
       elapsed = clock.getAsDouble() - start;
     }
-    return new Result(elapsed, !hasLevelledOff(rates));
+    return new Result(elapsed, !isWarm(samples));
+  }
+
+  /** On slow cores, the rates stay level for a long time while the compilers are still at work. */
+  private static boolean isWarm(List<Sample> samples) {
+    if (!hasLevelledOff(samples.stream().map(Sample::rate).toList())) {
+      return false;
+    }
+    // The JVM counts a compilation only at its end, so a median would hide a long one.
+    List<Sample> latest = samples.subList(samples.size() - GROUP, samples.size());
+    return latest.stream().mapToDouble(Sample::busyCompilers).sum() / GROUP <= QUIET_COMPILERS;
   }
 
   /** Compares the medians of the last two groups, so that a single stall decides nothing. */

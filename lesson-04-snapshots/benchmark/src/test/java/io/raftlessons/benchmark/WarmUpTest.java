@@ -9,6 +9,16 @@ class WarmUpTest {
   private double now = 1000;
   private int windows;
 
+  /** The time up to which the JIT compilers are busy. */
+  private double compilingUntil;
+
+  @Test
+  void levelRateDoesNotCountAsWarmWhileTheCompilersAreBusy() throws Exception {
+    compilingUntil = now + 90;
+    assertThat(withRates(100).runUntilLevel(36)).isEqualTo(new Result(36, true));
+    assertThat(withRates(100).runUntilLevel(120)).isEqualTo(new Result(63, false));
+  }
+
   @Test
   void constantRateEndsTheWarmUpAfterSixWindows() throws Exception {
     assertThat(withRates(100).runUntilLevel(60)).isEqualTo(new Result(18, false));
@@ -47,7 +57,8 @@ class WarmUpTest {
     return new WarmUp(
         seconds -> {
           now += seconds;
-          return rates[Math.min(windows++, rates.length - 1)];
+          double rate = rates[Math.min(windows++, rates.length - 1)];
+          return new WarmUp.Sample(rate, now <= compilingUntil ? 1 : 0);
         },
         () -> now);
   }
