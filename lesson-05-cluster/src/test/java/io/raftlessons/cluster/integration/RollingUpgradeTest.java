@@ -1,6 +1,5 @@
 package io.raftlessons.cluster.integration;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,57 +9,43 @@ import io.raftlessons.cluster.integration.StandaloneNodes.Program;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.released.UpgradeOrigins;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces the program of a running cluster under load, one node at a time: a released program by
  * this one.
- *
- * <p>The resources {@code released/program-VERSION.jar} contain the classes of the releases, up to
- * version 0.8 with gzip. They run with the libraries of this program.
  */
 @Tag("slow")
 class RollingUpgradeTest {
   @TempDir Path temporary;
 
-  static List<Arguments> releases() {
-    return UpgradeOrigins.select(
-        List.of(
-            Arguments.of("program-0.6.0.jar.gz", RuleLevel.V0_6),
-            Arguments.of("program-0.7.0.jar.gz", RuleLevel.V0_7),
-            Arguments.of("program-0.8.0.jar.gz", RuleLevel.V0_8),
-            Arguments.of("program-0.9.0.jar", RuleLevel.V0_9)));
+  static List<ReleasedProgram> releases() {
+    return UpgradeOrigins.select(ReleasedProgram.ALL);
   }
 
   @ParameterizedTest
   @MethodSource("releases")
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete(
-      String file, RuleLevel level) throws Exception {
+      ReleasedProgram release) throws Exception {
+    RuleLevel level = release.level();
     // Each restart takes seconds, so only the last two levels return in the middle of the upgrade.
     boolean goesBack = level.ordinal() >= RuleLevel.LATEST.ordinal() - 1;
     boolean rulesChange = level != RuleLevel.LATEST;
-    Program released = released(file);
+    Program released = release.prepare(temporary.resolve("release"));
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
         StandaloneNodes nodes = new StandaloneNodes(temporary)) {
       for (int node = 1; node <= 3; node++) {
@@ -163,18 +148,5 @@ class RollingUpgradeTest {
     stop(nodes, node);
     nodes.start(program, node);
     awaitReady(nodes, node);
-  }
-
-  private Program released(String file) throws Exception {
-    Path program = temporary.resolve("program.jar");
-    try (InputStream stored = requireNonNull(getClass().getResourceAsStream("/released/" + file))) {
-      Files.copy(file.endsWith(".gz") ? new GZIPInputStream(stored) : stored, program);
-    }
-    String libraries =
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar") && !entry.contains("lesson-0"))
-            .collect(Collectors.joining(File.pathSeparator));
-    return new Program(
-        program + File.pathSeparator + libraries, List.of(), Program.CURRENT.command());
   }
 }

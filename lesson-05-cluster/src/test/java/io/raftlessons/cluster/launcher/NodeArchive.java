@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 public record NodeArchive(String classPath, String options) {
   /** The processes run only for seconds, so the start is most of their work. */
-  private static final List<String> FAST =
+  public static final List<String> FAST =
       List.of(
           "-XX:TieredStopAtLevel=1",
           "-XX:Tier3InvocationThreshold=200", // the JVM's default, which compiles less at the start

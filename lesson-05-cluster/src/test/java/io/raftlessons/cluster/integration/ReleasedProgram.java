@@ -1,0 +1,64 @@
+package io.raftlessons.cluster.integration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlessons.cluster.integration.StandaloneNodes.Program;
+import io.raftlessons.cluster.launcher.NodeArchive;
+import io.raftlessons.cluster.log.RuleLevel;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The cluster of a release. The repository has the classes of the last release, which run with the
+ * libraries of this program. Older releases are built from the git history.
+ */
+record ReleasedProgram(String version, String commit, RuleLevel level) {
+  /** Oldest first. */
+  static final List<ReleasedProgram> ALL =
+      List.of(
+          new ReleasedProgram("0.6.0", "1e02e781", RuleLevel.V0_6),
+          new ReleasedProgram("0.7.0", "824674da", RuleLevel.V0_7),
+          new ReleasedProgram("0.8.0", "17441633", RuleLevel.V0_8),
+          new ReleasedProgram("0.9.0", "e4bdf0ac", RuleLevel.V0_9),
+          new ReleasedProgram("0.10.0", "ee92a70f", RuleLevel.V0_9));
+
+  /** Returns the program. Builds it in a new directory unless the repository has its classes. */
+  Program prepare(Path directory) throws IOException, InterruptedException {
+    Path stored = Path.of("src/test/resources/released/program-" + version + ".jar");
+    String classPath =
+        Files.exists(stored)
+            ? stored.toAbsolutePath() + File.pathSeparator + libraries()
+            : build(directory).toString();
+    return new Program(classPath, NodeArchive.FAST, Program.CURRENT.command());
+  }
+
+  private static String libraries() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(entry -> entry.endsWith(".jar") && !entry.contains("lesson-0"))
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /** Returns the jar of the release, whose manifest names its libraries. */
+  private Path build(Path directory) throws IOException, InterruptedException {
+    run("git", "clone", "--quiet", "--shared", "--no-checkout", "..", directory.toString());
+    run("git", "-C", directory.toString(), "checkout", "--quiet", commit);
+    // The script builds the program before it runs a command.
+    run("sh", directory.resolve("lesson-05-cluster/cluster").toString(), "status", "--help");
+    return directory.resolve("lesson-05-cluster/target/lesson-05-cluster.jar");
+  }
+
+  private void run(String... command) throws IOException, InterruptedException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(
+          "cannot build version %s from commit %s. If the clone lacks this commit, run 'git fetch --unshallow'.%n%s"
+              .formatted(version, commit, output));
+    }
+  }
+}
