@@ -171,7 +171,7 @@ class EmbeddingTest {
   /** Returns a free port. The port that is higher by 1000 is free, too. */
   private static int freePort() {
     return IntStream.generate(FreePorts::next)
-        .filter(port -> FreePorts.isFree(port + 1000))
+        .filter(port -> FreePorts.isAvailable(port + 1000))
         .findFirst()
         .orElseThrow();
   }
