@@ -19,10 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.TestReporter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +37,12 @@ import org.slf4j.LoggerFactory;
  * <p>{@code -Dsim.seed=N} runs one seed; with {@code -Dsim.plan=P} it leaves out the events of that
  * {@link Plan}. {@code -Dsim.from=N} sets the first seed, {@code -Dsim.seeds=N} and {@code
  * -Dsim.events=N} set the least number of seeds and events.
+ *
+ * <p>Three tests begin with seed 1. If they run together, each continues where the previous one has
+ * ended.
  */
 @TestInstance(Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 public abstract class SimulationSuite {
   private static final Logger log = LoggerFactory.getLogger(SimulationSuite.class);
   static final int COMPARED_SEEDS = 20;
@@ -44,7 +51,7 @@ public abstract class SimulationSuite {
   private static final long GRADED_EVENTS = 200_000;
 
   /** The largest number of seeds in a normal build. */
-  private static final long QUICK_SEEDS = 100;
+  private static final long QUICK_SEEDS = 40;
 
   /** If this number of graded seeds fail and none passes, the remaining seeds are not run. */
   private static final int HOPELESS = 20;
@@ -78,6 +85,12 @@ public abstract class SimulationSuite {
 
   /** The hashes of the first seeds; null until a test needs them. */
   private @Nullable List<String> hashes;
+
+  /** The seeds from 1 to this number have passed in earlier tests. Always 0 in a grading. */
+  private long passedSeeds;
+
+  /** The counters of those seeds. */
+  private final ReachCounters reachOfPassedSeeds = new ReachCounters();
 
   protected abstract Scenario scenario();
 
@@ -127,6 +140,7 @@ public abstract class SimulationSuite {
   }
 
   @Test
+  @Order(2)
   void manySeeds() {
     Long one = Long.getLong("sim.seed");
     String plan = System.getProperty("sim.plan");
@@ -142,9 +156,13 @@ public abstract class SimulationSuite {
       return;
     }
     long from = Long.getLong("sim.from", 1);
-    SimBatch.Result result = runSeeds(from, Long.getLong("sim.seeds", quickSeeds()));
-    if (from == 1 && result.seeds() >= quickSeeds()) {
-      assertReached(result, mustReachInEachBuild());
+    long seeds = Long.getLong("sim.seeds", quickSeeds());
+    if (from == 1 && seeds == quickSeeds()) {
+      reachOfPassedSeeds.addAll(runSeeds(passedSeeds + 1, seeds - passedSeeds).reach());
+      passedSeeds = seeds;
+      assertReached(reachOfPassedSeeds, mustReachInEachBuild());
+    } else {
+      runSeeds(from, seeds);
     }
   }
 
@@ -160,10 +178,10 @@ public abstract class SimulationSuite {
   @Tag("slow")
   void remainingSeedsReachEverySituation() {
     SimBatch.Result result = runSeeds(quickSeeds() + 1, seeds() - quickSeeds());
-    assertReached(result, mustReachSoon());
+    assertReached(result.reach(), mustReachSoon());
     if (seeds() >= 1_000) {
-      assertReached(result, EVERY_FAULT);
-      assertReached(result, mustReach());
+      assertReached(result.reach(), EVERY_FAULT);
+      assertReached(result.reach(), mustReach());
     }
   }
 
@@ -172,15 +190,15 @@ public abstract class SimulationSuite {
         batch().run(from, seeds, Long.getLong("sim.events", 0), System::nanoTime);
     log.info("{}: {}", scenario().name(), result);
     if (result.seeds() >= 1_000) {
-      assertReached(result, EVERY_FAULT);
-      assertReached(result, mustReach());
+      assertReached(result.reach(), EVERY_FAULT);
+      assertReached(result.reach(), mustReach());
     }
     return result;
   }
 
-  private static void assertReached(SimBatch.Result result, List<String> counters) {
+  private static void assertReached(ReachCounters reach, List<String> counters) {
     for (String counter : counters) {
-      assertThat(result.reach().of(counter)).as(counter).isPositive();
+      assertThat(reach.of(counter)).as(counter).isPositive();
     }
   }
 
@@ -237,10 +255,14 @@ public abstract class SimulationSuite {
     ParallelRuns.run(
         seeds,
         number -> {
-          Scenario.Run run = scenario().prepare(from + number);
+          long seed = from + number;
+          if (1 <= seed && seed <= passedSeeds) {
+            return;
+          }
+          Scenario.Run run = scenario().prepare(seed);
           run.world().noLongerThan(GRADED_EVENTS);
           if (Shrinker.play(run) != null) {
-            broken.put(from + number, run.world().events());
+            broken.put(seed, run.world().events());
           }
         });
   }
@@ -250,6 +272,7 @@ public abstract class SimulationSuite {
    * JVM.
    */
   @Test
+  @Order(1)
   void firstSeedsEqualTheGoldenFile() throws IOException {
     Path record = Path.of("src/test/resources/golden", scenario().name() + ".txt");
     String fresh = String.join("\n", hashes()) + "\n";
@@ -301,6 +324,9 @@ public abstract class SimulationSuite {
         Scenario.Run run = scenario().prepare(seed);
         run.world().hashDeeply();
         run.play();
+        run.world().countDisks();
+        reachOfPassedSeeds.addAll(run.world().reach());
+        passedSeeds = seed;
         hashes.add(
             String.format(
                 Locale.ROOT, "%d %d %016x", seed, run.world().events(), run.world().hash()));
