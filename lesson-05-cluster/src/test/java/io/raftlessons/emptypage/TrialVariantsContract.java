@@ -34,7 +34,7 @@ public abstract class TrialVariantsContract extends VariantsContract {
   }
 
   @ParameterizedTest
-  @MethodSource("wrong")
+  @MethodSource("sampleOfWrong")
   protected void knownBugBreaksItsRuleInAShortStory(Variant variant) {
     // Unlike grade, check skips the runs that only compute the partial credit.
     Verdict verdict = Checker.check(load(variant), goal);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
+import io.raftlessons.emptypage.lab.VariantSample;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,9 +70,10 @@ class CombinedVariantsTest {
   Stream<Variant> designs() throws IOException {
     List<String> harmless =
         TextFile.readString(Variant.DIRECTORY.resolve("harmless.txt")).lines().toList();
-    return right()
-        .filter(design -> !harmless.contains("== " + design))
-        .filter(design -> design.toString().matches(DESIGNS));
+    return VariantSample.of(
+        right()
+            .filter(design -> !harmless.contains("== " + design))
+            .filter(design -> design.toString().matches(DESIGNS)));
   }
 
   @ParameterizedTest

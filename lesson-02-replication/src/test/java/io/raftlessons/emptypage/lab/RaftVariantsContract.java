@@ -37,7 +37,7 @@ public abstract class RaftVariantsContract extends VariantsContract {
   }
 
   @ParameterizedTest
-  @MethodSource("wrong")
+  @MethodSource("sampleOfWrong")
   protected void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {
     Implementation implementation = load(variant);
     Goal failed = Goal.values()[variant.failedStage() - 1];

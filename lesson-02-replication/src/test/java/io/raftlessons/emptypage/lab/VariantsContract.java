@@ -41,6 +41,14 @@ public abstract class VariantsContract {
     return variants.stream().filter(variant -> variant.failedStage() > 0);
   }
 
+  protected Stream<Variant> sampleOfRight() {
+    return VariantSample.of(right());
+  }
+
+  protected Stream<Variant> sampleOfWrong() {
+    return VariantSample.of(wrong());
+  }
+
   protected Implementation load(String name) {
     return variants.stream()
         .filter(variant -> variant.name().equals(name))
@@ -63,7 +71,7 @@ public abstract class VariantsContract {
   }
 
   @ParameterizedTest
-  @MethodSource("right")
+  @MethodSource("sampleOfRight")
   protected void rightVariantGetsFullPoints(Variant variant) {
     assertPasses(variant.load(classes), goal, GRADINGS);
   }

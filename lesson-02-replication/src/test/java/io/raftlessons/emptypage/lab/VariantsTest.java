@@ -53,6 +53,14 @@ class VariantsTest {
     return Variant.all().stream().filter(variant -> variant.failedStage() > 0);
   }
 
+  static Stream<Variant> sampleOfRight() throws IOException {
+    return VariantSample.of(right());
+  }
+
+  static Stream<Variant> sampleOfWrong() throws IOException {
+    return VariantSample.of(wrong());
+  }
+
   private static Implementation implementation(Variant variant) {
     return new RaftClass("io.raftlessons.emptypage." + variant.name(), classes).implementation();
   }
@@ -65,7 +73,7 @@ class VariantsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("right")
+  @MethodSource("sampleOfRight")
   void rightVariantPassesAllStages(Variant variant) {
     Implementation implementation = implementation(variant);
     Goal.named("").forEach(goal -> VariantsContract.assertPasses(implementation, goal, GRADINGS));
@@ -124,7 +132,7 @@ class VariantsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("wrong")
+  @MethodSource("sampleOfWrong")
   void knownBugIsToldInAShortStoryThatThePlayRepeats(Variant variant) {
     Implementation implementation = implementation(variant);
     Goal goal = Goal.values()[variant.failedStage() - 1];

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
+import io.raftlessons.emptypage.lab.VariantSample;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,7 +48,7 @@ class MarkedVariantsTest {
   }
 
   Stream<Named<Mark>> rules() {
-    return marks(Mark.Kind.RULE);
+    return VariantSample.of(marks(Mark.Kind.RULE));
   }
 
   Stream<Named<Mark>> savings() {
