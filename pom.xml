@@ -51,6 +51,12 @@
       written a Raft, so they run only if -Dtest names them.
     -->
     <groups>!(slow | alias | zoo | own-raft)</groups>
+    <!--
+      The check of the format and the tests of the module "tools" judge the text of the repository,
+      which a student may reformat and add notes to. So they count as slow tests.
+    -->
+    <format.phase>none</format.phase>
+    <tools.skipTests>true</tools.skipTests>
     <!-- The name of the active alias of ./lab, or empty. -->
     <lab.alias/>
     <!--
@@ -137,6 +143,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.10.1</asm.version>
+    <jol.version>0.17</jol.version>
   </properties>
 
   <dependencyManagement>
@@ -327,6 +334,12 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.openjdk.jol</groupId>
+      <artifactId>jol-core</artifactId>
+      <version>${jol.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -772,7 +785,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>${format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -853,6 +866,7 @@
       </activation>
       <properties>
         <groups>!(alias | zoo)</groups>
+        <tools.skipTests>false</tools.skipTests>
         <test.quiet>false</test.quiet>
       </properties>
     </profile>
@@ -873,11 +887,13 @@
       <!--
         mvn -Pslow verify
         Runs the tests that the normal build leaves out: clusters of several processes, long
-        simulations, the course.
+        simulations, the course, the manual and the format.
       -->
       <id>slow</id>
       <properties>
         <groups>slow &amp; !(alias | zoo)</groups>
+        <format.phase>verify</format.phase>
+        <tools.skipTests>false</tools.skipTests>
         <!-- On two busy cores, the cluster tests of lesson 5 come close to the usual limit. -->
         <surefire.timeout>2400</surefire.timeout>
       </properties>

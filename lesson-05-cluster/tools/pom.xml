@@ -21,6 +21,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- These tests never wait, so a third JVM would only load the same classes again. -->
     <test.forks>2</test.forks>
+    <!-- The parent decides whether these tests run, so they need no tag "slow". -->
+    <skipTests>${tools.skipTests}</skipTests>
+    <groups>!(alias | zoo)</groups>
   </properties>
 
   <dependencyManagement>

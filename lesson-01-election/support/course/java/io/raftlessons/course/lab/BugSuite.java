@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the bugs of a lesson. Each lesson with bugs has a subclass. Every build checks that the
+ * Tests the bugs of a lesson. Each lesson with bugs has a subclass. The slow tests check that the
  * bugs match their source files. {@link BugCommands} runs the bugs.
  */
 public abstract class BugSuite extends ProfileAliases {
@@ -40,12 +41,14 @@ public abstract class BugSuite extends ProfileAliases {
    * This test does not compile the bugs, because that takes long. Only the bug zoo compiles them.
    */
   @Test
+  @Tag("slow")
   void everyBugMatchesItsSourceAndItsTestsExist() throws IOException {
     assertApplicable(bugsWithFiles());
   }
 
   /** Instructors copy public bugs, so a released bug must keep its id and its lesson. */
   @Test
+  @Tag("slow")
   void copyOfEveryReleasedBugMatchesItsSourceAndItsTestsExist() throws IOException {
     ReleasedBugs released = new ReleasedBugs(lesson);
     assertThat(released.all()).isNotEmpty();
@@ -96,6 +99,7 @@ public abstract class BugSuite extends ProfileAliases {
 
   /** Otherwise {@code ./lab} would call a solution with this bug right. */
   @Test
+  @Tag("slow")
   void everyBugInAnExerciseNamesAGradedTestOfThisExercise() throws IOException {
     List<GradedTest> tests = GradedTests.of(lesson);
     List<String> missed = new ArrayList<>();

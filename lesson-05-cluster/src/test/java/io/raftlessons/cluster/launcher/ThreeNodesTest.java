@@ -53,9 +53,10 @@ class ThreeNodesTest {
   }
 
   @Test
-  void clusterAnswersAsInTheReadmeAndReplacesAKilledLeader() throws Exception {
+  void clusterReplacesAKilledLeaderAndUploadsItsDataToS3() throws Exception {
+    cluster.useS3();
     cluster.up("--detach");
-    ReadmeExamples.check(cluster);
+    assertThat(call(1, "paper/put", "18").statusCode()).isEqualTo(200);
     String first = cluster.leaderOnceAllAgree(List.of(1, 2, 3));
     int leader = ThreeNodes.numberOf(first);
     assertThat(cluster.status().path("leader").asString()).isEqualTo(first);
@@ -85,6 +86,12 @@ class ThreeNodesTest {
                 .path("term")
                 .asLong())
         .isGreaterThan(term);
+    assertThat(call(ThreeNodes.numberOf(second), "paper/get", "").body()).isEqualTo("18");
+    await()
+        .atMost(ThreeNodes.TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(cluster.done("snapshot")).contains("uploaded to s3://raft/snapshots"));
+    assertThat(cluster.done("snapshots")).contains("cluster raft-lessons in s3://raft/snapshots");
 
     assertThat(cluster.run("start", "" + leader).out()).contains(first + " is running");
     assertThat(cluster.run("start", "" + leader).err()).contains("is already running");
@@ -105,7 +112,7 @@ class ThreeNodesTest {
 
   @Test
   @Tag("slow")
-  void killedNodeIsReportedAndInterruptedLauncherStopsTheOthers() throws Exception {
+  void foregroundClusterAnswersAsInTheReadmeReportsAKilledNodeAndStopsOnASignal() throws Exception {
     Process launcher = foreground();
     await()
         .atMost(ThreeNodes.TIMEOUT)
@@ -117,6 +124,7 @@ class ThreeNodesTest {
               assertThat(launcher.isAlive()).isTrue();
             });
     assertThat(output()).contains("cluster | ", "node-1 | ", "node-3 | ");
+    ReadmeExamples.check(cluster);
     List<ProcessHandle> processes = cluster.processes();
     assertThat(processes).hasSize(4);
 
