@@ -211,10 +211,10 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   /** The heap that a session needs in addition to its weight, in bytes. */
-  private static final int SESSION_BYTES = 132;
+  private static final int SESSION_BYTES = 116;
 
   /** The heap that an idempotency key needs in addition to its weight, in bytes. */
-  private static final int IDEMPOTENCY_KEY_BYTES = 160;
+  private static final int IDEMPOTENCY_KEY_BYTES = 202;
 
   private final Limits limits;
   private final RequestDigest digest = new RequestDigest();

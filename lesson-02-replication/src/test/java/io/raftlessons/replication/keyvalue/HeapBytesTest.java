@@ -5,26 +5,23 @@ import static io.raftlessons.replication.keyvalue.KeyValueCommands.put;
 import static io.raftlessons.replication.keyvalue.KeyValueCommands.withIdempotencyKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
-import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.replication.StateMachine.Command;
 import io.raftlessons.replication.keyvalue.KeyValueMachine.Limits;
 import io.raftlessons.replication.keyvalue.KeyValuePartitions.Division;
 import io.raftlessons.replication.keyvalue.wire.Request;
 import io.raftlessons.runtime.Heap;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares the estimated heap of a partition with the heap in use after a garbage collection. */
+/** Compares the estimated heap of a partition with the size of its objects. */
 @Tag("slow")
 class HeapBytesTest {
   private static final Limits LIMITS =
       new Limits(1_000, 200_000, 1_000, 1_000, 200_000, 100, 1 << 20, 1L << 30);
 
-  private KeyValuePartitions machine =
+  private final KeyValuePartitions machine =
       new KeyValuePartitions(new Division(1, 0), new KeyValueMachine(LIMITS), LIMITS);
   private final long session;
   private long lsn;
@@ -39,7 +36,7 @@ class HeapBytesTest {
 
   @Test
   void keyWithValueOf100BytesNeedsAtMost180Bytes() {
-    int count = 1_000_000;
+    int count = 100_000;
     String value = "1".repeat(100);
     for (int i = 0; i < count; i++) {
       send(put("key-" + i, value));
@@ -50,7 +47,7 @@ class HeapBytesTest {
 
   @Test
   void estimateMatchesHeapOfSmallValues() {
-    for (int i = 0; i < 300_000; i++) {
+    for (int i = 0; i < 100_000; i++) {
       send(put("key-" + i, "1"));
     }
     assertEstimateMatches();
@@ -80,25 +77,11 @@ class HeapBytesTest {
     assertEstimateMatches();
   }
 
-  /** Drops the machine, and returns the number of bytes that become free. */
+  /** Returns the measured size of the machine in bytes. */
   private long assertEstimateMatches() {
-    long estimate = machine.heapBytes();
-    // A reading from before the test would include objects of earlier tests that are freed later.
-    long withMachine = settledUse();
-    machine = null;
-    long measured = withMachine - Heap.liveBytes();
-    assertThat(estimate).isCloseTo(measured, withinPercentage(15));
+    long measured = Heap.bytesOf(machine);
+    assertThat(machine.heapBytes()).isCloseTo(measured, withinPercentage(5));
     return measured;
-  }
-
-  /** Waits until collections free no more, because other threads release objects between them. */
-  private static long settledUse() {
-    AtomicLong last = new AtomicLong(Heap.liveBytes());
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .during(Duration.ofMillis(500))
-        .until(() -> last.getAndSet(Heap.liveBytes()) - last.get() < 100_000);
-    return last.get();
   }
 
   private long open() {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyTableTest {
@@ -81,15 +82,14 @@ class KeyTableTest {
   }
 
   @Test
+  @Tag("slow")
   void keyNeedsNoMoreHeapThanTheTableClaims() {
     int count = 200_000;
-    long before = Heap.liveBytes();
     KeyTable table = KeyTable.UNUSED.advance(0, DAY);
     for (int number = 0; number < count; number++) {
       table = table.with(key(number, Expiry.since(0)));
     }
-    // The margin is for what other threads of the test JVM allocate or free meanwhile.
-    assertThat((Heap.liveBytes() - before) / count).isLessThan(KeyTable.KEY_BYTES + 16);
+    assertThat(Heap.bytesOf(table) / count).isLessThanOrEqualTo(KeyTable.KEY_BYTES);
     KeyTable filled = table;
     assertThat(IntStream.range(0, count).map(number -> number * 97).limit(count / 97))
         .allMatch(number -> filled.get(key(number, Expiry.NEVER).hash()) != null);

@@ -52,7 +52,7 @@ class HttpFuzzTest {
     try (IngressFixture http =
         new IngressFixture(CONNECTIONS, CALLS, Duration.ofSeconds(10), Duration.ofSeconds(5))) {
       fuzz(http, seed, WARM_UP); // Creates the objects that live as long as the ingress.
-      long heap = Heap.liveBytes();
+      long heap = Heap.bytesOf(http.ingress);
       long start = System.nanoTime();
       Map<String, Long> counts = fuzz(http, seed + 1, requests);
       log.info(
@@ -63,8 +63,8 @@ class HttpFuzzTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(Heap.liveBytes() - heap)
-                      .as("growth of the heap")
+                  assertThat(Heap.bytesOf(http.ingress) - heap)
+                      .as("growth of the ingress's objects")
                       .isLessThan(HEAP_GROWTH));
       assertThat(threads("ingress")).isLessThanOrEqualTo(16);
     }
