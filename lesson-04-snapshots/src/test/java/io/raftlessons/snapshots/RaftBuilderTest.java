@@ -11,6 +11,7 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.runtime.FreePorts;
 import io.raftlessons.runtime.GrpcOptions;
 import io.raftlessons.runtime.GrpcTransport;
+import io.raftlessons.runtime.SystemMessages;
 import io.raftlessons.runtime.TcpOptions;
 import io.raftlessons.runtime.Transport;
 import io.raftlessons.wire.Configuration;
@@ -137,10 +138,11 @@ class RaftBuilderTest {
       assertThat(raft.addNonvoter("built-b", nobody, 0, SOON)).succeedsWithin(SOON);
       await().atMost(SOON).until(() -> raft.stats().containsKey("unreachable_peers"));
 
-      assertThat(raft.stats().get("unreachable_peers")).contains(nobody, "Connection refused");
+      assertThat(raft.stats().get("unreachable_peers"))
+          .contains(nobody, SystemMessages.connectionRefused());
       assertThatThrownBy(raft.addVoter("built-b", nobody, 0, Duration.ofMillis(200))::join)
           .hasMessageContaining("cannot reach built-b at " + nobody)
-          .hasMessageContaining("Connection refused");
+          .hasMessageContaining(SystemMessages.connectionRefused());
     }
   }
 

@@ -232,7 +232,7 @@ abstract class HandshakeContract extends NetworkFixture {
         .filteredOn(line -> line.getLevel() != Level.DEBUG)
         .singleElement()
         .asString()
-        .contains("Connection refused");
+        .contains(SystemMessages.connectionRefused());
   }
 
   private List<ILoggingEvent> linesWith(String text) {

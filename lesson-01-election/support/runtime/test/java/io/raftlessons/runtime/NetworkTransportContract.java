@@ -503,7 +503,9 @@ abstract class NetworkTransportContract extends NetworkFixture {
     await()
         .atMost(SOON)
         .untilAsserted(
-            () -> assertThat(a.unreachable().get("b")).contains(address, "Connection refused"));
+            () ->
+                assertThat(a.unreachable().get("b"))
+                    .contains(address, SystemMessages.connectionRefused()));
 
     start(options("b").bind("127.0.0.1", Address.parse(address).port()));
     await().atMost(SOON).until(() -> a.unreachable().isEmpty());

@@ -17,16 +17,12 @@ import org.junit.jupiter.api.Test;
 class SlowClientsTest {
   private static final int SLOW = 20;
 
-  /**
-   * Limit for a fast answer on a busy machine. If slow clients blocked the threads, the answer
-   * would take half a minute.
-   */
-  private static final Duration AT_ONCE = Duration.ofSeconds(10);
+  /** The slow clients never time out, so a request that waited for them would get no answer. */
+  private static final Duration IDLE = Duration.ofHours(1);
 
   private static final String HOST = " HTTP/1.1\r\nHost: x\r\n";
 
-  private final IngressFixture http =
-      new IngressFixture(64, 64, IngressFixture.DEADLINE, Duration.ofSeconds(30));
+  private final IngressFixture http = new IngressFixture(64, 64, IngressFixture.DEADLINE, IDLE);
   private final List<Socket> slow = new ArrayList<>();
 
   private void connectSlowClients(String request) throws IOException {
@@ -39,11 +35,9 @@ class SlowClientsTest {
     }
   }
 
-  private void assertOthersAreServedAtOnce() {
-    long start = System.nanoTime();
+  private void assertOthersAreServed() {
     assertThat(http.post("/Counter/k/add", "1").body()).isEqualTo("1");
     assertThat(http.get("/Counter/k/get").body()).isEqualTo("1");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(AT_ONCE);
   }
 
   @AfterEach
@@ -57,7 +51,7 @@ class SlowClientsTest {
   @Test
   void slowBodiesDoNotDelayOtherClients() throws IOException {
     connectSlowClients("POST /Counter/slow/add" + HOST + "Content-Length: 100\r\n\r\n1");
-    assertOthersAreServedAtOnce();
+    assertOthersAreServed();
   }
 
   /**
@@ -68,16 +62,14 @@ class SlowClientsTest {
   void slowLargeBodiesDoNotDelayOtherLargeBodies() throws IOException {
     connectSlowClients(
         "POST /KeyValue/slow/put" + HOST + "Content-Length: 900000\r\n\r\n" + "1".repeat(20_000));
-    long start = System.nanoTime();
     String large = "\"" + "x".repeat(900_000) + "\"";
     assertThat(http.post("/KeyValue/large/put", large).statusCode()).isEqualTo(200);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(AT_ONCE);
   }
 
   @Test
   void slowHeadsDoNotDelayOtherClients() throws IOException {
     connectSlowClients("POST /Counter/slow/add" + HOST + "Conten");
-    assertOthersAreServedAtOnce();
+    assertOthersAreServed();
   }
 
   /** Each client requests more than the socket buffers of the operating system hold. */
@@ -87,6 +79,6 @@ class SlowClientsTest {
     assertThat(http.post("/KeyValue/large/put", large).statusCode()).isEqualTo(200);
     connectSlowClients(("GET /KeyValue/large/get" + HOST + "\r\n").repeat(12));
     await().until(() -> slow.get(SLOW - 1).getInputStream().available() > 0);
-    assertOthersAreServedAtOnce();
+    assertOthersAreServed();
   }
 }

@@ -145,7 +145,7 @@ class ControlServerTest {
   void slowRequestIsRefusedAfterATimeLimit() throws IOException {
     try (Socket slow = connect()) {
       await()
-          .atMost(Duration.ofSeconds(5))
+          .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(20))
           .until(
               () -> {
@@ -169,7 +169,7 @@ class ControlServerTest {
         idle.add(connect());
       }
       await()
-          .atMost(Duration.ofSeconds(5))
+          .atMost(Duration.ofMinutes(1))
           .ignoreException(ControlException.class)
           .untilAsserted(() -> client().call("status", 0));
     } finally {

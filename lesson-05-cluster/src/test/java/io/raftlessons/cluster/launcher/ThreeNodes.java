@@ -151,7 +151,7 @@ public final class ThreeNodes implements AutoCloseable {
 
   public static void awaitEndOf(List<ProcessHandle> processes) {
     await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .untilAsserted(() -> assertThat(processes).noneMatch(ProcessHandle::isAlive));
   }

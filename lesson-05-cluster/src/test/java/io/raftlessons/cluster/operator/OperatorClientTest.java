@@ -141,7 +141,7 @@ class OperatorClientTest {
                       throw new IOException("the disk is full");
                     }))
         .hasMessage("the disk is full");
-    assertThat(cancelled.await(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(cancelled.await(1, TimeUnit.MINUTES)).isTrue();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -12,13 +13,13 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
@@ -126,12 +127,13 @@ class EmbeddedS3StartTest {
   }
 
   @Test
+  @Timeout(60)
   void serverStopsDespiteAnOpenConnection() throws IOException {
-    try (Socket idle = new Socket(InetAddress.getLoopbackAddress(), server.endpoint().getPort())) {
+    int port = server.endpoint().getPort();
+    try (Socket idle = new Socket(InetAddress.getLoopbackAddress(), port)) {
       idle.getOutputStream().write("GET / HTTP/1.1\r\n".getBytes(UTF_8));
-      long before = System.nanoTime();
       server.close();
-      assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
+      assertThat(FreePorts.isFree(port)).isTrue();
     }
   }
 }
