@@ -21,12 +21,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that every name in {@code docs/reference/hashicorp-map.md} exists in the code, and that the
  * page contains all methods of {@link Raft}.
  */
+@Tag("slow")
 class HashicorpMapTest {
   private static final List<String> PACKAGES =
       List.of("snapshots", "membership", "replication", "core", "election", "runtime", "wire");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the instructor's grader of lesson 5 on a student's own Raft, store, ingress and archive. */
+@Tag("slow")
 class SubmittedStoreTest {
   private static final String PACKAGE = "package io.raftlessons.emptypage.lesson5; ";
 
@@ -68,7 +69,6 @@ class SubmittedStoreTest {
   }
 
   @Test
-  @Tag("slow")
   void onlyTheRaftAndTheStoreOfThisLessonAreGraded() throws Exception {
     for (RaftLesson lesson : RaftLesson.rafts()) {
       submit("a-all", lesson, "Raft");
@@ -91,7 +91,6 @@ class SubmittedStoreTest {
   }
 
   @Test
-  @Tag("slow")
   void classThatIsNotGradedCostsOnlyItsOwnPoints() throws Exception {
     submit("ann", RaftLesson.INGRESS, "Ingress");
     write("ann/one/MyArchive.java", PACKAGE + "class MyArchive {}");
@@ -114,7 +113,6 @@ class SubmittedStoreTest {
   }
 
   @Test
-  @Tag("slow")
   void archiveWithAChecksumOfTheJdkIsTheGradeInItsTrack() throws Exception {
     Path archive = submit("ann", RaftLesson.ARCHIVE, "Archive");
     Files.writeString(
@@ -179,7 +177,6 @@ class SubmittedStoreTest {
   }
 
   @Test
-  @Tag("slow")
   void studentsWhoStartFromOurSolutionAreNotSuspectedOfCopying() throws Exception {
     for (String student : List.of("ann", "bob")) {
       Path file = submit(student, RaftLesson.SNAPSHOTS, "Raft");

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -117,6 +118,7 @@ public abstract class RecordingSuite {
   }
 
   @Test
+  @Tag("slow")
   void figuresMatchTheirRuns() throws IOException {
     Path directory = Path.of("figures");
     if (!Files.exists(directory.resolve("figures.txt"))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.sim.Plan;
 import io.raftlessons.sim.Scenario;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,6 +15,7 @@ public abstract class TraceSuite extends RecordingSuite {
   private static final long SEEDS = 2;
 
   @Test
+  @Tag("slow")
   void recordingDoesNotChangeTheRun() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Scenario.Run bare = traces().simulation().prepare(seed);

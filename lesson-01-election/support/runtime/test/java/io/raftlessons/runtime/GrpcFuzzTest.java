@@ -28,6 +28,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
  * the next one.
  */
 @Timeout(300)
+@Tag("slow")
 class GrpcFuzzTest extends NetworkFixture {
   private static final int FRAMES = 2_000;
   private static final int GREETINGS = 200;

@@ -189,6 +189,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
   }
 
   @Test
+  @Tag("slow")
   void messagesToAnUnreachablePeerAreDropped() {
     NetworkTransport a = start("a");
     NetworkTransport b = start("b");
@@ -255,6 +256,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
   }
 
   @Test
+  @Tag("slow")
   void hungPeerDoesNotDelayMessagesToOthers() {
     NetworkTransport a =
         start(
@@ -410,6 +412,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
 
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  @Tag("slow")
   void machineAtTheNewAddressReplacesTheRunningOldOne(boolean leads, boolean removedFirst) {
     NetworkTransport a = start("a");
     a.leadership(() -> leads);
@@ -430,6 +433,7 @@ abstract class NetworkTransportContract extends NetworkFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void leaderDoesNotUseTheOldAddressWhileTheNewOneIsDown(boolean added) {
     NetworkTransport a = start("a");
     a.leadership(() -> true);

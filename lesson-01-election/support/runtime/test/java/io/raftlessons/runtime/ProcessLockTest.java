@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lets this process and another one compete for the lock of a directory. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows does not let a program copy a lock")
+@Tag("slow")
 class ProcessLockTest {
   private static final String IN_USE = "is in use by another process";
 

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.wire.TcpAnswer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TcpRefusalTest extends HandshakeContract {
   @Override
   NetworkTransport create(GrpcOptions options) {

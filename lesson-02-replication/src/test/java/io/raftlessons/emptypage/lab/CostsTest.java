@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures designs other than ours. */
+@Tag("slow")
 class CostsTest {
   /** Measures PlainRaft with one replacement. */
   private static Costs measure(String find, String replace) throws IOException {
@@ -33,7 +34,6 @@ class CostsTest {
   }
 
   @Test
-  @Tag("slow")
   void everyRightDesignGetsFiguresThatShowWhatItChanges() throws IOException {
     List<Variant> right = new ArrayList<>(Variant.all());
     for (int lesson = 3; lesson <= 5; lesson++) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test begins with a right election in lesson 1's file, and the starter in lesson 2's. */
+@Tag("slow")
 class ElectionStepTest {
   private static final String ROOT = "raft.exercises";
   private static final String FILE = "io/raftlessons/emptypage/MyRaft.java";
@@ -106,7 +107,6 @@ class ElectionStepTest {
   }
 
   @Test
-  @Tag("slow")
   void submissionWithWorkOnlyInLesson1Gets30Points(@TempDir Path staged) throws Exception {
     Submission.stage(Lesson.current(), List.of(root), staged);
     System.setProperty(ROOT, staged.toString());
@@ -116,7 +116,6 @@ class ElectionStepTest {
   }
 
   @Test
-  @Tag("slow")
   void testForTheEditorPassesOrFailsWithTheStoryOrTheCompilersError() throws Exception {
     OwnRaft.assertPassesStage(1);
     edit(first, "votedFor = from;", "");

@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that {@code ./lab raft} and the instructor's grader compile the same files. */
+@Tag("slow")
 class SameFilesTest {
   private static final String PACKAGE = "package io.raftlessons.emptypage;\n";
   private static final String MY_RAFT =

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.replication.history.Verdict.Outcome;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests random histories. Histories of a sequential run must be accepted. For small histories, the
  * verdict must equal that of the definition.
  */
+@Tag("slow")
 class LinearizabilityPropertyTest {
   private static Verdict check(List<Operation> history) {
     return Linearizability.check(history, new KeyValueModel(), Budget.ofSteps(1_000_000));

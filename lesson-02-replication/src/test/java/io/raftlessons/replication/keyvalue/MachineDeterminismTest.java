@@ -12,6 +12,7 @@ import io.raftlessons.replication.keyvalue.KeyValueMachine.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MachineDeterminismTest {
@@ -40,6 +41,7 @@ class MachineDeterminismTest {
   }
 
   @Test
+  @Tag("slow")
   void machineUsesNoClockAndNoRandomNumbers() {
     JavaClasses classes =
         new ClassFileImporter()

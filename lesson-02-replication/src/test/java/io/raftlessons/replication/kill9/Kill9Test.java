@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a few trials of {@link Kill9Experiment}, and checks that it detects a broken store. */
 @Timeout(300)
+@Tag("slow")
 class Kill9Test {
   @TempDir Path directory;
 
   @Test
-  @Tag("slow")
   void everyStoreSurvivesAKill() throws IOException, InterruptedException {
     for (Kill9Store store : Kill9Store.values()) {
       for (int trial = 0; store != Kill9Store.FORGETFUL && trial < 2; trial++) {
@@ -36,7 +36,6 @@ class Kill9Test {
 
   /** Kills at different records, until the kills have met all kinds of segments. */
   @Test
-  @Tag("slow")
   void logSurvivesKillsInGrowingAndInFilledSegments() throws IOException, InterruptedException {
     Set<String> missing = new TreeSet<>(List.of("G$", "F$", "FG", "EF"));
     for (int trial = 1; trial <= 40 && !missing.isEmpty(); trial++) {

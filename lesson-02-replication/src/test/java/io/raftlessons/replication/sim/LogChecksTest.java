@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the simulation detects servers that break a rule of Figure 3, within a few seeds. */
+@Tag("slow")
 class LogChecksTest {
   /** Breaks §5.4.1: servers vote without comparing the logs. */
   private static final Election.Factory BLIND =
@@ -56,7 +57,6 @@ class LogChecksTest {
    * entries.
    */
   @Test
-  @Tag("slow")
   void voteForAnOlderLogIsDetected() {
     String message = failure(BLIND, ReferenceReplication::new);
     assertThat(message).containsAnyOf("LeaderCompleteness", "StateMachineSafety", "is committed");
@@ -84,7 +84,6 @@ class LogChecksTest {
       };
 
   @Test
-  @Tag("slow")
   void commitOfAnEntryOfAnEarlierTermIsDetected() {
     assertThat(failure(ReferenceElection::new, EARLIER_TERMS_COUNT)).contains("OwnTermCommits: ");
   }

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the reduction of a failing run that also has clients. */
+@Tag("slow")
 class ShrunkReplicationTest {
   /** A follower acknowledges entries before they are on disk. */
   private static final Replication.Factory HASTY =

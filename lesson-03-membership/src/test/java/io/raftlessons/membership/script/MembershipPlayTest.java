@@ -6,8 +6,10 @@ import io.raftlessons.course.play.LessonPlay;
 import io.raftlessons.course.play.PlaySuite;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MembershipPlayTest extends PlaySuite {
   @Override
   protected LessonPlay play() {

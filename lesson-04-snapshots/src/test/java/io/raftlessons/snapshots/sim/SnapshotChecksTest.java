@@ -16,9 +16,11 @@ import io.raftlessons.snapshots.ReferenceSnapshots;
 import io.raftlessons.snapshots.Snapshots;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the simulation of lesson 4 finds servers that break a rule, within a few seeds. */
+@Tag("slow")
 class SnapshotChecksTest {
   private static final int SEEDS = 100;
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** ChangeCommandsTest tests the requests that change the members. */
+@Tag("slow")
 class MemberAdminTest {
   private static final String OLD_COMMAND = "/operator/ReadSnapshot?node=node-1:5122&millis=60000";
 
@@ -206,7 +207,6 @@ class MemberAdminTest {
   /** Otherwise, the node would make the change long after the user has given up. */
   @Test
   @Timeout(15)
-  @Tag("slow")
   void nodeLooksOnlyBrieflyForALeader() throws Exception {
     assertThat(status("/members/node-2/remove?seconds=600")).isEqualTo(503);
   }
@@ -214,7 +214,6 @@ class MemberAdminTest {
   /** A page of another site can send GET requests. */
   @Test
   @Timeout(15)
-  @Tag("slow")
   void readsLeaveRoomForChanges() throws Exception {
     URI uri =
         URI.create(

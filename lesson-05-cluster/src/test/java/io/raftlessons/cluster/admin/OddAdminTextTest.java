@@ -13,10 +13,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.StringNode;
 
 /** No text in a request may keep the admin port busy or cause an internal error. */
+@Tag("slow")
 class OddAdminTextTest {
   private static final int LENGTH = 3_000;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The liveness probe asks the admin port, so no client may keep the port from answering. */
+@Tag("slow")
 class SlowAdminClientsTest {
   private static final String HOST = " HTTP/1.1\r\nHost: x\r\n";
   private static final String CLOSE = HOST + "Connection: close\r\n\r\n";
@@ -129,7 +130,6 @@ class SlowAdminClientsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
   void slowHeadAndSlowBodyGet408WhileALongRequestGoesOn(boolean encrypted) throws IOException {
     start(encrypted, SHORT);
     Socket served = send("GET /wait" + CLOSE);

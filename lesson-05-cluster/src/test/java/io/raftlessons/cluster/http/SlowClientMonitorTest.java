@@ -15,8 +15,10 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SlowClientMonitorTest {
   /** More bytes than the socket buffers of the operating system hold. */
   private static final int LARGE = 16 << 20;

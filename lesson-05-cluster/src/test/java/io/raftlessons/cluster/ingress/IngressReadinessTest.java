@@ -9,8 +9,10 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class IngressReadinessTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which requests the ingress refuses, and what it answers if the group does not respond. */
+@Tag("slow")
 class LimitsTest {
   private static final String POST = "POST /Counter/k/add HTTP/1.1\r\nHost: x\r\n";
   private static final int MAX = 1 << 20;
@@ -315,7 +316,6 @@ class LimitsTest {
   }
 
   @Test
-  @Tag("slow")
   void closeAbortsCallsThatTakeTooLong() {
     IngressFixture http = new IngressFixture(64, 64, Duration.ofSeconds(60));
     assertThat(http.post("/Counter/k/add", "1").statusCode()).isEqualTo(200);

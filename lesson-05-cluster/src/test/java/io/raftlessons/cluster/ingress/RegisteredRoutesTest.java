@@ -29,11 +29,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests calls of registered services over HTTP, with a state machine behind the ingress. */
+@Tag("slow")
 class RegisteredRoutesTest {
   private static final Deployment DEPLOYMENT =
       Deployment.newBuilder()

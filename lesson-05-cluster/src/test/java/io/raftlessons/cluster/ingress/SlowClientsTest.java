@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the ingress with more slow clients than it has threads. */
+@Tag("slow")
 class SlowClientsTest {
   private static final int SLOW = 20;
 

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which requests the ingress ends because they take long, and which it does not. */
+@Tag("slow")
 class SlowRequestsTest {
   private static final String POST = "POST /KeyValue/k/put HTTP/1.1\r\nHost: x\r\n";
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output of the commands that change the membership, for all answers of the cluster. */
+@Tag("slow")
 class ChangeCommandsTest {
   private static final String CONFLICT =
       "the configuration is that of index 9 and no longer that of index 7";
@@ -213,7 +214,6 @@ class ChangeCommandsTest {
 
   /** A node looks for a leader for 5 seconds, and asks ten times per second. */
   @Test
-  @Tag("slow")
   void commandIsRepeatedUntilThereIsALeader() {
     cluster.thenIsGone();
     for (int asked = 0; asked < 120; asked++) {

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -168,6 +169,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void nodeThatMissesTheFirstRequestIsAskedAgain() {
     join(1, "7", 2, 1, 2, 3);
     join(3, "7", 2, 1, 2, 3);

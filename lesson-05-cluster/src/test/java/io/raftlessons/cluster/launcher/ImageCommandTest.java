@@ -13,10 +13,12 @@ import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the entry point of the container image in a directory that has the image's layout. */
+@Tag("slow")
 class ImageCommandTest {
   /**
    * Stands in for {@code java}. In place of a node, it prints its process id and its arguments, and

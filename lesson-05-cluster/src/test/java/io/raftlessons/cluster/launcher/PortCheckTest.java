@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,7 @@ class PortCheckTest {
   @ParameterizedTest(name = "connected to itself: {0}")
   @ValueSource(booleans = {false, true})
   @EnabledOnOs(OS.LINUX)
+  @Tag("slow")
   void portThatAClientHoldsIsAwaited(boolean toItself) throws IOException {
     Commands commands = new Commands(data);
     int port = commands.port(3, Settings.Listener.ADMIN);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** Tests the commands that work with snapshots in S3. Starts no node. */
+@Tag("slow")
 class S3CommandsTest {
   private static final AwsBasicCredentials USER =
       AwsBasicCredentials.create("somebody", "a-secret-of-somebody");
@@ -140,7 +141,6 @@ class S3CommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void restoreUsesAnOlderSnapshotIfTheNewestIsLost() throws Exception {
     try (EmbeddedS3 store = startS3Store()) {
       assertThat(store.credentials()).isEqualTo(USER);

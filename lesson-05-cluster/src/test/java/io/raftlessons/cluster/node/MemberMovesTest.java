@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts all nodes at other ports, as the launcher does after a change of the settings. */
+@Tag("slow")
 class MemberMovesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -60,7 +61,6 @@ class MemberMovesTest {
 
   /** Node 3 stays down, because two of three nodes are enough to elect a leader. */
   @Test
-  @Tag("slow")
   void nodesWithNewPortsFindEachOtherAndUpdateTheConfiguration() throws Exception {
     Commands before = new Commands(data);
     StoppedNodes.bootstrap(config(before, 1), identity, 1);

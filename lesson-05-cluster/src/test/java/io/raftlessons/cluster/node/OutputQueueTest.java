@@ -11,11 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests a process with the node's log configuration whose output is a pipe that fills up. */
+@Tag("slow")
 class OutputQueueTest {
   private static final int LINES = 20_000;
   private static final Pattern REPORT = Pattern.compile("WARN  OutputQueue dropped (\\d+) lines");

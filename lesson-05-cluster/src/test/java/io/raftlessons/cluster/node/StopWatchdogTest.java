@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.runtime.ChildJvm;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class StopWatchdogTest {
   /** A process with the node's output, in which one resource never closes. */
   static final class Hanging {

@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OperatorClientTest {
@@ -145,6 +146,7 @@ class OperatorClientTest {
   }
 
   @Test
+  @Tag("slow")
   void signsOfLifeContinueAfterATimeWithoutAConnection() throws InterruptedException {
     CountDownLatch due = new CountDownLatch(2);
     CompletableFuture<Void> download =

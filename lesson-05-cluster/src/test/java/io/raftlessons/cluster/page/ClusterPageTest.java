@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the routes of the page. {@code ClusterPageBrowserTest} tests the page itself. */
+@Tag("slow")
 class ClusterPageTest {
   private static final JsonMapper JSON = new JsonMapper();
   @AutoClose private PageNodes nodes;

@@ -25,12 +25,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Tests stores that differ from Amazon's, and slow connections. */
+@Tag("slow")
 class OtherStoresTest {
   private static final AwsBasicCredentials USER =
       AwsBasicCredentials.create("somebody", "a-secret-of-somebody");

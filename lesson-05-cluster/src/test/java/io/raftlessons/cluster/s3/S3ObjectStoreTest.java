@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -131,6 +132,7 @@ class S3ObjectStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void temporaryErrorsAreRetriedAndOthersAreNot() {
     int[] status = new int[1];
     serve(request -> answer(request, status[0], ""));
@@ -183,6 +185,7 @@ class S3ObjectStoreTest {
   /** The server accepts connections but never answers. */
   @Test
   @Timeout(60)
+  @Tag("slow")
   void requestToAHangingServerEndsAfterItsAttempts() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         S3ObjectStore waiting = at(silent.getLocalPort(), Duration.ofMillis(100))) {

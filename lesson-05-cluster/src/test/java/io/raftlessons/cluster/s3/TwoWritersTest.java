@@ -69,6 +69,7 @@ class TwoWritersTest {
   }
 
   @Test
+  @Tag("slow")
   void listNeverGoesBackOnAFaultyStoreWithAtomicReplacement() throws Exception {
     for (int seed = 0; seed < SEEDS; seed++) {
       new Run(seed, 0.1, false).run();

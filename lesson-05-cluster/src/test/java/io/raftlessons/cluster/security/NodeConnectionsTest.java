@@ -42,6 +42,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests which servers a {@link GrpcTransport} with TLS accepts, and what both ends log. */
 @Timeout(120)
+@Tag("slow")
 class NodeConnectionsTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final String CLUSTER = "test-cluster";

@@ -1,5 +1,8 @@
 package io.raftlessons.course.play;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
 class ElectionPlayTest extends PlaySuite {
   @Override
   protected LessonPlay play() {

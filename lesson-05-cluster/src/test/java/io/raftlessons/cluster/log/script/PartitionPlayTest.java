@@ -7,8 +7,10 @@ import io.raftlessons.course.play.PlaySuite;
 import io.raftlessons.script.CommandRun;
 import io.raftlessons.script.ScriptException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PartitionPlayTest extends PlaySuite {
   @Override
   protected LessonPlay play() {

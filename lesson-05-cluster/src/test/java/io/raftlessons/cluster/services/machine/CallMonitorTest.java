@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets a monitor watch one partition, whose leader and services are the test. */
@@ -210,6 +211,7 @@ class CallMonitorTest {
   }
 
   @Test
+  @Tag("slow")
   void tenThousandFailuresLogSixLinesAndHideNoOtherHandler() {
     for (int call = 0; call < 10_000; call++) {
       fail(replica.call("Greeter/greet"), 1);
