@@ -944,6 +944,7 @@
         -->
         <errorprone.excluded>target|src/exercise</errorprone.excluded>
         <errorprone.options>-XepDisableWarningsInGeneratedCode</errorprone.options>
+        <errorprone.failOnWarning>false</errorprone.failOnWarning>
       </properties>
       <build>
         <directory>${project.basedir}/${errorprone.output}</directory>
@@ -952,15 +953,16 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <failOnWarning>false</failOnWarning>
+              <failOnWarning>${errorprone.failOnWarning}</failOnWarning>
               <compilerArgs combine.self="override">
+                <arg>-Xlint:${lint.checks}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!--
                   javac takes all options of the plugin as one argument, so they are in one line.
                   Two checks are off: arrays in records, and Javadoc without a summary.
                 -->
-                <arg>-Xplugin:ErrorProne ${errorprone.options} -XepExcludedPaths:.*/(${errorprone.excluded})(/.*)? -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlessons -XepOpt:NullAway:UnannotatedSubPackages=io.raftlessons.wire,io.raftlessons.replication.keyvalue.wire</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options} -XepExcludedPaths:.*/(${errorprone.excluded})(/.*)? -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlessons -XepOpt:NullAway:UnannotatedSubPackages=io.raftlessons.wire,io.raftlessons.replication.keyvalue.wire</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
