@@ -588,7 +588,7 @@
         <plugin>
           <!--
             Only the goal javadoc:jar runs this plugin, so other builds do not wait for it.
-            See docs/embedding/README.md.
+            See docs/reference/packaging.md.
           -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>

@@ -142,7 +142,7 @@ async function compare(play, number, rows) {
 }
 
 const [manual, filter = ""] = process.argv.slice(2);
-const table = readFileSync(manual, "utf8").split("## Differences from Restate")[1].split("\n## ")[0];
+const table = readFileSync(manual, "utf8");
 const rows = table.split("\n").filter((line) => line.startsWith("| ")).map((line) => line.slice(2));
 const queue = Object.entries(scenes).filter(([name]) => name.includes(filter)).entries();
 const results = [];

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as restate from "@restatedev/restate-sdk";
 
-/** How the rows of "Differences from Restate" in docs/operate/services.md start. */
+/** How the rows of "Differences from Restate" in docs/reference/restate.md start. */
 const ROW = {
   adminStatus: "the admin API answers",
   attempts: "`maxAttempts`",

@@ -59,8 +59,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>Entries of earlier terms must never stay in doubt only because no client sends a command.
    *
-   * <p>You can use the two given methods that chapter 2.1 lists under "The given code": one builds
-   * an entry, and one adds it to a leader's log. {@code Entry.Type} lists the kinds of entries.
+   * <p>You can use the two given methods that page 2.1 lists under "The given code": one builds an
+   * entry, and one adds it to a leader's log. {@code Entry.Type} lists the kinds of entries.
    */
   protected abstract void startTerm(Step step);
 
@@ -69,8 +69,8 @@ public abstract class AbstractReplication implements Replication {
    *
    * <p>The entry must never lack anything that the client has sent.
    *
-   * <p>You can use the two given methods that chapter 2.1 lists under "The given code": one builds
-   * an entry, and one adds it to a leader's log.
+   * <p>You can use the two given methods that page 2.1 lists under "The given code": one builds an
+   * entry, and one adds it to a leader's log.
    *
    * @param extensions data that the entry contains beside the command
    */

@@ -88,8 +88,8 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    * vote or hands over its leadership, leaves changes to its successor.
    *
    * <p>You can use {@link #changes} (the requested changes), {@link #history} (the configurations
-   * in the log), {@link #replication}, {@link #transfer} (of the leadership) and {@code step}.
-   * Chapter 3.1 lists their methods.
+   * in the log), {@link #replication}, {@link #transfer} (of the leadership) and {@code step}. Page
+   * 3.1 lists their methods.
    */
   protected abstract boolean mayChange(Step step);
 
@@ -161,7 +161,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
    *
    * <p>You can use {@code server}, which records how far the new server has caught up, {@link
    * #changes}, which appends configurations, {@link #config}, {@code step}, and your answer to
-   * exercise 3.1. Chapter 3.4 lists their methods.
+   * exercise 3.1. Page 3.4 lists their methods.
    */
   protected abstract void promote(Step step, Staging server);
 

@@ -76,8 +76,8 @@ public abstract class AbstractReadLevels implements ReadLevels {
    * acknowledged it or a later one that this server has not heard of.
    *
    * <p>You can use {@link #options}, {@link #replication}, {@link #electorate}, {@link #transfer}
-   * (of the leadership), {@code step}, and the other method of this exercise. Chapter 3.7 lists
-   * their methods.
+   * (of the leadership), {@code step}, and the other method of this exercise. Page 3.7 lists their
+   * methods.
    */
   protected abstract boolean leaseHolds(Step step);
 

@@ -435,7 +435,7 @@ class DisksTest {
 
   /**
    * Until a leader has recorded the disks, no server notices that a member has another disk.
-   * docs/internals/architecture.md describes this limit.
+   * docs/reference/clocks-and-disks.md describes this limit.
    */
   @Test
   void emptiedDiskIsNotDetectedBeforeDisksAreRecorded() {

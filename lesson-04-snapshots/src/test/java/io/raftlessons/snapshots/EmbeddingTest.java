@@ -204,11 +204,11 @@ class EmbeddingTest {
 
   /** Generated protobuf classes refuse to run with an older protobuf than the one of protoc. */
   @Test
-  void readmeNamesOldestVersionOfProtobufThatWorks() throws IOException {
+  void manualNamesOldestVersionOfProtobufThatWorks() throws IOException {
     String version =
         Files.readString(Path.of("..", "pom.xml"))
             .replaceFirst("(?s).*<protobuf.version>(.*)</protobuf.version>.*", "$1");
-    assertThat(PROJECT.resolve("README.md"))
+    assertThat(Path.of("../docs/reference/packaging.md"))
         .content()
         .contains("| protobuf-java | " + version + " or later |");
   }

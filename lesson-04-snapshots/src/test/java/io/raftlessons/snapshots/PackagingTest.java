@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Builds the recipes of {@code docs/embedding/README.md} with Maven, and runs the programs.
+ * Builds the recipes of {@code docs/reference/packaging.md} with Maven, and runs the programs.
  *
  * <p>The programs share one Maven build with copies of the lessons' POMs and classes. So the
  * programs get the real dependencies and manifests, and nothing is installed in the local
@@ -65,7 +65,7 @@ class PackagingTest {
     }
 
     String textAfterHeading(String pattern) throws IOException {
-      return find("docs/embedding/README.md", "### " + heading + "\\R.*?" + pattern);
+      return find("docs/reference/packaging.md", "### " + heading + "\\R.*?" + pattern);
     }
   }
 

@@ -379,6 +379,8 @@ class SiteBrowserTest {
         page,
         "lesson-02-replication/src/main/java/io/raftlessons/emptypage/RaftServer.java.html#L1");
     assertThat(page.locator(":target")).hasText("package io.raftlessons.emptypage;");
+    open(page, "docs/services.html#built-in-services");
+    assertThat(page.locator("h2:target")).hasText("Built-in services");
   }
 
   @Test

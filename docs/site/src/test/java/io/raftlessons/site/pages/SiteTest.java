@@ -114,7 +114,7 @@ class SiteTest {
   void everyEntryOfTheSearchLeadsToAnAnchorOfItsOwn() {
     assertThat(SearchIndex.entries(PAGES).stream().map(SearchIndex.Entry::address))
         .contains(
-            "docs/operate/operations.html#monitor",
+            "docs/operate/monitor.html#the-dashboard",
             "docs/reference/glossary.html#barrier",
             "lesson-02-replication/index.html#2.1-log")
         .doesNotHaveDuplicates()
@@ -163,7 +163,7 @@ class SiteTest {
   @Test
   void javadocHasExactlyThePackagesThatTheGuideNames() {
     String table =
-        String.valueOf(PAGES.get("docs/embedding/index.html"))
+        String.valueOf(PAGES.get("docs/reference/packaging.html"))
             .replaceFirst("(?s).*?id=\"supported-packages-and-javadoc\"(.*?)</table>.*", "$1");
     Pattern summary = Pattern.compile("javadoc/io/raftlessons/(.*)/package-summary\\.html");
     assertThat(found(summary, String.join("\n", PAGES.keySet())))
@@ -176,7 +176,7 @@ class SiteTest {
   @Test
   void addressesOfRemovedPagesRedirectToTheirSuccessors() {
     Map.of(
-            "docs/one-evening.html", "../overview.html#one-evening",
+            "docs/one-evening.html", "../docs/learn/one-evening.html",
             "docs/plain-raft-steps.html", "../docs/reference/solution-diffs.html",
             "docs/releasing.html", "../docs/contributing.html#make-a-release",
             "docs/writing.html", "../docs/internals/writing.html#write-documentation")
@@ -186,6 +186,24 @@ class SiteTest {
                     .as(address)
                     .contains("\"refresh\" content=\"0; url=" + target + "\"")
                     .contains("<a href=\"" + target + "\">"));
+  }
+
+  @Test
+  void anchorsOfASplitPageLeadToThePageThatHasEachOfThem() {
+    assertThat(successor("docs/services.html", "guarantees"))
+        .isEqualTo("../docs/operate/services.html#guarantees");
+    assertThat(successor("docs/services.html", "built-in-services"))
+        .isEqualTo("../docs/reference/service-api.html#built-in-services");
+  }
+
+  @Test
+  void anchorOfARemovedTableRowLeadsToItsSection() {
+    assertThat(successor("docs/security.html", "row-days-90"))
+        .isEqualTo(successor("docs/security.html", "create-certificates-for-a-test-cluster"));
+  }
+
+  private static String successor(String address, String anchor) {
+    return Jsoup.parse(String.valueOf(PAGES.get(address))).expectFirst("#" + anchor).attr("href");
   }
 
   @Test
