@@ -125,7 +125,7 @@ final class LessonPages {
 
   /** Returns the menu of a lesson. Only the page of the exercises lists all their texts. */
   private String chapterLinks(String address, List<Markdown> lesson) {
-    StringBuilder links = new StringBuilder("<nav class=\"chapters\" aria-label=\"Chapters\">\n");
+    StringBuilder links = new StringBuilder("<nav class=\"chapters\" aria-label=\"Pages\">\n");
     for (Markdown text : lesson) {
       boolean here = Addresses.of(text.path()).equals(address);
       boolean opensExercises = text.path().endsWith("/exercises/README.md");
