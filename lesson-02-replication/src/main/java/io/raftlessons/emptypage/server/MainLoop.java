@@ -5,7 +5,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Runs all work of a server of type S on one thread, so Raft needs no lock. */
+/**
+ * Runs all work of a server of type S on one thread, so Raft needs no lock.
+ *
+ * @deprecated use {@link io.raftlessons.emptypage.replica.MainLoop}
+ */
+@Deprecated
 public final class MainLoop<S> {
   private static final long TICK_NANOS = Math.max(1, Integer.getInteger("tick", 10)) * 1_000_000L;
 

@@ -25,7 +25,12 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.function.BiConsumer;
 
-/** Joins Raft to the network, the disk and a state machine, on one thread. */
+/**
+ * Joins Raft to the network, the disk and a state machine, on one thread.
+ *
+ * @deprecated use {@link io.raftlessons.emptypage.replica.Replica}
+ */
+@Deprecated
 public class Server implements ReadOutside {
   /** The number of applied entries between two snapshots. */
   public static final int SNAPSHOT_ENTRIES = 100;

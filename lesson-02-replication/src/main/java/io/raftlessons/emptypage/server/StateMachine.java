@@ -1,6 +1,11 @@
 package io.raftlessons.emptypage.server;
 
-/** The application that a {@link Server} replicates. Calls never overlap. */
+/**
+ * The application that a {@link Server} replicates. Calls never overlap.
+ *
+ * @deprecated use {@link io.raftlessons.emptypage.replica.StateMachine}
+ */
+@Deprecated
 public interface StateMachine {
   /** The size of the state above which writes are refused, because a snapshot is one packet. */
   int MAX_STATE_CHARS = 1_000_000;

@@ -1,4 +1,4 @@
-/** The main loop of the small program, which joins ticks, network, storage and Raft. */
+/** Deprecated: read the package {@code replica} instead. Programs for version 0.10 use this one. */
 @NullMarked
 package io.raftlessons.emptypage.server;
 

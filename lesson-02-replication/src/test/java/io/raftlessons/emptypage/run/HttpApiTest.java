@@ -37,6 +37,11 @@ class HttpApiTest {
           }
 
           @Override
+          public void status(CompletableFuture<Answer> answer) {
+            answer.complete(Answer.OK);
+          }
+
+          @Override
           public void snapshot(boolean take, CompletableFuture<Answer> answer) {
             answer.complete(Answer.OK);
           }
@@ -55,8 +60,9 @@ class HttpApiTest {
 
   @Test
   void requestBecomesACommand() throws IOException {
-    assertThat(call("PUT", "/kv/color", "light grün".getBytes(UTF_8))).isEqualTo(Answer.OK);
-    assertThat(commands).containsExactly(new Request(0, 0, "PUT", "color", "light grün"));
+    assertThat(call("PUT", "/kv/a%20b+%C3%BC/c", "light grün".getBytes(UTF_8)))
+        .isEqualTo(Answer.OK);
+    assertThat(commands).containsExactly(new Request(0, 0, "PUT", "a b+ü/c", "light grün"));
   }
 
   @Test
@@ -64,9 +70,7 @@ class HttpApiTest {
     api.close();
     api = start(5);
     byte x = 'x';
-    assertThat(call("DELETE", "/kv/color").status()).isEqualTo(405);
-    assertThat(call("PUT", "/kv/a.b", x).status()).isEqualTo(400);
-    assertThat(call("PUT", "/kv/color", (byte) ';').status()).isEqualTo(400);
+    assertThat(call("PUT", "/kv/color").status()).isEqualTo(400);
     assertThat(call("PUT", "/kv/color?client=7", x).status()).isEqualTo(400);
     assertThat(call("PUT", "/kv/color?client=7&number=0", x).status()).isEqualTo(400);
     assertThat(call("PUT", "/kv/color?client=1000000000&number=1", x).status()).isEqualTo(400);
@@ -107,8 +111,8 @@ class HttpApiTest {
   void wrongRequestsDoNotReachTheLog() throws IOException {
     assertThat(call("GET", "/color").status()).isEqualTo(404);
     assertThat(call("POST", "/kv/color", (byte) 'x').status()).isEqualTo(405);
-    assertThat(call("GET", "/kv/two%20words").status()).isEqualTo(400);
-    assertThat(call("GET", "/kv/" + "k".repeat(65)).status()).isEqualTo(400);
+    assertThat(call("GET", "/kv/%ff").status()).isEqualTo(400);
+    assertThat(call("GET", "/kv/" + "k".repeat(257)).status()).isEqualTo(400);
     assertThat(call("PUT", "/kv/color", (byte) 0xff).status()).isEqualTo(400);
     assertThat(call("PUT", "/kv/color", new byte[1025]).status()).isEqualTo(413);
     assertThat(commands).isEmpty();

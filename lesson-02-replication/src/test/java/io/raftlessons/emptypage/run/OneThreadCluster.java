@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Runs {@link LabServer}s on one thread, with disks and a network in memory. */
 final class OneThreadCluster {
@@ -28,6 +29,9 @@ final class OneThreadCluster {
 
   /** The size of all packets that did not arrive. */
   int lostBytes;
+
+  /** Sees each packet that arrives. */
+  Consumer<Packet> observer = packet -> {};
 
   private final Program program;
   private final Implementation classes;
@@ -59,7 +63,7 @@ final class OneThreadCluster {
             (to, sent) -> network.add(Map.entry(to, sent)),
             line -> reports.add(Servers.name(me) + " " + line),
             random,
-            () -> ++millis,
+            () -> millis,
             name -> servers.containsKey(Servers.number(name)),
             () -> 1);
     servers.put(me, new LabServer(program, classes, me, environment));
@@ -105,15 +109,19 @@ final class OneThreadCluster {
 
   void tick(int ticks) {
     for (int i = 0; i < ticks; i++) {
+      millis += 10;
       for (LabServer server : servers.values()) {
         server.tickRaft();
         server.tickService();
+        server.flush();
       }
       while (!network.isEmpty()) {
         int to = network.element().getKey();
         Packet next = network.remove().getValue();
         if (servers.containsKey(to) && to != isolated && next.getFrom() != isolated) {
+          observer.accept(next);
           server(to).receive(next);
+          server(to).flush();
         } else {
           lostBytes += next.getSerializedSize();
         }

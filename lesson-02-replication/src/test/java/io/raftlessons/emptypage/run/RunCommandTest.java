@@ -152,7 +152,7 @@ class RunCommandTest {
         .doesNotContain("409", "S3");
     assertThat(RunManual.of(new Program(5, true)))
         .contains("POST appends", "409", "S3")
-        .doesNotContain("DELETE", "The log has");
+        .doesNotContain("The log has");
   }
 
   @Test
@@ -174,7 +174,6 @@ class RunCommandTest {
               "kill d",
               "kill",
               "put color",
-              "get a/b",
               "get color",
               "cut s1",
               "heal",
@@ -190,7 +189,6 @@ class RunCommandTest {
             "There is no server 'd'",
             "There is no leader",
             "like this: put color blue",
-            "a key has 1 to 64 letters, digits or the signs _ . -",
             "No server runs",
             "s1 does not run",
             "nothing to heal",

@@ -1,8 +1,11 @@
 package io.raftlessons.emptypage.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlessons.course.UsageException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,11 +29,12 @@ final class ClusterConsole {
         add              starts a new server and makes it a voter. 'add s3' names it
         remove           removes the leader from the voters. 'remove s1' removes s1
       """;
-  private static final String SNAPSHOT_COMMANDS = "  fill 500         writes 500 values\n";
+  private static final String SNAPSHOT_COMMANDS = "  fill 300         writes 300 values\n";
   private static final String STORE_COMMANDS =
       """
         append color ish appends to a value
-        chaos            causes faults and checks all answers. 'chaos 60' takes 60 seconds
+        chaos            causes faults and checks all answers. 'chaos 60' has 60 seconds of faults
+        bench 32         lets 32 clients write for 5 seconds, and shows the rate
         wipe             deletes the directories of all servers, and comes back from S3
       """;
   private static final String QUIT =
@@ -94,7 +98,7 @@ final class ClusterConsole {
         switch (program.lesson()) {
           case 2 -> program.mayOnlyElect() ? "kill, status and start" : "put, kill, get and start";
           case 3 -> "put, add, remove, get and status";
-          case 4 -> "kill, fill 500, start and status";
+          case 4 -> "kill, fill 300, start and status";
           default -> "put, chaos, wipe and get";
         };
     out.print("\nType these commands here. Try " + tour + ", in this order:\n");
@@ -107,7 +111,7 @@ final class ClusterConsole {
     out.printf("  curl -X PUT %1$s/kv/color -d blue%n  curl %1$s/kv/color%n", url);
     if (program.hasStore()) {
       out.println("This append counts once, even if you repeat it at another server:");
-      out.printf("  curl %s/kv/color -H \"Idempotency-Key: order-17\" -d ish%n", url);
+      out.printf("  curl %s/kv/color -H \"Idempotency-Key: try-1\" -d ish%n", url);
     }
     out.println();
   }
@@ -135,12 +139,13 @@ final class ClusterConsole {
         case "saved" -> saved(servers(arguments));
         case "add" -> changes.add(oneServer(arguments).orElseGet(changes::nextServer));
         case "remove" -> remove(oneServer(arguments));
-        case "fill" -> fill(number(arguments, MAX_FILL, "fill 500"));
+        case "fill" -> fill(number(arguments, MAX_FILL, "fill 300"));
         case "chaos" ->
             chaos(
                 arguments.isEmpty()
                     ? Workloads.CHAOS_SECONDS
                     : number(arguments, MAX_CHAOS_SECONDS, "chaos 60"));
+        case "bench" -> bench(number(arguments, Bench.MAX_CLIENTS, "bench 32"));
         case "wipe" -> backup.orElseThrow().wipe();
         case "help" -> out.print(commands(program));
         case "quit", "exit" -> {
@@ -272,6 +277,15 @@ final class ClusterConsole {
     new Workloads(cluster, out).fill(count);
   }
 
+  private void bench(int clients) throws InterruptedException {
+    cluster.requireMajority();
+    String leader =
+        cluster
+            .awaitLeader(ELECTION_TIMEOUT)
+            .orElseThrow(() -> new UsageException("There is no leader. Type status."));
+    new Bench(cluster, out).run(clients, leader);
+  }
+
   /** Returns true if all answers to the test clients are linearizable. */
   boolean chaos(int seconds) throws IOException, InterruptedException {
     if (!cluster.cutOff().isEmpty()) {
@@ -306,10 +320,7 @@ final class ClusterConsole {
     if (arguments.size() != expected) {
       throw new UsageException("Type the command like this: " + example);
     }
-    Optional<String> brokenRule = HttpApi.brokenKeyRule(program, arguments.get(0));
-    if (brokenRule.isPresent()) {
-      throw new UsageException(brokenRule.get());
-    }
+
     String name =
         namesServer
             ? addressed(words.get(0).substring(1))
@@ -317,7 +328,8 @@ final class ClusterConsole {
     String url =
         cluster.url(name).orElseThrow(() -> new UsageException("No server runs. Type start."));
     String value = expected == 2 ? arguments.get(1) : "";
-    Answer answer = HttpCalls.attempt(method, url + HttpApi.PATH + arguments.get(0), value);
+    String key = URLEncoder.encode(arguments.get(0), UTF_8);
+    Answer answer = HttpCalls.attempt(method, url + HttpApi.PATH + key, value);
     if (answer.status() == 503 && cluster.cutOff().contains(name)) {
       // The cut explains the timeout, so the advice to look for a mistake would mislead.
       out.println(name + " answers: " + answer.text().replaceFirst(" Check that .*", ""));

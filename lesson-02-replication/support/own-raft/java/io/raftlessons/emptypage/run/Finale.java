@@ -2,10 +2,12 @@ package io.raftlessons.emptypage.run;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.replica.Replica;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.random.RandomGenerator;
 
@@ -13,13 +15,21 @@ import java.util.random.RandomGenerator;
 public interface Finale {
   /** Returns the implementation in lesson 5. */
   static Finale load() {
-    return ServiceLoader.load(Finale.class)
-        .findFirst()
+    return find()
         .orElseThrow(() -> new UsageException("run this command in the directory of lesson 5"));
   }
 
+  /** Returns the implementation; empty before lesson 5. */
+  static Optional<Finale> find() {
+    return ServiceLoader.load(Finale.class).findFirst();
+  }
+
   /** Creates the store and the ingress of one server. */
-  Service service(Implementation classes, LabServer server, RandomGenerator random);
+  Service service(
+      Implementation classes, LabServer server, Replica<?> replica, RandomGenerator random);
+
+  /** Returns the command of an entry in a form that people can read. */
+  String describe(String command);
 
   /** Starts to publish snapshots with the program's archive, which may be among the class files. */
   Uploads startUploads(

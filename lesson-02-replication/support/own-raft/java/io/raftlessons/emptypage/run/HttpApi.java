@@ -1,21 +1,15 @@
 package io.raftlessons.emptypage.run;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.raftlessons.emptypage.replica.LocalHttpServer;
+import io.raftlessons.emptypage.replica.LocalHttpServer.Response;
 import io.raftlessons.emptypage.store.Store.Request;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -23,30 +17,30 @@ import java.util.regex.Pattern;
 
 /** Turns HTTP requests for {@code /kv/KEY} into requests to the store, and waits for answers. */
 public final class HttpApi implements AutoCloseable {
-  static final String HOST = "127.0.0.1";
-  public static final String PATH = "/kv/";
+  static final String HOST = LocalHttpServer.HOST;
+  public static final String PATH = LocalHttpServer.STORE_PATH;
+  static final String STATUS_PATH = "/status";
   public static final String SNAPSHOT_PATH = "/snapshot";
 
   /** The client of a request that names none. */
   public static final int NO_CLIENT = 0;
 
-  static final int MAX_VALUE_BYTES = 1024;
+  static final int MAX_VALUE_BYTES = LocalHttpServer.MAX_VALUE_BYTES;
 
-  private static final int THREADS = 32;
   private static final Pattern SENDER =
       Pattern.compile("client=([1-9]\\d{0,8})&number=([1-9]\\d{0,8})");
-  private static final Pattern LOCAL = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1)(:\\d+)?");
 
   /** The server behind the API. Its methods return at once, and complete the answer later. */
   interface Backend {
     void submit(Request request, CallOptions options, CompletableFuture<Answer> answer);
 
+    void status(CompletableFuture<Answer> answer);
+
     /** Answers with the saved snapshot. If {@code take} is true, takes a new one first. */
     void snapshot(boolean take, CompletableFuture<Answer> answer);
   }
 
-  private final HttpServer server;
-  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+  private final LocalHttpServer server;
   private final Program program;
   private final Duration timeout;
   private final Backend backend;
@@ -57,71 +51,49 @@ public final class HttpApi implements AutoCloseable {
     this.program = program;
     this.timeout = timeout;
     this.backend = backend;
-    methods = List.of("GET", "PUT", program.hasStore() ? "POST" : "DELETE");
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    server.createContext("/", this::handle);
-    server.setExecutor(threads);
-    server.start();
-  }
-
-  /** Returns the rule that a key breaks; empty if the key is valid. */
-  static Optional<String> brokenKeyRule(Program program, String key) {
-    if (key.matches(program.hasStore() ? "[a-zA-Z0-9]{1,64}" : "\\w[\\w.-]{0,63}")) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "a key has 1 to 64 letters"
-            + (program.hasStore() ? " or digits" : ", digits or the signs _ . -"));
+    methods =
+        program.hasStore()
+            ? List.of("GET", "PUT", "POST", "DELETE")
+            : List.of("GET", "PUT", "DELETE");
+    server = LocalHttpServer.start(port, this::handle);
   }
 
   int port() {
-    return server.getAddress().getPort();
+    return server.port();
   }
 
-  private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      Answer answer = answer(exchange);
-      byte[] body = (answer.text() + "\n").getBytes(UTF_8);
-      exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-      exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-      exchange.getResponseHeaders().set("Allow", String.join(", ", methods));
-      if (exchange.getRequestMethod().equals("HEAD")) {
-        exchange.sendResponseHeaders(answer.status(), -1);
-      } else {
-        exchange.sendResponseHeaders(answer.status(), body.length);
-        exchange.getResponseBody().write(body);
-      }
-    }
+  private Response handle(HttpExchange exchange) throws IOException {
+    exchange.getResponseHeaders().set("Allow", String.join(", ", methods));
+    Answer answer = answer(exchange);
+    return new Response(answer.status(), answer.text());
   }
 
   private Answer answer(HttpExchange exchange) throws IOException {
-    // A web page can reach this port through a name of its own that resolves to this machine.
-    if (!LOCAL.matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Host"))).matches()) {
-      return new Answer(403, "call this server as localhost or " + HOST);
-    }
     String path = exchange.getRequestURI().getPath();
     String method = exchange.getRequestMethod();
     if (program.hasStore() && path.equals(SNAPSHOT_PATH) && method.matches("GET|PUT")) {
       return await(answer -> backend.snapshot(method.equals("PUT"), answer));
     }
+    if (path.equals(STATUS_PATH) && method.equals("GET")) {
+      return await(backend::status);
+    }
     if (!path.startsWith(PATH)) {
-      return new Answer(404, "there is no such path. Use " + PATH + "KEY");
+      return new Answer(404, "there is no such path. Use " + PATH + "KEY or " + STATUS_PATH);
     }
     if (!methods.contains(method)) {
       return new Answer(
-          405, "use GET, PUT or " + methods.get(2) + ". To write with curl, add -X PUT");
+          405, "use one of " + String.join(", ", methods) + ". To write with curl, add -X PUT");
     }
     // A browser lets any web page send a POST to this port.
     if (method.equals("POST") && exchange.getRequestHeaders().containsKey("Origin")) {
       return new Answer(403, "a web page may not append. Use curl");
     }
-    String key = path.substring(PATH.length());
-    Optional<String> brokenRule = brokenKeyRule(program, key);
-    if (brokenRule.isPresent()) {
-      return new Answer(400, brokenRule.get());
+    ByteString keyBytes = LocalHttpServer.key(exchange);
+    if (!LocalHttpServer.isText(keyBytes, LocalHttpServer.MAX_KEY_BYTES)) {
+      return new Answer(400, "a key has 1 to " + LocalHttpServer.MAX_KEY_BYTES + " bytes of UTF-8");
     }
-    ByteString value =
-        ByteString.copyFrom(exchange.getRequestBody().readNBytes(MAX_VALUE_BYTES + 1));
+    String key = keyBytes.toStringUtf8();
+    ByteString value = LocalHttpServer.value(exchange);
     if (value.size() > MAX_VALUE_BYTES) {
       return new Answer(413, "a value has at most " + MAX_VALUE_BYTES + " bytes");
     }
@@ -134,12 +106,12 @@ public final class HttpApi implements AutoCloseable {
     return submit(new Request(NO_CLIENT, 0, method, key, value.toStringUtf8()), CallOptions.NONE);
   }
 
-  /** Passes on only requests that the student's store may expect. */
+  /** Checks the query and the headers of a call in lesson 5, and passes the call on. */
   private Answer askStore(String method, String key, String body, HttpExchange exchange) {
     String query = exchange.getRequestURI().getRawQuery();
-    boolean reads = method.equals("GET");
-    if (!reads && !body.matches("[a-zA-Z0-9]+")) {
-      return new Answer(400, "a value has 1 to " + MAX_VALUE_BYTES + " letters or digits");
+    boolean takesValue = method.equals("PUT") || method.equals("POST");
+    if (takesValue && body.isEmpty()) {
+      return new Answer(400, "a value must not be empty. To remove a value, use DELETE");
     }
     int client = NO_CLIENT;
     int number = 0;
@@ -164,8 +136,13 @@ public final class HttpApi implements AutoCloseable {
     }
     OptionalInt lost =
         losses == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(losses));
-    String operation = method.equals("POST") ? "APPEND" : method;
-    Request request = new Request(client, number, operation, key, reads ? "" : body);
+    String operation =
+        switch (method) {
+          case "POST" -> "APPEND";
+          case "DELETE" -> "PUT"; // of "", which means no value
+          default -> method;
+        };
+    Request request = new Request(client, number, operation, key, takesValue ? body : "");
     Answer answer = submit(request, new CallOptions(idempotencyKey, lost));
     answer.outcome().ifPresent(outcome -> exchange.getResponseHeaders().set("Outcome", outcome));
     return answer;
@@ -193,7 +170,6 @@ public final class HttpApi implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 }

@@ -1,6 +1,10 @@
 package io.raftlessons.emptypage.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.store.Store.Request;
+import java.net.URLEncoder;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -56,8 +60,8 @@ final class KeyValueService implements Service {
       answer.complete(LOG_FULL);
       return;
     }
-    String command =
-        KeyValueStore.command(ids.get(), request.method(), request.key(), request.value());
+    String key = URLEncoder.encode(request.key(), UTF_8); // only the value may contain spaces
+    String command = KeyValueStore.command(ids.get(), request.method(), key, request.value());
     waiting.put(command, answer);
     offer(command);
   }
@@ -77,8 +81,8 @@ final class KeyValueService implements Service {
   }
 
   @Override
-  public void receive(int from, String command) {
-    proposeIfLeader(command);
+  public void receive(int from, ByteString command) {
+    proposeIfLeader(command.toStringUtf8());
   }
 
   private void proposeIfLeader(String command) {
@@ -100,7 +104,7 @@ final class KeyValueService implements Service {
     Optional<Answer> answer = store.apply(command);
     CompletableFuture<Answer> client = waiting.remove(command);
     if (client != null) {
-      answer.ifPresent(client::complete);
+      answer.ifPresent(result -> host.answer(client, result));
     }
   }
 

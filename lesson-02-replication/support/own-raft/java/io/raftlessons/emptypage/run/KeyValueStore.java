@@ -1,6 +1,9 @@
 package io.raftlessons.emptypage.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftlessons.emptypage.members.Voters;
+import java.net.URLDecoder;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -72,7 +75,8 @@ final class KeyValueStore {
         size = sizeOfOthers;
       }
       default -> {
-        return Optional.of(old == null ? Answer.noValue(key) : new Answer(200, old));
+        return Optional.of(
+            old == null ? Answer.noValue(URLDecoder.decode(key, UTF_8)) : new Answer(200, old));
       }
     }
     return Optional.of(Answer.OK);

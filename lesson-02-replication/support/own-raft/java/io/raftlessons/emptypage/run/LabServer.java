@@ -1,17 +1,18 @@
 package io.raftlessons.emptypage.run;
 
-import io.raftlessons.emptypage.RaftServer;
+import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
-import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
-import io.raftlessons.emptypage.server.Server;
-import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.util.List;
@@ -26,21 +27,18 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Extends the small program's {@link Server} for the console: checks and reports what Raft does,
- * and hosts the {@link Service} of the lesson. One thread calls all methods.
+ * Wraps a {@link Replica} for the console: checks and reports what Raft does, and hosts the {@link
+ * Service} of the lesson. One thread calls all methods.
  */
-public final class LabServer extends Server {
+public final class LabServer {
   private static final int RETRY_TICKS = 10;
-
-  /** The age of a message in Raft's ticks at which its sender no longer counts as the leader. */
-  private static final int HINT_TICKS = 60;
 
   /**
    * The surroundings of a server.
    *
    * @param reports takes {@code voters INDEX NAMES} for an applied configuration, {@code snapshot
    *     INDEX} for a saved snapshot, and {@code installed INDEX} for a leader's snapshot
-   * @param millis the time of day, which orders the ids of commands
+   * @param millis the time of day, which never goes back. It orders the ids of commands
    * @param runs tells whether the other server with a name may be running
    * @param slowdown the length of Raft's ticks, as a multiple of 10 ms
    */
@@ -56,36 +54,51 @@ public final class LabServer extends Server {
   private final Program program;
   private final List<String> names;
   private final Environment environment;
-  private final Service service;
+  private final int me;
+  private final SavedState disk;
+  private final Replica<Service> replica;
   private final MinorityEntries minorityEntries = new MinorityEntries();
 
   /** The term of the last message that this server has sent; 0 before the first one. */
   private int term;
 
-  /** The sender of the last AppendEntries, and the value of {@link #ticks} at its arrival. */
-  private int lastLeader = RaftServer.NOBODY;
+  private int lastApplied;
 
-  private long lastLeaderTick;
+  /** The index of the last snapshot that was reported; 0 before the first one. */
+  private int reportedSnapshot;
 
   private long ticks;
 
   LabServer(Program program, Implementation classes, int me, Environment environment) {
-    super(me, environment.network(), environment.disk(), environment.random());
+    this.me = me;
+    disk = environment.disk();
     this.program = program;
     this.environment = environment;
     names = program.serverNames();
     Snapshot snapshot = disk.snapshot();
+    lastApplied = snapshot.index();
     if (snapshot.index() > 0) {
       reportVoters(snapshot.voters());
-      environment.reports().accept("snapshot " + snapshot.index());
     }
-    raft = classes.raft().start(me, Servers.FIRST.size(), disk.saved(), snapshot, this);
+    reportNewSnapshot();
+    Replica.RaftFactory watchedRaft =
+        (id, servers, saved, start, outside) ->
+            classes.raft().start(id, servers, saved, start, new WatchedOutside(outside));
+    replica =
+        new Replica<>(
+            me,
+            disk,
+            this::transmit,
+            environment.random(),
+            watchedRaft,
+            host -> newService(classes, host));
+  }
+
+  private Service newService(Implementation classes, Replica<?> host) {
     if (classes.store().isPresent()) {
-      service = Finale.load().service(classes, this, environment.random());
-    } else {
-      service = new KeyValueService(this, program.hasSnapshots(), () -> newId(environment));
+      return Finale.load().service(classes, this, host, environment.random());
     }
-    start(raft, service);
+    return new KeyValueService(this, program.hasSnapshots(), () -> newId(environment));
   }
 
   private static String newId(Environment environment) {
@@ -95,7 +108,7 @@ public final class LabServer extends Server {
 
   /** Returns the term in which this server leads, or 0 if it does not lead. */
   public int leaderTerm() {
-    return raft.isLeader() ? term : 0;
+    return replica.isLeader() ? term : 0;
   }
 
   SavedState disk() {
@@ -116,83 +129,84 @@ public final class LabServer extends Server {
     return minorityEntries;
   }
 
-  /** Lets 10 ms pass for retries and snapshots, whose pace does not follow Raft's ticks. */
+  void tickRaft() {
+    replica.tick();
+  }
+
+  /** Lets 10 ms pass for retries, whose pace does not follow Raft's ticks. */
   void tickService() {
     if (++ticks % RETRY_TICKS == 0) {
-      call(service::retry);
+      replica.machine().retry();
     }
     if (ticks % slowdown() == 0) {
-      call(service::tick);
+      replica.machine().tick();
     }
     if (program.hasSnapshots()) {
-      tickSnapshots();
+      replica.compactIfDue();
+    }
+  }
+
+  /** Saves, and then lets the packets and answers of this batch leave. */
+  void flush() {
+    int oldLastIndex = lastIndex();
+    replica.flush();
+    reportNewSnapshot();
+    if (program.hasStore() && replica.isLeader()) { // a node proposes directly to the replica
+      List<Entry> log = disk.saved().log();
+      int oldEntries = Math.max(0, oldLastIndex - disk.snapshot().index());
+      log.stream().skip(oldEntries).forEach(minorityEntries::proposed);
     }
   }
 
   /** Replaces all applied entries by a snapshot at once. Returns false if Raft saves none. */
   boolean compact() {
-    if (lastApplied > disk.snapshot().index()) {
-      ticksToCompaction = 0; // the planned snapshot is older
-      call(() -> raftAs(SnapshotServer.class).compact(lastApplied, service.snapshot()));
+    flush();
+    int index = lastApplied;
+    if (index > disk.snapshot().index()) {
+      replica.compact(index, replica.machine().snapshot());
+      flush();
     }
-    return disk.snapshot().index() >= lastApplied;
+    return disk.snapshot().index() >= index;
   }
 
-  @Override
-  public void receive(Packet packet) {
+  void receive(Packet packet) {
     int appliedBefore = lastApplied;
-    if (packet.hasAppendEntries()
-        && packet.getAppendEntries().getTerm() >= disk.saved().currentTerm()) {
-      lastLeader = packet.getFrom();
-      lastLeaderTick = ticks;
-    }
-    super.receive(packet);
+    replica.receive(packet);
     if (packet.hasInstallSnapshot() && lastApplied > appliedBefore) {
+      flush();
       environment.reports().accept("installed " + lastApplied);
     }
   }
 
   /** Completes the answer when the request is done. Retries until the answer is complete. */
   void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
-    call(() -> service.submit(request, options, answer));
+    replica.machine().submit(request, options, answer);
+  }
+
+  void status(CompletableFuture<Answer> client) {
+    answer(client, new Answer(200, replica.status()));
   }
 
   /** Asks a leader to add or remove a voter, unless its log already has that change. */
   void changeVoter(int voter, boolean add) {
+    flush();
     Set<Integer> voters = voters();
-    if (!raft.isLeader() || voters.contains(voter) == add) {
-      return;
+    if (add && !voters.contains(voter)) {
+      replica.addVoter(voter);
+    } else if (!add && voters.contains(voter) && voters.size() > 2) {
+      replica.removeServer(voter);
     }
-    if (add) {
-      call(() -> raftAs(MemberServer.class).addVoter(voter));
-    } else if (voters.size() > 2) {
-      call(() -> raftAs(MemberServer.class).removeServer(voter));
-    }
-  }
-
-  private <T> T raftAs(Class<T> type) {
-    if (!type.isInstance(raft)) {
-      throw new IllegalStateException(
-          raft.getClass().getSimpleName() + " does not implement " + type.getSimpleName());
-    }
-    return type.cast(raft);
   }
 
   // The methods that the service calls
 
-  public int me() {
-    return me;
+  public long millis() {
+    return environment.millis().getAsLong();
   }
 
   /** Returns the length of a tick, as a multiple of 10 ms. */
   public int slowdown() {
     return environment.slowdown().getAsInt();
-  }
-
-  /** Returns the sender of the last AppendEntries; NOBODY if that message is old. */
-  public int leaderHint() {
-    // A removed server hears of no later leader, and would name the old one forever.
-    return ticks - lastLeaderTick < (long) HINT_TICKS * slowdown() ? lastLeader : RaftServer.NOBODY;
   }
 
   /** Returns false if a server is known not to run. No packet is sent to such a server. */
@@ -205,62 +219,107 @@ public final class LabServer extends Server {
     return Math.max(lastApplied, disk.snapshot().index() + disk.saved().log().size());
   }
 
-  @Override
-  public void propose(String command) {
-    if (raft.isLeader()) {
-      minorityEntries.proposed(new Entry(term, command));
-    }
-    super.propose(command);
+  void propose(String command) {
+    minorityEntries.proposed(new Entry(term, command));
+    replica.propose(command);
+  }
+
+  void answer(CompletableFuture<Answer> client, Answer answer) {
+    replica.answer(client, answer);
   }
 
   /** Sends a message to all other servers, because Raft does not say which one leads. */
-  public void broadcast(String text) {
-    IntStream.range(0, names.size()).filter(to -> to != me).forEach(to -> sendText(to, text));
+  void broadcast(String text) {
+    ByteString payload = ByteString.copyFromUtf8(text);
+    IntStream.range(0, names.size())
+        .filter(to -> to != me)
+        .forEach(to -> replica.send(to, payload));
   }
 
-  // The methods that Raft calls
-
-  @Override
-  public void send(int to, Message message) {
-    term = Math.max(term, message.term());
-    super.send(to, message);
-  }
-
-  @Override
-  protected void transmit(int to, Packet.Builder body) {
-    if (to < 0 || to >= names.size()) {
-      throw new IllegalArgumentException(
-          "send to server " + to + ": the servers are 0 to " + (names.size() - 1));
-    } else if (runs(to)) {
-      super.transmit(to, body);
+  private void transmit(int to, Packet packet) {
+    if (runs(to)) {
+      environment.network().accept(to, packet);
     }
   }
 
-  @Override
-  public void save(Saved state, Snapshot snapshot) {
-    boolean isNew = snapshot.index() != disk.snapshot().index();
-    super.save(state, snapshot);
-    if (isNew) {
-      environment.reports().accept("snapshot " + snapshot.index());
+  /** Checks and reports the calls of Raft, and passes them on to the replica. */
+  private final class WatchedOutside implements ReadOutside {
+    private final ReadOutside outside;
+
+    WatchedOutside(ReadOutside outside) {
+      this.outside = outside;
+    }
+
+    @Override
+    public void send(int to, Message message) {
+      term = Math.max(term, message.term());
+      outside.send(existing(to), message);
+    }
+
+    @Override
+    public void send(int to, InstallSnapshot message) {
+      outside.send(existing(to), message);
+    }
+
+    @Override
+    public void send(int to, Probe message) {
+      outside.send(existing(to), message);
+    }
+
+    private int existing(int server) {
+      if (server < 0 || server >= names.size()) {
+        throw new IllegalArgumentException(
+            "send to server " + server + ": the servers are 0 to " + (names.size() - 1));
+      }
+      return server;
+    }
+
+    @Override
+    public void save(Saved state) {
+      outside.save(state);
+    }
+
+    @Override
+    public void save(Saved state, Snapshot snapshot) {
+      outside.save(state, snapshot);
+    }
+
+    @Override
+    public void apply(int index, Entry entry) {
+      if (index != lastApplied + 1) {
+        throw new IllegalArgumentException(
+            "apply of entry " + index + ", but the next entry to apply is " + (lastApplied + 1));
+      }
+      lastApplied = index;
+      outside.apply(index, entry);
+      minorityEntries.applied(index, entry);
+      reportVoters(Voters.in(Entries.command(entry)));
+    }
+
+    @Override
+    public void restore(Snapshot snapshot) {
+      lastApplied = snapshot.index();
+      outside.restore(snapshot);
+      minorityEntries.restored();
+      reportVoters(snapshot.voters());
+    }
+
+    @Override
+    public void readable(int id) {
+      outside.readable(id);
+    }
+
+    @Override
+    public int random(int bound) {
+      return outside.random(bound);
     }
   }
 
-  @Override
-  public void apply(int index, Entry entry) {
-    if (index != lastApplied + 1) {
-      throw new IllegalArgumentException(
-          "apply of entry " + index + ", but the next entry to apply is " + (lastApplied + 1));
+  private void reportNewSnapshot() {
+    if (disk.snapshot().index() != reportedSnapshot) {
+      reportedSnapshot = disk.snapshot().index();
+      environment.reports().accept("snapshot " + reportedSnapshot);
     }
-    super.apply(index, entry);
-    minorityEntries.applied(index, entry);
-    reportVoters(Voters.in(Entries.command(entry)));
-  }
-
-  @Override
-  public void restore(Snapshot snapshot) {
-    super.restore(snapshot);
-    minorityEntries.restored();
-    reportVoters(snapshot.voters());
   }
 
   private void reportVoters(Set<Integer> voters) {

@@ -39,11 +39,7 @@ public final class LocalCluster implements AutoCloseable {
           "-ea",
           "-Dfile.encoding=UTF-8",
           "-Dstderr.encoding=UTF-8",
-          "--enable-native-access=ALL-UNNAMED", // for Netty, or JDK 24 and later warn
-          "-Djdk.httpserver.maxConnections=128",
-          "-Dsun.net.httpserver.maxReqTime=10",
-          "-Dsun.net.httpserver.maxRspTime=20",
-          "-Dsun.net.httpserver.nodelay=true");
+          "--enable-native-access=ALL-UNNAMED"); // for Netty, or JDK 24 and later warn
 
   /** A running process and its reports. The lock of the cluster guards the fields. */
   private static final class Server {

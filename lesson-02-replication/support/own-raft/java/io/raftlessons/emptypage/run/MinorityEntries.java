@@ -63,7 +63,9 @@ final class MinorityEntries {
   }
 
   static String describe(Entry entry) {
-    String withoutId = Entries.command(entry).replaceFirst("^\\p{XDigit}+-\\p{XDigit}+ ", "");
+    String command = Entries.command(entry);
+    String readable = Finale.find().map(finale -> finale.describe(command)).orElse(command);
+    String withoutId = readable.replaceFirst("^\\p{XDigit}+-\\p{XDigit}+ ", "");
     String line = withoutId.replaceAll("\\p{Cc}", " ").strip();
     String shown =
         line.length() > MAX_COMMAND_CHARS ? line.substring(0, MAX_COMMAND_CHARS) + "..." : line;

@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.run;
 
-import io.raftlessons.emptypage.server.Server;
+import io.raftlessons.emptypage.replica.LocalHttpServer;
+import io.raftlessons.emptypage.replica.Replica;
 import java.util.Locale;
 
 /** The part of {@code ./lab raft run --help} that describes the HTTP interface and the data. */
@@ -8,17 +9,18 @@ final class RunManual {
   private static final String REQUESTS =
       """
       Each server listens on 127.0.0.1, and accepts PUT, GET and DELETE of /kv/KEY. A key has at most
-      64 letters, digits or the signs _ . -, and a value has at most 1,024 bytes of UTF-8.
+      256 bytes of UTF-8, and a value at most 1,024. GET /status shows role, term, leader and voters.
       """;
   private static final String STORE_REQUESTS =
       """
-      Each server listens on 127.0.0.1, and accepts PUT, GET and POST of /kv/KEY. POST appends. A key
-      has at most 64 letters or digits, and a value at most 1,024. A request with ?client=7&number=1
+      Each server listens on 127.0.0.1, and accepts PUT, GET, POST and DELETE of /kv/KEY. POST appends.
+      GET /status shows role, term, leader and voters. A key has 1 to 256 bytes of UTF-8, and a value
+      1 to 1,024. The store gets both as letters and digits. A request with ?client=7&number=1
       takes effect once, whichever servers receive it. Any other request goes through the ingress of
       its server, and may have these headers:
         Idempotency-Key: order-17   Writes with this key count once. It has up to 128 characters.
-                                    Each key keeps its answer forever, and both count towards the
-                                    limit of the state.
+                                    The key counts for at least a minute after its last use. So long,
+                                    the key and its answer count towards the limit of the state.
         Lose-Answers: 2             The store's first 2 answers are lost, and the timeout is 1 second.
       The header Outcome of the response is done, not-done or unknown. curl -i shows it.
       """;
@@ -45,10 +47,13 @@ final class RunManual {
           "  507        The log has %d entries. Reads count too.\n",
           KeyValueService.MAX_ENTRIES);
   private static final String STATE_FULL =
-      String.format(
-          Locale.ROOT, "  507        The state has %d characters.\n", Service.MAX_STATE_CHARS);
-  private static final String TOO_MANY_SESSIONS =
-      "             Or the ingress has opened too many sessions.\n";
+      "  507        The state has " + Service.MAX_STATE_CHARS + " characters.\n";
+  private static final String STORE_FULL =
+      "  507        The state has 3 MB. DELETE some keys, or wait a minute for sessions to expire.\n";
+  private static final String BUSY =
+      "             Or the server has "
+          + LocalHttpServer.MAX_OPEN_CALLS
+          + " open requests, and refuses more.\n";
   private static final String DATA =
       """
 
@@ -65,10 +70,7 @@ final class RunManual {
       server, and add a new one.
       """;
   private static final String SNAPSHOTS =
-      String.format(
-          Locale.ROOT,
-          "Each server takes a snapshot after about %d entries.\n",
-          Server.SNAPSHOT_ENTRIES);
+      "Each server takes a snapshot after about " + Replica.SNAPSHOT_ENTRIES + " entries.\n";
   private static final String BUCKET =
       """
       Our solution takes the place of each class that you have not written. With our store, the
@@ -83,10 +85,11 @@ final class RunManual {
 
   /** Returns the text for the features of the program's lesson. */
   static String of(Program program) {
+    String full = program.hasSnapshots() ? STATE_FULL : LOG_FULL;
     return (program.hasStore() ? STORE_REQUESTS + STATUSES + OLD_NUMBER : REQUESTS + STATUSES)
         + (program.hasStore() ? STORE_FAILURES : LATE)
-        + (program.hasSnapshots() ? STATE_FULL : LOG_FULL)
-        + (program.hasStore() ? TOO_MANY_SESSIONS : "")
+        + BUSY
+        + (program.hasStore() ? STORE_FULL : full)
         + DATA
         + (program.hasMembers() ? MEMBERS : "")
         + (program.hasSnapshots() ? SNAPSHOTS : "")

@@ -7,7 +7,7 @@ import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.testrun.TestTimeLimit;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.network.Network;
-import io.raftlessons.emptypage.server.MainLoop;
+import io.raftlessons.emptypage.replica.MainLoop;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.Store.Request;
@@ -73,7 +73,7 @@ public final class ServerProcess {
   private final Class<?> raft;
   private final PrintStream reports;
 
-  private final MainLoop<LabServer> loop = new MainLoop<>();
+  private final MainLoop<LabServer> loop = new MainLoop<>(Duration.ofMillis(TickPace.TICK_MILLIS));
 
   /** The lines of the console that wait for the next tick. Unlike packets, none may be dropped. */
   private final BlockingQueue<String> orders = new ArrayBlockingQueue<>(1_024);
@@ -138,6 +138,7 @@ public final class ServerProcess {
     HttpApi http = new HttpApi(program, httpPort, timeout, new InboxBackend());
     Implementation classes = program.implementation();
     watch(Thread.currentThread());
+    long timeOfNanoZero = System.currentTimeMillis() - System.nanoTime() / 1_000_000;
     LabServer.Environment environment =
         new LabServer.Environment(
             disk,
@@ -148,13 +149,13 @@ public final class ServerProcess {
             },
             reports::println,
             new Random(),
-            System::currentTimeMillis,
+            () -> timeOfNanoZero + System.nanoTime() / 1_000_000,
             pings::runs,
             () -> slowdown);
     LabServer server = new LabServer(program, classes, me, environment);
     reports.println("ready " + http.port());
     long start = System.nanoTime();
-    loop.run(server, () -> tick(server, start));
+    loop.run(server, () -> tick(server, start), () -> flush(server));
   }
 
   private void receive(Packet packet, LabServer server) {
@@ -162,7 +163,6 @@ public final class ServerProcess {
       pings.receive(packet).ifPresent(time -> reports.println("roundtrip " + time.toMillis()));
     } else if (!cutOff) {
       server.receive(packet);
-      report(server);
     }
   }
 
@@ -170,6 +170,11 @@ public final class ServerProcess {
     @Override
     public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
       loop.offer(server -> server.submit(request, options, answer));
+    }
+
+    @Override
+    public void status(CompletableFuture<Answer> answer) {
+      loop.offer(server -> server.status(answer));
     }
 
     @Override
@@ -203,10 +208,10 @@ public final class ServerProcess {
     if (tick % PING_TICKS == 0) {
       pings.pingAll();
     }
-    report(server);
   }
 
-  private void report(LabServer server) {
+  private void flush(LabServer server) {
+    server.flush();
     if (server.leaderTerm() != reportedTerm) {
       reportedTerm = server.leaderTerm();
       reports.println("leads " + reportedTerm);

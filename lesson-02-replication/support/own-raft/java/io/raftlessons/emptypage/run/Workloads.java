@@ -62,7 +62,7 @@ public final class Workloads {
         };
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
     try {
-      await(start(threads, writer));
+      await(start(threads, CLIENTS, writer));
       out.println("Wrote " + count + " values, from key1 to key" + count + ".");
     } catch (RequestFailed e) {
       out.println("Wrote only " + written + " values. " + e.getMessage());
@@ -106,9 +106,9 @@ public final class Workloads {
     return answer;
   }
 
-  public static List<Future<?>> start(ExecutorService threads, Writer writer) {
+  public static List<Future<?>> start(ExecutorService threads, int clients, Writer writer) {
     List<Future<?>> writers = new ArrayList<>();
-    for (int i = 0; i < CLIENTS; i++) {
+    for (int i = 0; i < clients; i++) {
       int client = i;
       writers.add(
           threads.submit(

@@ -1,8 +1,8 @@
 package io.raftlessons.emptypage.bucket;
 
 import io.raftlessons.cluster.s3.EmbeddedS3;
-import io.raftlessons.emptypage.node.PlainBucket;
 import io.raftlessons.emptypage.run.SnapshotBucket;
+import io.raftlessons.kvstore.PlainBucket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

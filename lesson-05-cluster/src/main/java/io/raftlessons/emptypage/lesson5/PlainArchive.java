@@ -27,7 +27,7 @@ public final class PlainArchive implements Archive {
       int to = Math.min(state.length(), from + bucket.maxLength());
       store(folder + parts++, state.substring(from, to));
     }
-    store(folder + "manifest", parts + " " + state.hashCode());
+    store(folder + "manifest", parts + " " + checksum(state));
     deleteOld(snapshot.index());
   }
 
@@ -86,8 +86,22 @@ public final class PlainArchive implements Archive {
       parts.append(bucket.get(folder(index) + part).orElse(""));
     }
     String state = parts.toString();
-    boolean isWhole = words[1].equals("" + state.hashCode());
+    boolean isWhole = isChecksumOf(state, words[1]);
     return isWhole ? Optional.of(new Snapshot(index, state)) : Optional.empty();
+  }
+
+  /** Returns the 64-bit hash FNV-1a. The hash code of a string would not tell "Aa" from "BB". */
+  private static long checksum(String state) {
+    long hash = 0xcbf29ce484222325L;
+    for (int i = 0; i < state.length(); i++) {
+      hash = (hash ^ state.charAt(i)) * 0x100000001b3L;
+    }
+    return hash;
+  }
+
+  /** Also accepts the hash code, which the manifests of versions up to 0.10 have. */
+  private static boolean isChecksumOf(String state, String number) {
+    return number.equals("" + checksum(state)) || number.equals("" + state.hashCode());
   }
 
   /** Returns all names in the bucket, those of the oldest snapshot first. */

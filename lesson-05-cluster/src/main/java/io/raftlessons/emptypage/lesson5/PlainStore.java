@@ -1,17 +1,17 @@
 package io.raftlessons.emptypage.lesson5;
 
-import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.ShrinkableStore;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Writes go through the log and count once (thesis 6.3). Reads need no entry (thesis 6.4). */
-public final class PlainStore implements Store {
+public final class PlainStore implements ShrinkableStore {
   /** The number of a client's last write, and the answer to that write. */
   private record Session(int number, String answer) {}
 
   private final StoreOutside outside;
 
-  // The replicated state: only apply and restore change it
+  // The replicated state: only entries and snapshots change it
   private final Map<String, String> values = new TreeMap<>();
   private final Map<Integer, Session> sessions = new TreeMap<>();
 
@@ -60,6 +60,16 @@ public final class PlainStore implements Store {
       sessions.put(client, last);
     }
     outside.answer(client, last.number(), last.answer());
+  }
+
+  @Override
+  public void removeSession(int client) {
+    sessions.remove(client);
+  }
+
+  @Override
+  public void removeKey(String key) {
+    values.remove(key);
   }
 
   /** Returns "KEY VALUE;" for each key, and "CLIENT NUMBER ANSWER;" for each session. */

@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Carries the attempts of an ingress to the nodes. A subclass takes the outcomes of the calls. */
+/**
+ * Carries the attempts of an ingress to the nodes. A subclass takes the outcomes of the calls.
+ *
+ * @deprecated only copies of 0.10's {@code Main} use this class. See {@code io.raftlessons.kvstore}
+ */
+@Deprecated
 public abstract class Forwarder implements Ingress.IngressOutside {
   protected static final int TIMEOUT_TICKS = 500; // of one call
   protected static final int MAX_SESSIONS = 50_000; // of one ingress

@@ -20,7 +20,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Passes PUT, GET and POST of {@code /kv/KEY} to the ingress, and waits for their outcomes. */
+/**
+ * Passes PUT, GET and POST of {@code /kv/KEY} to the ingress, and waits for their outcomes.
+ *
+ * @deprecated only copies of 0.10's {@code Main} use this class. See {@code io.raftlessons.kvstore}
+ */
+@Deprecated
 final class HttpFront extends Forwarder {
   private record Answer(int status, String text) {}
 

@@ -1,24 +1,29 @@
 package io.raftlessons.emptypage.node;
 
-import io.raftlessons.cluster.s3.EmbeddedS3;
+import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
-/** Runs an S3 server for {@link Main}. It stands in for Amazon, and is no part of the program. */
+/**
+ * Runs the S3 server in the directory "s3", where a copy of 0.10's {@code Main} looks for it.
+ *
+ * @deprecated use the command {@code bucket} of {@link io.raftlessons.kvstore.Main}
+ */
+@Deprecated
 public final class LocalS3 {
   private LocalS3() {}
 
   public static void main(String[] args) throws InterruptedException {
-    try (EmbeddedS3 s3 =
-        EmbeddedS3.start(
-            Main.DATA.resolve("s3"), Main.S3_PORT, Optional.empty(), List.of(PlainBucket.NAME))) {
-      System.out.println("S3 runs at " + s3.endpoint());
-      Thread.currentThread().join();
+    Path data = Path.of(System.getProperty("data", "target/by-hand"));
+    try {
+      if (!Files.exists(data.resolve("bucket"))) {
+        new RealDisk(data).createDirectories("s3/objects");
+      }
     } catch (IOException e) {
-      // The server's own advice names the options of the production cluster.
-      System.err.println(("Stopped: " + e.getMessage()).replaceFirst("port with .*", "-Dport"));
+      System.err.println("Stopped: " + e + ". Choose another -Ddata");
       System.exit(1);
     }
+    io.raftlessons.kvstore.Main.main(new String[] {"bucket"});
   }
 }

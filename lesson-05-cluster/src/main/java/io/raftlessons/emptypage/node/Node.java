@@ -14,7 +14,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Passes the attempts of all ingresses to the leader's store, and sends its answers back. */
+/**
+ * Passes the attempts of all ingresses to the leader's store, and sends its answers back.
+ *
+ * @deprecated only copies of 0.10's {@code Main} use this class. See {@code io.raftlessons.kvstore}
+ */
+@Deprecated
 public class Node implements StateMachine, Store.StoreOutside {
   /** An attempt of a {@link Forwarder}. Without a session's name, the request keeps its client. */
   protected record Forwarded(int from, String id, String session, Request request) {}
@@ -118,12 +123,21 @@ public class Node implements StateMachine, Store.StoreOutside {
 
   @Override
   public void apply(String command) {
+    requireOldFormat(command);
     String argument = command.substring(command.indexOf(' ') + 1);
     if (command.startsWith("store ")) {
       store.apply(argument);
     } else if (command.startsWith("session ")) {
       register(argument);
       take(unregistered, attempt -> attempt.session().equals(argument)).forEach(this::handle);
+    }
+  }
+
+  /** Stops the server, because it would silently skip the writes of a later version. */
+  private static void requireOldFormat(String text) {
+    if (text.startsWith("command-2 ") || text.startsWith("\0header-2 ")) {
+      throw new IllegalStateException(
+          "io.raftlessons.kvstore.Main has written this data. Run that class, with -Dmine for your own classes");
     }
   }
 
@@ -139,6 +153,7 @@ public class Node implements StateMachine, Store.StoreOutside {
 
   @Override
   public void restore(String state) {
+    requireOldFormat(state);
     clients.clear();
     int end = state.startsWith(SESSIONS) ? state.indexOf('\n') : -1;
     Stream.of(state.substring(0, end + 1).split("[ \n]")).skip(1).forEach(this::register);

@@ -9,7 +9,12 @@ import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 
-/** Publishes snapshots on a thread of its own, so Raft never waits for the bucket. */
+/**
+ * Publishes snapshots on a thread of its own, so Raft never waits for the bucket.
+ *
+ * @deprecated only copies of 0.10's {@code Main} use this class. See {@code io.raftlessons.kvstore}
+ */
+@Deprecated
 final class Uploader {
   volatile Snapshot newest = SavedState.NO_SNAPSHOT; // only the main loop writes this field
   private int publishedIndex;

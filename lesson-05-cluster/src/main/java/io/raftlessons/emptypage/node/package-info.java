@@ -1,6 +1,6 @@
 /**
- * The rest of the small program: its main method, HTTP and the bucket. See
- * docs/learn/plain-raft.md.
+ * Deprecated: read {@code io.raftlessons.kvstore} instead. This package keeps the commands of
+ * version 0.10 working, and the copies that students have made of its {@code Main}.
  */
 @NullMarked
 package io.raftlessons.emptypage.node;

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.s3.EmbeddedS3;
-import io.raftlessons.emptypage.node.Main;
-import io.raftlessons.emptypage.node.PlainBucket;
-import io.raftlessons.emptypage.server.Server;
+import io.raftlessons.emptypage.lesson5.PlainArchive;
+import io.raftlessons.kvstore.Main;
+import io.raftlessons.kvstore.PlainBucket;
 import io.raftlessons.runtime.FreePorts;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,10 +33,19 @@ import org.junit.jupiter.api.io.TempDir;
 class ByHandTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
+  /**
+   * The Main of version 0.10, and the directory of a cluster of that version. The bucket has the
+   * orders 17 and 18. The orders 19 and 20 are only in the logs.
+   */
+  private static final Path VERSION_0_10 = Path.of("src/test/resources/emptypage/by-hand-0.10");
+
+  private static final String OLD_MAIN = "io.raftlessons.emptypage.node.Main";
+
+  private String mainClass = Main.class.getName();
   private final Path data;
   private final int port =
       IntStream.generate(FreePorts::next)
-          .filter(first -> IntStream.range(first, first + 7).allMatch(FreePorts::isFree))
+          .filter(first -> IntStream.range(first, first + 15).allMatch(FreePorts::isAvailable))
           .findFirst()
           .orElseThrow();
   private final List<Process> processes = new ArrayList<>();
@@ -55,9 +69,13 @@ class ByHandTest {
             "-Ddata=" + data,
             "-Dport=" + port,
             "-Dtick=30",
-            Main.class.getName());
+            mainClass);
     builder.command().addAll(List.of(arguments));
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder
+        .environment()
+        .put(
+            "CLASSPATH",
+            data.resolve("own") + File.pathSeparator + System.getProperty("java.class.path"));
     builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(data.resolve("output").toFile()));
@@ -70,45 +88,106 @@ class ByHandTest {
     return Files.readString(data.resolve("output"), Charset.defaultCharset());
   }
 
-  private String call(int server, String method, String value, String key) throws Exception {
-    String url = "http://127.0.0.1:" + (port + server) + "/kv/cart";
+  private Answer call(int server, String method, String path, String value, String key)
+      throws Exception {
+    String url = "http://127.0.0.1:" + (port + (server < 3 ? server : server + 4)) + path;
     CallOptions options = new CallOptions(key, OptionalInt.empty());
-    return Workloads.untilAnswered(() -> HttpCalls.attempt(method, url, value, options), () -> {})
-        .text();
+    return Workloads.untilAnswered(() -> HttpCalls.attempt(method, url, value, options), () -> {});
+  }
+
+  private String call(int server, String method, String path) throws Exception {
+    return call(server, method, path, "", "").text();
+  }
+
+  private String order(int server, String item, String key) throws Exception {
+    return call(server, "POST", "/kv/cart", item, key).text();
   }
 
   @Test
-  void valuesAndSessionsComeBackFromTheBucketAfterAllDisksAreLost() throws Exception {
-    EmbeddedS3 s3 =
-        EmbeddedS3.start(data.resolve("s3"), port + 6, Optional.empty(), List.of(PlainBucket.NAME));
+  void clusterOfVersion010ReplacesAServerAndComesBackFromTheBucket() throws Exception {
+    EmbeddedS3 s3 = startWithOldData();
     try (s3) {
-      initAndRunAMajority();
-      assertThat(call(0, "POST", "book", "order-17")).isEqualTo("book");
-      assertThat(call(1, "POST", "book", "order-17")).isEqualTo("book");
-      assertThat(call(1, "PUT", "two words", "")).contains("letters or digits");
-      for (int i = 0; i < Server.SNAPSHOT_ENTRIES; i++) {
-        call(0, "PUT", "pen", "");
-      }
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("The bucket has"));
+      mainClass = OLD_MAIN;
+      java("run", "0");
+      mainClass = Main.class.getName();
+      Process second = java("run", "1");
+      assertThat(order(0, "book", "order-17")).isEqualTo("book");
+      assertThat(order(1, "lamp", "order-19")).isEqualTo("bookpenlamp");
+      assertThat(call(1, "GET", "/kv/Zebra")).isEqualTo("Z41z9");
+      assertThat(call(1, "DELETE", "/kv/Zebra")).isEqualTo("ok");
+      assertThat(call(1, "PUT", "/kv/cart", "x".repeat(1_025), "").status()).isEqualTo(400);
+
+      lose("s2");
+      assertThat(call(0, "DELETE", "/voters/1")).contains("first remove a server that is lost");
+      assertThat(call(0, "DELETE", "/voters/2")).contains("\"voters\": [0, 1]");
+      assertThat(call(1, "DELETE", "/voters/1")).contains("two voters must remain");
+      assertThat(java("join", "3").waitFor()).isZero();
+      java("run", "3");
+      assertThat(call(3, "GET", "/kv/Zebra")).isEqualTo("no value");
+      assertThat(call(1, "PUT", "/voters/3")).contains("\"voters\": [0, 1, 3]");
+      second.destroyForcibly().onExit().join();
+      assertThat(order(3, " & tea", "order-21")).isEqualTo("bookpenlampmug & tea");
+      call(3, "PUT", "/kv/my-key", "lastWrite", "");
+
+      awaitInBucket(s3, "lastWrite");
       killAll();
-      for (String name : List.of("s0", "s1", "s2")) {
-        assertThat(java("init").waitFor()).as("init while %s has files", name).isEqualTo(1);
-        Files.move(data.resolve(name), data.resolve("lost-" + name));
-      }
-      assertThat(java("run", "0").waitFor()).as("a server without files").isEqualTo(1);
+      lose("s0", "s1", "server3");
       initAndRunAMajority();
-      assertThat(call(1, "POST", "book", "order-17")).isEqualTo("book");
-      assertThat(call(0, "GET", "", "")).isEqualTo("pen");
+      assertThat(order(2, " & tea", "order-21")).isEqualTo("bookpenlampmug & tea");
+      assertThat(call(1, "GET", "/kv/my-key")).isEqualTo("lastWrite");
 
       Files.writeString(data.resolve("cluster-id"), "another");
-      java("run", "2");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("s2 belongs to"));
+      java("run", "0");
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("s0 belongs to"));
+    }
+  }
+
+  @Test
+  void copyOfTheMainOfVersion010RestoresTheBucketOfThatVersion() throws Exception {
+    EmbeddedS3 s3 = startWithOldData();
+    try (s3) {
+      Path copy = Files.copy(VERSION_0_10.resolve("Main.java.txt"), data.resolve("Main.java"));
+      String[] arguments = {"-proc:none", "-d", data.resolve("own").toString(), copy.toString()};
+      assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+      mainClass = OLD_MAIN;
+      lose("s0", "s1", "s2");
+      initAndRunAMajority();
+      assertThat(order(1, "book", "order-17")).isEqualTo("book");
+      assertThat(order(2, "tea", "order-21")).isEqualTo("bookpentea");
+    }
+  }
+
+  private EmbeddedS3 startWithOldData() throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(VERSION_0_10.resolve("data.zip"));
+        Stream<Path> files = Files.walk(zip.getPath("/"))) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, data.resolve(file.toString().substring(1)));
+      }
+    }
+    return EmbeddedS3.start(
+        data.resolve("s3"), port + 6, Optional.empty(), List.of(PlainBucket.NAME));
+  }
+
+  private void awaitInBucket(EmbeddedS3 s3, String word) throws IOException {
+    List<String> login = Files.readAllLines(data.resolve("s3/credentials"));
+    try (PlainBucket bucket = new PlainBucket(s3.endpoint(), login.get(0), login.get(1))) {
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofSeconds(1))
+          .ignoreException(IOException.class) // an upload may disturb the restore
+          .until(() -> new PlainArchive(bucket).restore().orElseThrow().state().contains(word));
+    }
+  }
+
+  private void lose(String... directories) throws IOException {
+    for (String name : directories) {
+      Files.move(data.resolve(name), data.resolve("lost-" + name));
     }
   }
 
   private void initAndRunAMajority() throws Exception {
     assertThat(java("init").waitFor()).as("%s", output()).isZero();
-    java("run", "0");
     java("run", "1");
+    java("run", "2");
   }
 }

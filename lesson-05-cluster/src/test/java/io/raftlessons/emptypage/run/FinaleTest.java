@@ -106,8 +106,10 @@ class FinaleTest {
 
   @Test
   void writesSurviveChaosAndTheLossOfAllDirectories() throws Exception {
-    assertThat(run(5, "put color blue", "chaos 1", "append color ish", "wipe", "get color"))
+    assertThat(
+            run(5, "put color blue", "bench 8", "chaos 1", "append color ish", "wipe", "get color"))
         .containsSubsequence(
+            "entries in each save of the leader",
             "was killed",
             "Calls through the ingress",
             "PASSED",

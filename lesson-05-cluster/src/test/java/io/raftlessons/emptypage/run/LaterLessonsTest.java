@@ -10,16 +10,16 @@ import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.ingress.Ingress.Attempt;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
-import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.lesson5.PlainRaft;
 import io.raftlessons.emptypage.lesson5.PlainStore;
+import io.raftlessons.emptypage.replica.Replica;
 import io.raftlessons.emptypage.run.finale.Caller;
 import io.raftlessons.emptypage.run.finale.ChaosHistory;
 import io.raftlessons.emptypage.run.finale.TestClient;
-import io.raftlessons.emptypage.server.Server;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
+import io.raftlessons.kvstore.LabNode;
 import io.raftlessons.replication.history.Operation;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -37,6 +37,9 @@ import org.junit.jupiter.api.Test;
  * Runs the servers of {@code ./lab raft run} on one thread, with our solutions of lessons 3 to 5.
  */
 class LaterLessonsTest {
+  /** A value that fills the store, together with its copy in the session. */
+  private static final String FILLING = "x".repeat(1_499_500);
+
   private static OneThreadCluster start(int lesson) throws Exception {
     Program program = new Program(lesson, true);
     return new OneThreadCluster(program, program.implementation());
@@ -77,7 +80,7 @@ class LaterLessonsTest {
     OneThreadCluster cluster = start(4);
     int away = cluster.follower();
     cluster.isolated = away;
-    for (int i = 0; i < 2 * Server.SNAPSHOT_ENTRIES; i++) {
+    for (int i = 0; i < 2 * Replica.SNAPSHOT_ENTRIES; i++) {
       cluster.request(cluster.leader(), "PUT", "key" + i, "value" + i);
     }
     cluster.isolated = -1;
@@ -89,7 +92,7 @@ class LaterLessonsTest {
         .startsWith(Servers.name(away));
     cluster.start(away);
     assertThat(answer(cluster.request(away, "GET", "key1", "")).text()).isEqualTo("value1");
-    assertThat(cluster.server(away).disk().saved().log()).hasSizeLessThan(Server.SNAPSHOT_ENTRIES);
+    assertThat(cluster.server(away).disk().saved().log()).hasSizeLessThan(Replica.SNAPSHOT_ENTRIES);
   }
 
   @Test
@@ -110,7 +113,7 @@ class LaterLessonsTest {
               Proxy.newProxyInstance(type.getClassLoader(), type.getInterfaces(), spy);
         };
     var cluster = new OneThreadCluster(new Program(4, true), Implementation.of(recording));
-    for (int i = 0; i < Server.SNAPSHOT_ENTRIES + 2; i++) {
+    for (int i = 0; i < Replica.SNAPSHOT_ENTRIES + 2; i++) {
       cluster.request(0, "PUT", "k", "v");
     }
     cluster.server(0).compact();
@@ -284,16 +287,17 @@ class LaterLessonsTest {
     OneThreadCluster cluster = start(5);
     int leader = cluster.leader();
     // The session has a copy of the value.
-    cluster.request(leader, new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2)));
+    cluster.request(leader, new Request(7, 1, "PUT", "k", FILLING));
     cluster.tick(10);
-    assertThat(answer(cluster.request(leader, "PUT", "a", "b"))).isEqualTo(Service.STATE_FULL);
+    assertThat(answer(cluster.request(leader, "PUT", "a", "b".repeat(1_000))))
+        .isEqualTo(LabNode.FULL);
     assertThat(answer(cluster.request(leader, "GET", "a", "")).status()).isEqualTo(404);
   }
 
   @Test
   void fullStoreConfirmsTheRetryOfAnAppliedWrite() throws Exception {
     OneThreadCluster cluster = start(5);
-    Request write = new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2));
+    Request write = new Request(7, 1, "PUT", "k", FILLING);
     cluster.request(cluster.leader(), write);
     cluster.tick(10);
     assertThat(answer(cluster.request(cluster.follower(), write))).isEqualTo(Answer.OK);
@@ -333,7 +337,7 @@ class LaterLessonsTest {
   @Test
   void fullStoreConfirmsARetryThroughAFollowerWhoseStoreNeverAnswers() throws Exception {
     OneThreadCluster cluster = startWithSilentFollowers();
-    Request write = new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2));
+    Request write = new Request(7, 1, "PUT", "k", FILLING);
     cluster.request(cluster.leader(), write);
     cluster.tick(30);
     assertThat(answer(cluster.request(cluster.follower(), write))).isEqualTo(Answer.OK);
@@ -350,35 +354,6 @@ class LaterLessonsTest {
     assertThat(answer(cluster.request(cluster.leader(), write)).status()).isEqualTo(409);
   }
 
-  /** An ingress that opens sessions for each call, and sends one attempt to its own server. */
-  private record WastefulIngress(int me, IngressOutside outside, int sessions) implements Ingress {
-    @Override
-    public void call(Call call) {
-      for (int i = 1; i < sessions; i++) {
-        outside.newClient();
-      }
-      String key = call.idempotencyKey();
-      int client = key.isEmpty() ? outside.newClient() : outside.clientOf(key);
-      Request request = new Request(client, 1, call.method(), call.key(), call.value());
-      outside.send(new Attempt(call.id(), me, request));
-    }
-
-    @Override
-    public void tick() {}
-
-    @Override
-    public void answered(Attempt attempt, String value) {
-      outside.done(attempt.call(), value);
-    }
-
-    @Override
-    public void refused(Attempt attempt, int leader) {}
-  }
-
-  private static OneThreadCluster startWithSessionsPerCall(int sessions) throws Exception {
-    return startWithIngress((me, servers, outside) -> new WastefulIngress(me, outside, sessions));
-  }
-
   private static OneThreadCluster startWithIngress(Ingress.Factory ingress) throws Exception {
     Program program = new Program(5, true);
     Implementation ours = program.implementation();
@@ -389,26 +364,19 @@ class LaterLessonsTest {
   }
 
   @Test
-  void ingressAtItsLimitOfSessionsRefusesNewOnesAndServesAKnownKey() throws Exception {
-    OneThreadCluster cluster = startWithSessionsPerCall(50_000);
-    int leader = cluster.leader();
-    assertThat(append(cluster, leader, "a", "first").text()).isEqualTo("a");
-    assertThat(append(cluster, leader, "b", "second").text()).contains("50000 sessions");
-    assertThat(append(cluster, leader, "c", "").status()).isEqualTo(507);
-    assertThat(append(cluster, leader, "a", "first").text()).isEqualTo("a");
-  }
-
-  @Test
-  void fullStoreWithManySessionsRefusesAReadThatNeedsAnother() throws Exception {
-    OneThreadCluster cluster = startWithSessionsPerCall(1);
-    int leader = cluster.leader();
-    for (int i = 0; i <= 1_000; i++) {
-      assertThat(answer(cluster.request(leader, "GET", "a", "")).status()).isEqualTo(404);
+  void sessionOfANamedClientOutlastsAnIdempotencyKeyAndARejection() throws Exception {
+    OneThreadCluster cluster = start(5);
+    Request write = new Request(7, 1, "APPEND", "k", "a");
+    cluster.request(0, write);
+    append(cluster, 0, "b", "order-17");
+    Request tooLarge = new Request(7, 2, "PUT", "k", FILLING + FILLING);
+    assertThat(answer(cluster.request(0, tooLarge))).isEqualTo(LabNode.FULL);
+    cluster.tick(7_000);
+    for (int server = 0; server < 3; server++) {
+      cluster.start(server);
     }
-    cluster.request(leader, new Request(7, 1, "PUT", "k", "x".repeat(Service.MAX_STATE_CHARS / 2)));
-    cluster.tick(10);
-    assertThat(answer(cluster.request(leader, "GET", "a", "")).text())
-        .contains("no room for another session");
+    assertThat(answer(cluster.request(1, write)).text()).isEqualTo("a");
+    assertThat(append(cluster, 0, "c; ü", "order-17").text()).isEqualTo("abc; ü");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.members.Voters;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.store.ReadServer;
+import io.raftlessons.emptypage.store.ShrinkableStore;
 import io.raftlessons.emptypage.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,6 +135,7 @@ public final class StudentApi {
                 SnapshotServer.class,
                 ReadServer.class,
                 Store.class,
+                ShrinkableStore.class,
                 Ingress.class,
                 Archive.class)
             .map(Type::getInternalName)

@@ -12,6 +12,7 @@ import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ReadServer;
+import io.raftlessons.emptypage.store.ShrinkableStore;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.site.interpreter.Interpreter;
@@ -35,6 +36,7 @@ final class InterpretedSolution {
           SnapshotServer.class,
           ReadServer.class,
           Store.class,
+          ShrinkableStore.class,
           Ingress.class,
           Archive.class);
 

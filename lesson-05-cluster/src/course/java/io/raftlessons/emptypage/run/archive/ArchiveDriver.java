@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveDriver implements Archive {
   static final String ADVICE = "Run ./lab raft 8 to find the mistake";
 
-  /** A full store has at most 750 parts of this length, even if every character is encoded. */
+  /** A full store has at most 3,000 parts of this length, even if every character is encoded. */
   static final int MAX_LENGTH = 4_096;
 
   /** Every list has about this many pages, because each page costs a whole list in S3. */
   private static final int PAGES = 4;
 
-  /** The requests that one call may make. Our archive needs 4,000 for the largest snapshot. */
-  private static final int MAX_REQUESTS = 20_000;
+  /** The requests that one call may make. Our archive needs 16,000 for the largest snapshot. */
+  private static final int MAX_REQUESTS = 80_000;
 
   private final String name;
   private final Function<Bucket, Archive> constructor;

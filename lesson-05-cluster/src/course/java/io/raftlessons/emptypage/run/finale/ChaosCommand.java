@@ -68,10 +68,12 @@ final class ChaosCommand {
 
   /** Causes faults while clients append and read. Returns true if all answers are linearizable. */
   boolean run(int seconds) throws IOException, InterruptedException {
-    out.printf(
-        Locale.ROOT,
-        "Clients append and read for %d seconds, while servers are killed or cut off.%n",
-        seconds);
+    out.println(
+        "Clients append and read for at least "
+            + seconds
+            + " seconds, while servers are killed or cut off.");
+    out.println(
+        "Then all servers restart, and all answers are checked. That can take a further minute.");
     int firstId = ThreadLocalRandom.current().nextInt(1_000_000, 500_000_000);
     ChaosHistory history = new ChaosHistory("chaos" + firstId + "part", System::nanoTime);
     List<TestClient> clients = new ArrayList<>();
@@ -105,7 +107,7 @@ final class ChaosCommand {
       // Faults seldom last for a whole timeout, so two calls meet these cases on purpose.
       Caller unlucky = new Caller('u', history);
       unlucky.write(anyNode(), OptionalInt.of(Caller.ALL_ANSWERS));
-      List<Future<?>> writers = Workloads.start(threads, writer);
+      List<Future<?>> writers = Workloads.start(threads, Workloads.CLIENTS, writer);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       int faults = 0;
       do { // a writer ends early if a request has failed, or if a server has stopped by itself
@@ -121,6 +123,7 @@ final class ChaosCommand {
       last.forEach(cluster::kill);
       out.println("All servers were killed");
       cluster.start(all);
+      out.println("Reading all keys, and checking the answers ...");
       late.repeat(early);
       for (String key : history.keys()) {
         late.read(key);

@@ -2,6 +2,7 @@ package io.raftlessons.emptypage.run.finale;
 
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.replica.Replica;
 import io.raftlessons.emptypage.run.ClusterData;
 import io.raftlessons.emptypage.run.Finale;
 import io.raftlessons.emptypage.run.LabServer;
@@ -11,8 +12,7 @@ import io.raftlessons.emptypage.run.Service;
 import io.raftlessons.emptypage.run.SnapshotBucket;
 import io.raftlessons.emptypage.run.archive.ArchiveFolders;
 import io.raftlessons.emptypage.run.archive.Backup;
-import io.raftlessons.emptypage.run.ingress.IngressDriver;
-import io.raftlessons.emptypage.run.ingress.StoreService;
+import io.raftlessons.kvstore.LabNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
@@ -23,13 +23,15 @@ public final class FinaleParts implements Finale {
   private static final Program OURS = new Program(5, true);
 
   @Override
-  public Service service(Implementation classes, LabServer server, RandomGenerator random) {
-    Ingress.Factory ours = OURS.ingress();
-    return new StoreService(
-        server,
-        classes.store().orElseThrow(),
-        new IngressDriver(server, random, classes.ingress().orElse(ours)),
-        new IngressDriver(server, random, ours));
+  public Service service(
+      Implementation classes, LabServer server, Replica<?> replica, RandomGenerator random) {
+    Ingress.Factory ingress = classes.ingress().orElseGet(OURS::ingress);
+    return new LabNode(server, replica, classes.store().orElseThrow(), ingress, random);
+  }
+
+  @Override
+  public String describe(String command) {
+    return LabNode.describe(command);
   }
 
   @Override

@@ -68,6 +68,14 @@ class BackupTest {
     }
   }
 
+  @Test
+  void ourArchiveDetectsDamageThatKeepsTheHashCode() throws IOException {
+    Archive archive = new PlainArchive(bucket);
+    archive.publish(new Archive.Snapshot(1, "Aa"));
+    bucket.put("0000000001/0", "BB");
+    assertThat(archive.restore()).isEmpty();
+  }
+
   private ArchiveFolders mine() throws IOException {
     return new ArchiveFolders(bucket, "MyArchive", OneObject::new, PlainArchive::new);
   }

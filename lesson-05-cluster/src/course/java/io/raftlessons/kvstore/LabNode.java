@@ -1,0 +1,182 @@
+package io.raftlessons.kvstore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.ingress.Ingress.Call;
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.CallOptions;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.LabServer;
+import io.raftlessons.emptypage.run.Service;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.Request;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
+import io.raftlessons.kvstore.wire.Command;
+import io.raftlessons.kvstore.wire.NodeMessage;
+import io.raftlessons.kvstore.wire.OpenSession;
+import io.raftlessons.kvstore.wire.Reply;
+import java.net.URLEncoder;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * Wraps a {@link Node} for {@code ./lab raft run}: serves callers that name their own client, and
+ * rejects an idempotency key that belongs to another request. The class is in the package of the
+ * node, so that the node's parts need not be public.
+ *
+ * <p>The session of an idempotency key has the name {@code kKEY/DIGEST}, with the request's digest.
+ */
+public final class LabNode implements Service {
+  public static final Answer FULL =
+      new Answer(
+          507,
+          HttpFront.STORE_FULL
+              + ". To begin with an empty store, quit and run the command again with --fresh");
+
+  /** Takes the place of the store's answer. No store answers with such characters. */
+  private static final String KEY_IN_USE = "key in use";
+
+  /** The least timeout of a call in ticks. With longer ticks, a call gets fewer of them. */
+  private static final int SHORTEST_TIMEOUT = 100;
+
+  private final LabServer lab;
+  private final Replica<?> replica;
+  private final Sessions sessions = new Sessions();
+  private final IngressWatch ingress;
+  private final NamedClients namedClients;
+  private final Node node;
+  private int lastCall;
+
+  public LabNode(
+      LabServer lab,
+      Replica<?> replica,
+      Function<StoreOutside, Store> newStore,
+      Ingress.Factory newIngress,
+      RandomGenerator random) {
+    this.lab = lab;
+    this.replica = replica;
+    ingress = new IngressWatch(lab, newIngress);
+    namedClients = new NamedClients(replica, sessions, random);
+    node =
+        new Node(
+            new Forwarder(replica, ingress, random, lab::millis),
+            new StoreServer(
+                replica, sessions, newStore.andThen(NamedClients::keepSessions), lab::millis),
+            new Membership(replica, lab::millis));
+  }
+
+  /** Returns the command of an entry in a form that people can read. */
+  public static String describe(String command) {
+    return Encoding.describe(command);
+  }
+
+  @Override
+  public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
+    String key = Escaping.escapeKey(request.key());
+    String value = Escaping.escapeValue(request.value());
+    int timeout =
+        options.lostAnswers().isPresent()
+            ? SHORTEST_TIMEOUT
+            : Math.max(SHORTEST_TIMEOUT, Forwarder.TIMEOUT_TICKS / lab.slowdown());
+    LabCall open = new LabCall(answer, timeout, options.lostAnswers().orElse(0));
+    Future<?> unused =
+        open.outcome.thenAccept(outcome -> answer.complete(answerOf(request, outcome)));
+    if (request.client() == HttpApi.NO_CLIENT) {
+      Call call =
+          new Call(
+              ++lastCall, idempotencyKey(request, options), request.method(), key, value, timeout);
+      ingress.watch(call.id(), open);
+      node.forwarder().call(call, open.outcome);
+    } else {
+      namedClients.call(
+          new Request(request.client(), request.number(), request.method(), key, value), open);
+    }
+  }
+
+  /** Adds the digest, because an ingress may assume that equal keys mean equal requests. */
+  private static String idempotencyKey(Request request, CallOptions options) {
+    if (options.idempotencyKey().isEmpty() || request.method().equals("GET")) {
+      return "";
+    }
+    String text =
+        String.join(" ", request.method(), Escaping.escapeKey(request.key()), request.value());
+    String key = URLEncoder.encode(options.idempotencyKey(), UTF_8).replace("%2F", "/");
+    return key + "/" + UUID.nameUUIDFromBytes(text.getBytes(UTF_8));
+  }
+
+  private static Answer answerOf(Request request, Outcome outcome) {
+    return switch (outcome.kind()) {
+      case DONE ->
+          outcome.value().equals(KEY_IN_USE)
+              ? Answer.KEY_IN_USE
+              : Answer.done(request, Escaping.unescapeValue(outcome.value()));
+      case NOT_DONE -> Answer.NOT_DONE;
+      case UNKNOWN -> Answer.UNKNOWN;
+      case FULL -> FULL;
+    };
+  }
+
+  @Override
+  public void tick() {
+    node.tick();
+    namedClients.tick();
+  }
+
+  @Override
+  public void retry() {
+    namedClients.retry();
+  }
+
+  @Override
+  public void receive(int from, ByteString payload) {
+    NodeMessage message = Encoding.decodeMessage(payload);
+    OpenSession open = message.getOpenSession();
+    if (message.hasOpenSession() && replica.isLeader() && isKeyInUse(open.getName())) {
+      Reply.Builder reply = Reply.newBuilder().setId(open.getId()).setValue(KEY_IN_USE);
+      replica.send(from, NodeMessage.newBuilder().setReply(reply).build().toByteString());
+    } else if (!namedClients.consumes(from, message)) {
+      node.receive(from, payload);
+    }
+  }
+
+  /** Skips the second of two sessions for one key. The retry of its call is then rejected. */
+  @Override
+  public void apply(String text) {
+    Command command = Encoding.decodeCommand(text);
+    if (command.hasExecute()) {
+      namedClients.withSession(command.getExecute().getClient(), () -> node.apply(text));
+    } else if (!isKeyInUse(
+        command.hasOldSession() ? command.getOldSession() : command.getOpenSession())) {
+      node.apply(text);
+    }
+  }
+
+  /** Returns whether another session has the same idempotency key. */
+  private boolean isKeyInUse(String session) {
+    String key = session.substring(0, session.lastIndexOf('/') + 1);
+    return !key.isEmpty()
+        && sessions.byName().subMap(key, key + Character.MAX_VALUE).keySet().stream()
+            .anyMatch(other -> other.length() == session.length() && !other.equals(session));
+  }
+
+  @Override
+  public void readable(int id) {
+    node.readable(id);
+  }
+
+  @Override
+  public String snapshot() {
+    return node.snapshot();
+  }
+
+  @Override
+  public void restore(String snapshot) {
+    node.restore(snapshot);
+  }
+}

@@ -1,0 +1,134 @@
+package io.raftlessons.kvstore;
+
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.archive.Archive;
+import io.raftlessons.emptypage.archive.Bucket;
+import io.raftlessons.emptypage.ingress.Ingress;
+import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
+import io.raftlessons.emptypage.network.Network;
+import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.Storage;
+import io.raftlessons.emptypage.store.ReadServer.ReadOutside;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
+import io.raftlessons.runtime.Disk;
+import io.raftlessons.wire.plain.Wire.Packet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Constructor;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.mapdb.DB;
+
+/** Creates the seven classes of the course: the student's, such as MyRaft, or ours, PlainRaft. */
+final class Classes {
+  private static final List<String> KINDS =
+      List.of("Raft", "Network", "Storage", "SnapshotFile", "Store", "Ingress", "Archive");
+
+  private final Map<String, Class<?>> byKind = new LinkedHashMap<>();
+
+  /**
+   * @param option the kinds for which the student's class runs, such as "Raft,Store", or "all"
+   */
+  Classes(String option) throws IOException {
+    List<String> mine =
+        switch (option) {
+          case "" -> List.of();
+          case "all" -> KINDS;
+          default -> List.of(option.split(",", -1));
+        };
+    if (!KINDS.containsAll(mine)) {
+      throw new IOException(
+          "-Dmine=" + option + " must be all, or some of " + String.join(",", KINDS));
+    }
+    for (String kind : KINDS) {
+      byKind.put(kind, load(mine.contains(kind) ? "My" : "Plain", kind));
+    }
+  }
+
+  RaftServer raft(int me, int servers, Saved saved, Snapshot snapshot, ReadOutside outside) {
+    return (RaftServer) create("Raft", me, servers, saved, snapshot, outside);
+  }
+
+  Network network(int me, List<InetSocketAddress> servers, Consumer<Packet> inbox) {
+    return (Network) create("Network", me, servers, inbox);
+  }
+
+  Storage storage(DB db) {
+    return (Storage) create("Storage", db);
+  }
+
+  SnapshotFile snapshotFile(Disk disk) {
+    return (SnapshotFile) create("SnapshotFile", disk);
+  }
+
+  Store store(StoreOutside outside) {
+    return (Store) create("Store", outside);
+  }
+
+  Ingress ingress(int me, int servers, IngressOutside outside) {
+    return (Ingress) create("Ingress", me, servers, outside);
+  }
+
+  Archive archive(Bucket bucket) {
+    return (Archive) create("Archive", bucket);
+  }
+
+  /** Names the classes that write a server's files. Other classes cannot read those files. */
+  String fileFormat() {
+    return String.join("-", name("Storage"), name("SnapshotFile"), name("Store"));
+  }
+
+  String names() {
+    return String.join(", ", KINDS.stream().map(this::name).toList());
+  }
+
+  private String name(String kind) {
+    return type(kind).getSimpleName();
+  }
+
+  private Class<?> type(String kind) {
+    return Objects.requireNonNull(byKind.get(kind));
+  }
+
+  private static Class<?> load(String prefix, String kind) throws IOException {
+    String folder =
+        switch (kind) {
+          case "Network", "Storage", "SnapshotFile" -> kind.toLowerCase(Locale.ROOT);
+          default -> "lesson5";
+        };
+    try {
+      return Class.forName("io.raftlessons.emptypage." + folder + "." + prefix + kind);
+    } catch (ClassNotFoundException e) {
+      throw new IOException(
+          prefix
+              + kind
+              + " is not on the class path. Compile it as chapter 15 says, or change -Dmine",
+          e);
+    }
+  }
+
+  private Object create(String kind, Object... arguments) {
+    try {
+      for (Constructor<?> constructor : type(kind).getDeclaredConstructors()) {
+        if (constructor.getParameterCount() == arguments.length) {
+          constructor.setAccessible(true); // the student's class need not be public
+          return constructor.newInstance(arguments);
+        }
+      }
+      throw new NoSuchMethodException("it needs the constructor of Plain" + kind);
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw new UncheckedIOException(cause);
+      }
+      throw new IllegalStateException("cannot create " + name(kind), e);
+    }
+  }
+}

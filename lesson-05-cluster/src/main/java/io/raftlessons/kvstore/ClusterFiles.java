@@ -1,0 +1,148 @@
+package io.raftlessons.kvstore;
+
+import static io.raftlessons.emptypage.RaftServer.NOBODY;
+import static io.raftlessons.emptypage.members.MemberServer.MAX_SERVERS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
+import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
+import io.raftlessons.emptypage.storage.Storage;
+import io.raftlessons.runtime.Disk;
+import io.raftlessons.runtime.MapDbVolume;
+import io.raftlessons.runtime.RealDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/**
+ * The directory of a cluster. A server gets new files only once: with empty files, a server that
+ * has run before could vote twice in a term, and would forget entries that it has confirmed.
+ */
+record ClusterFiles(Path root, Classes classes) {
+  private static final String ID_FILE = "cluster-id";
+  private static final String DATABASE = "raft.db";
+
+  String clusterId() throws IOException {
+    if (!Files.exists(root.resolve(ID_FILE))) {
+      throw new IOException(root + " has no file " + ID_FILE + ". Check -Ddata, or run init");
+    }
+    return Files.readString(root.resolve(ID_FILE));
+  }
+
+  void requireNoServer() throws IOException {
+    if (hasAnyServer()) {
+      throw new IOException(root + " already has a server. Run it, or choose another -Ddata");
+    }
+  }
+
+  /** Creates the first voters of a new cluster. */
+  void createCluster(Snapshot snapshot) throws IOException {
+    write(ID_FILE, UUID.randomUUID().toString());
+    for (int server : snapshot.voters()) {
+      load(server).save(new Saved(snapshot.term(), NOBODY, List.of()), snapshot);
+    }
+  }
+
+  /** Creates the empty files of a further server. */
+  void createServer(int server) throws IOException {
+    if (wasCreated(server)) {
+      throw new IOException(
+          "s" + server + " was created before, and could vote twice. " + joinAdvice());
+    }
+    write(joinFile(server), clusterId());
+    load(server);
+  }
+
+  /** Opens the files of a server that was created before. */
+  SavedState open(int server) throws IOException {
+    if (!Files.exists(filesOf(server).resolve(DATABASE))) {
+      throw new IOException(
+          filesOf(server).resolve(DATABASE) + " is missing. " + adviceWithoutFiles(server));
+    }
+    try {
+      if (classes.snapshotFile(new RealDisk(filesOf(server))).read().isEmpty()) {
+        throw new IOException("the snapshot file is missing");
+      }
+      return load(server);
+    } catch (IOException | RuntimeException | AssertionError e) { // MapDB throws all three
+      String problem = "the files in " + filesOf(server) + " are in use or damaged: " + e;
+      throw new IOException(
+          problem + "\nCheck that s" + server + " does not run already. " + replaceAdvice(server),
+          e);
+    }
+  }
+
+  private SavedState load(int server) throws IOException {
+    Disk disk = new RealDisk(filesOf(server));
+    Storage storage = classes.storage(MapDbVolume.open(disk, DATABASE));
+    return new SavedState(storage, classes.snapshotFile(disk));
+  }
+
+  private String adviceWithoutFiles(int server) throws IOException {
+    if (!hasAnyServer()) {
+      return "No server has files. Check -Ddata, or run init, which restores the bucket's snapshot";
+    } else if (!wasCreated(server)) {
+      return "Create the server with: join " + server;
+    } else if (Files.exists(directoryOf(server))) {
+      return "Check that -Dmine is the same as for init. " + replaceAdvice(server);
+    }
+    return replaceAdvice(server);
+  }
+
+  private String replaceAdvice(int server) throws IOException {
+    return "If its files are lost, remove the server with DELETE /voters/"
+        + server
+        + ". "
+        + joinAdvice()
+        + ".\nIf most voters are lost, stop all servers, move their directories away, and run init."
+        + " That loses the writes after the bucket's snapshot";
+  }
+
+  private String joinAdvice() throws IOException {
+    for (int server = 0; server < MAX_SERVERS; server++) {
+      if (!wasCreated(server)) {
+        return "Create a new one with: join " + server;
+      }
+    }
+    return "All seven numbers are used, so only a new cluster from init can have new servers";
+  }
+
+  private boolean wasCreated(int server) throws IOException {
+    if (server < Replica.FIRST_SERVERS || Files.exists(directoryOf(server))) {
+      return true;
+    }
+    Path file = root.resolve(joinFile(server));
+    return Files.exists(file) && Files.readString(file).equals(clusterId());
+  }
+
+  /** Returns the file that outlasts a server's directory. It names the cluster of the server. */
+  private static String joinFile(int server) {
+    return "joined-" + server;
+  }
+
+  private boolean hasAnyServer() {
+    return IntStream.range(0, MAX_SERVERS).anyMatch(server -> Files.exists(directoryOf(server)));
+  }
+
+  private Path directoryOf(int server) {
+    Path directory = root.resolve("s" + server);
+    // In a cluster of version 0.10, the bucket has taken the name "s3".
+    return LocalS3.holdsBucket(directory) ? root.resolve("server" + server) : directory;
+  }
+
+  private Path filesOf(int server) {
+    return directoryOf(server).resolve(classes.fileFormat());
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.writeString(root.resolve(name), text, CREATE, TRUNCATE_EXISTING, SYNC);
+    new RealDisk(root).syncDirectory("");
+  }
+}

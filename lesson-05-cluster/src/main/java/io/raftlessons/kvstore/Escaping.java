@@ -1,0 +1,48 @@
+package io.raftlessons.kvstore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Turns any text into letters and digits, because a store expects nothing else. An escaped text is
+ * a marker, its UTF-8 in hexadecimal, and "z". Plain words stay readable, and the long marker keeps
+ * them apart from escaped ones, also in data that was written without this class.
+ */
+final class Escaping {
+  private static final String MARKER = "Zq7utf8x";
+  private static final Pattern ESCAPED = Pattern.compile(MARKER + "((?:[0-9a-f]{2})++)z");
+  private static final Pattern PLAIN = Pattern.compile("[a-zA-Z0-9]*");
+
+  private Escaping() {}
+
+  static String escapeKey(String key) {
+    return isPlain(key) && !key.startsWith(MARKER) ? key : escape(key);
+  }
+
+  /** Also escapes a value with the marker's first letter, or two appends could form a marker. */
+  static String escapeValue(String value) {
+    return isPlain(value) && !value.contains("Z") ? value : escape(value);
+  }
+
+  /** Returns the text of a value, which appends may have joined from plain and escaped parts. */
+  static String unescapeValue(String stored) {
+    return ESCAPED
+        .matcher(stored)
+        .replaceAll(part -> Matcher.quoteReplacement(fromHex(part.group(1))));
+  }
+
+  private static boolean isPlain(String text) {
+    return PLAIN.matcher(text).matches();
+  }
+
+  private static String escape(String text) {
+    return MARKER + HexFormat.of().formatHex(text.getBytes(UTF_8)) + "z";
+  }
+
+  private static String fromHex(String digits) {
+    return new String(HexFormat.of().parseHex(digits), UTF_8);
+  }
+}

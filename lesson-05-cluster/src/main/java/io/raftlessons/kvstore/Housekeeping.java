@@ -1,0 +1,69 @@
+package io.raftlessons.kvstore;
+
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.kvstore.wire.Command;
+import java.util.function.LongSupplier;
+
+/** Decides when the leader proposes a clock entry, and when a quiet server takes a snapshot. */
+final class Housekeeping {
+  /** The sessions keep their answers, so this many bytes of answers are a reason to measure. */
+  private static final int ANSWER_BYTES_PER_CLOCK = 250_000;
+
+  /** The time after which a write gets into a snapshot, and so into the bucket. */
+  private static final int SNAPSHOT_DELAY_MILLIS = 2_000;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final Replica<?> replica;
+  private final ReplicatedState state;
+  private final LongSupplier millis;
+
+  // Times of this process's clock, in milliseconds
+  private long clockAppliedAt;
+  private long clockDueAt;
+  private long snapshotDueAt = NEVER;
+
+  private long answerBytes; // after the last proposal of a clock entry
+
+  Housekeeping(Replica<?> replica, ReplicatedState state, LongSupplier millis) {
+    this.replica = replica;
+    this.state = state;
+    this.millis = millis;
+    clockAppliedAt = millis.getAsLong();
+    clockDueAt = clockAppliedAt;
+  }
+
+  void clockApplied() {
+    clockAppliedAt = millis.getAsLong();
+  }
+
+  void storeChanged() {
+    snapshotDueAt = Math.min(snapshotDueAt, millis.getAsLong() + SNAPSHOT_DELAY_MILLIS);
+  }
+
+  void storeAnswered(String value) {
+    answerBytes += value.length();
+  }
+
+  void tick() {
+    long now = millis.getAsLong();
+    if (now >= snapshotDueAt) {
+      replica.requestSnapshot();
+      snapshotDueAt = NEVER;
+    }
+    boolean clockIsDue = now >= clockDueAt || answerBytes > ANSWER_BYTES_PER_CLOCK;
+    if (clockIsDue && replica.isLeader() && state.needsClock()) {
+      proposeClock(now);
+    }
+  }
+
+  private void proposeClock(long now) {
+    // A longer step, as after a quiet hour, would expire a session that was opened just before it.
+    long step = Math.min(now - clockAppliedAt, Sessions.STEP_MILLIS);
+    if (step > 0) {
+      replica.propose(Encoding.encode(Command.newBuilder().setClock(state.measure(step)).build()));
+      clockDueAt = now + Sessions.STEP_MILLIS;
+      answerBytes = 0;
+    }
+  }
+}

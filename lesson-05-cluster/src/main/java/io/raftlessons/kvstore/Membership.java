@@ -1,0 +1,135 @@
+package io.raftlessons.kvstore;
+
+import com.google.protobuf.ByteString;
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.kvstore.wire.Command;
+import io.raftlessons.kvstore.wire.NodeMessage;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds or removes one voter for an operator. Raft would accept a change after which no majority
+ * runs, and could then never undo it. So the leader first checks with pings which servers run.
+ */
+final class Membership {
+  enum Action {
+    ADD,
+    REMOVE
+  }
+
+  enum Result {
+    DONE,
+    NOT_LEADER,
+    BUSY,
+    TOO_FEW_VOTERS,
+    SERVERS_DO_NOT_RUN,
+    UNKNOWN
+  }
+
+  private static final int RETRY_TICKS = 10;
+  private static final int TIMEOUT_MILLIS = 5_000;
+
+  /** A change that has no result yet. */
+  private static final class Change {
+    final Action action;
+    final int server;
+    final CompletableFuture<Result> caller;
+    final long startMillis; // also the number of its pings
+    final Set<Integer> running = new TreeSet<>(); // the servers that have answered a ping
+    boolean isProposed;
+
+    Change(Action action, int server, CompletableFuture<Result> caller, long startMillis) {
+      this.action = action;
+      this.server = server;
+      this.caller = caller;
+      this.startMillis = startMillis;
+    }
+  }
+
+  private final Replica<?> replica;
+  private final LongSupplier millis;
+  private @Nullable Change open; // null if no change is open
+  private long ticks;
+
+  Membership(Replica<?> replica, LongSupplier millis) {
+    this.replica = replica;
+    this.millis = millis;
+  }
+
+  void change(Action action, int server, CompletableFuture<Result> caller) {
+    if (!replica.isLeader()) {
+      replica.answer(caller, Result.NOT_LEADER);
+    } else if (open != null) {
+      replica.answer(caller, Result.BUSY);
+    } else {
+      open = new Change(action, server, caller, millis.getAsLong());
+      // A change needs a committed entry of this term, and not every Raft appends one by itself.
+      replica.propose(Encoding.encode(Command.getDefaultInstance()));
+    }
+  }
+
+  void onPing(int from, long number) {
+    replica.send(from, NodeMessage.newBuilder().setPong(number).build().toByteString());
+  }
+
+  void onPong(int from, long number) {
+    if (open != null && open.startMillis == number) {
+      open.running.add(from);
+    }
+  }
+
+  void tick() {
+    ticks++;
+    if (open != null && ticks % RETRY_TICKS == 0) {
+      advance(open);
+    }
+  }
+
+  private void advance(Change change) {
+    Set<Integer> wanted = wantedVoters(change);
+    if (wanted.equals(replica.voters())) {
+      finish(change, Result.DONE);
+    } else if (wanted.size() < 2) {
+      finish(change, Result.TOO_FEW_VOTERS);
+    } else if (millis.getAsLong() - change.startMillis > TIMEOUT_MILLIS) {
+      finish(change, change.isProposed ? Result.UNKNOWN : Result.SERVERS_DO_NOT_RUN);
+    } else if (enoughServersRun(change, wanted)) {
+      propose(change); // again and again, because Raft ignores a change that comes too early
+    } else {
+      ByteString ping = NodeMessage.newBuilder().setPing(change.startMillis).build().toByteString();
+      wanted.forEach(server -> replica.send(server, ping));
+    }
+  }
+
+  private Set<Integer> wantedVoters(Change change) {
+    Set<Integer> voters = new TreeSet<>(replica.voters());
+    switch (change.action) {
+      case ADD -> voters.add(change.server);
+      case REMOVE -> voters.remove(change.server);
+    }
+    return voters;
+  }
+
+  private static boolean enoughServersRun(Change change, Set<Integer> wanted) {
+    if (change.action == Action.ADD && !change.running.contains(change.server)) {
+      return false;
+    }
+    return wanted.stream().filter(change.running::contains).count() > wanted.size() / 2;
+  }
+
+  private void propose(Change change) {
+    change.isProposed = true;
+    switch (change.action) {
+      case ADD -> replica.addVoter(change.server);
+      case REMOVE -> replica.removeServer(change.server);
+    }
+  }
+
+  private void finish(Change change, Result result) {
+    replica.answer(change.caller, result);
+    open = null;
+  }
+}

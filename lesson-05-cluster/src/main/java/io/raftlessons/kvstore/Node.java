@@ -1,0 +1,49 @@
+package io.raftlessons.kvstore;
+
+import com.google.protobuf.ByteString;
+import io.raftlessons.emptypage.replica.StateMachine;
+import io.raftlessons.kvstore.wire.NodeMessage;
+
+/** The state machine of one server. It only passes each call on to one of its three parts. */
+record Node(Forwarder forwarder, StoreServer storeServer, Membership membership)
+    implements StateMachine {
+  void tick() {
+    forwarder.tick();
+    storeServer.tick();
+    membership.tick();
+  }
+
+  @Override
+  public void receive(int from, ByteString payload) {
+    NodeMessage message = Encoding.decodeMessage(payload);
+    switch (message.getKindCase()) {
+      case OPEN_SESSION -> storeServer.onOpenSession(from, message.getOpenSession());
+      case REQUEST -> storeServer.onRequest(from, message.getRequest());
+      case REPLY -> forwarder.onReply(message.getReply());
+      case PING -> membership.onPing(from, message.getPing());
+      case PONG -> membership.onPong(from, message.getPong());
+      case KIND_NOT_SET ->
+          throw new IllegalArgumentException("s" + from + " sent an unknown message");
+    }
+  }
+
+  @Override
+  public void apply(String command) {
+    storeServer.apply(Encoding.decodeCommand(command));
+  }
+
+  @Override
+  public void readable(int id) {
+    storeServer.readable(id);
+  }
+
+  @Override
+  public String snapshot() {
+    return storeServer.snapshot();
+  }
+
+  @Override
+  public void restore(String snapshot) {
+    storeServer.restore(snapshot);
+  }
+}

@@ -1,0 +1,36 @@
+package io.raftlessons.kvstore;
+
+import io.raftlessons.emptypage.replica.LocalHttpServer;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+
+/** The ports of a cluster. The first three servers and S3 need only the first seven. */
+record Ports(int first) {
+  // The distance from the first port, by server
+  private static final List<Integer> HTTP = List.of(0, 1, 2, 7, 8, 9, 10);
+  private static final List<Integer> GRPC = List.of(3, 4, 5, 11, 12, 13, 14);
+  private static final int S3 = 6;
+
+  int http(int server) {
+    return first + HTTP.get(server);
+  }
+
+  String httpUrl(int server) {
+    return "http://" + LocalHttpServer.HOST + ":" + http(server);
+  }
+
+  List<InetSocketAddress> grpcAddresses() {
+    return GRPC.stream()
+        .map(distance -> new InetSocketAddress(LocalHttpServer.HOST, first + distance))
+        .toList();
+  }
+
+  int s3() {
+    return first + S3;
+  }
+
+  URI s3Url() {
+    return URI.create("http://" + LocalHttpServer.HOST + ":" + s3());
+  }
+}

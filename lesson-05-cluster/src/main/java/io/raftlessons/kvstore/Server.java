@@ -1,0 +1,105 @@
+package io.raftlessons.kvstore;
+
+import io.raftlessons.emptypage.network.Network;
+import io.raftlessons.emptypage.replica.LocalHttpServer;
+import io.raftlessons.emptypage.replica.MainLoop;
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.storage.SavedState;
+import io.raftlessons.wire.plain.Wire.Packet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+
+/** One running server. This class creates its parts, and gives them their ticks. */
+final class Server {
+  /** Keeps out the servers of a version that could not apply this version's entries. */
+  private static final String PROTOCOL = "/2";
+
+  private final int me;
+  private final SavedState disk;
+  private final Uploader uploader;
+  private final Ports ports;
+  private final Classes classes;
+  private final MainLoop<Replica<Node>> loop;
+  private final Random random = new Random();
+
+  /** Marks each packet, because the leader of another cluster would overwrite this server's log. */
+  private final String cluster;
+
+  private final AtomicBoolean hasSeenOtherCluster = new AtomicBoolean();
+  private int lastLedTerm;
+
+  Server(int me, String clusterId, SavedState disk, Uploader uploader, Options options) {
+    this.me = me;
+    this.disk = disk;
+    this.uploader = uploader;
+    ports = options.ports();
+    classes = options.classes();
+    loop = new MainLoop<>(options.tick());
+    cluster = clusterId + PROTOCOL;
+  }
+
+  /** Runs until the process is stopped, or until a part throws an exception. */
+  void run() throws IOException, InterruptedException {
+    Network network = listen();
+    BiConsumer<Integer, Packet> sender =
+        (to, packet) -> network.send(to, packet.toBuilder().setCluster(cluster).build());
+    Replica<Node> replica = new Replica<>(me, disk, sender, random, classes::raft, this::newNode);
+    uploader.start();
+    System.out.println("s" + me + " runs at " + ports.httpUrl(me));
+    System.out.println("Its classes are " + classes.names());
+    loop.run(replica, () -> tick(replica), replica::flush);
+  }
+
+  private Node newNode(Replica<?> replica) {
+    LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    return new Node(
+        new Forwarder(replica, classes::ingress, random, millis),
+        new StoreServer(replica, new Sessions(), classes::store, millis),
+        new Membership(replica, millis));
+  }
+
+  private void tick(Replica<Node> replica) {
+    replica.tick();
+    replica.machine().tick();
+    replica.compactIfDue();
+    uploader.offer(replica.isLeader() ? disk.snapshot() : SavedState.NO_SNAPSHOT);
+    if (replica.isLeader() && replica.term() != lastLedTerm) {
+      lastLedTerm = replica.term();
+      System.out.println("s" + me + " is the leader of term " + lastLedTerm);
+    }
+  }
+
+  /**
+   * Opens the ports for clients and for other servers. Their threads only add tasks to the loop.
+   */
+  private Network listen() throws IOException {
+    try {
+      LocalHttpServer.start(ports.http(me), new HttpFront(loop, ports));
+      return classes.network(me, ports.grpcAddresses(), this::receive);
+    } catch (BindException | UncheckedIOException e) {
+      String both = ports.http(me) + " and " + ports.grpcAddresses().get(me).getPort();
+      throw new IOException(
+          "cannot use the ports "
+              + both
+              + ": "
+              + e.getMessage()
+              + ". Stop the program that uses them, or choose another -Dport",
+          e);
+    }
+  }
+
+  private void receive(Packet packet) {
+    if (packet.getCluster().equals(cluster)) {
+      loop.offer(replica -> replica.receive(packet));
+    } else if (!hasSeenOtherCluster.getAndSet(true)) {
+      System.err.println(
+          "s" + packet.getFrom() + " belongs to another cluster or version. Stop it");
+    }
+  }
+}

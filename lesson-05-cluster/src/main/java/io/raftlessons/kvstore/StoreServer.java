@@ -1,0 +1,203 @@
+package io.raftlessons.kvstore;
+
+import io.raftlessons.emptypage.replica.Replica;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.Request;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
+import io.raftlessons.kvstore.WaitingList.Sender;
+import io.raftlessons.kvstore.wire.Command;
+import io.raftlessons.kvstore.wire.Execute;
+import io.raftlessons.kvstore.wire.NodeMessage;
+import io.raftlessons.kvstore.wire.OpenSession;
+import io.raftlessons.kvstore.wire.Rejection;
+import io.raftlessons.kvstore.wire.Reply;
+import io.raftlessons.kvstore.wire.StoreRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the attempts of all forwarders to the leader's store and the log, and sends the replies.
+ */
+final class StoreServer implements StoreOutside {
+  private record RequestId(int client, int number) {}
+
+  private final Replica<?> replica;
+  private final Sessions sessions;
+  private final Store store;
+  private final ReplicatedState state;
+  private final Housekeeping housekeeping;
+  private final WaitingList<String> waitingSessions = new WaitingList<>();
+  private final WaitingList<RequestId> waitingRequests = new WaitingList<>();
+
+  /** The request that the store is handling; null outside of {@code store.request}. */
+  private @Nullable Request current;
+
+  StoreServer(
+      Replica<?> replica,
+      Sessions sessions,
+      Function<StoreOutside, Store> newStore,
+      LongSupplier millis) {
+    this.replica = replica;
+    this.sessions = sessions;
+    store = newStore.apply(this);
+    state = new ReplicatedState(store, sessions);
+    housekeeping = new Housekeeping(replica, state, millis);
+  }
+
+  // The messages of the forwarders
+
+  void onOpenSession(int from, OpenSession message) {
+    Sender sender = new Sender(from, message.getId());
+    if (!replica.isLeader()) {
+      refuse(sender);
+      return;
+    }
+    boolean isFirst = waitingSessions.add(message.getName(), sender);
+    if (isFirst) {
+      proposeEntry(Command.newBuilder().setOpenSession(message.getName()));
+    }
+  }
+
+  void onRequest(int from, StoreRequest message) {
+    Sender sender = new Sender(from, message.getId());
+    if (!replica.isLeader()) {
+      refuse(sender);
+      return;
+    }
+    Request request =
+        new Request(
+            message.getClient(),
+            message.getNumber(),
+            message.getMethod(),
+            message.getKey(),
+            message.getValue());
+    boolean isFirst =
+        waitingRequests.add(new RequestId(request.client(), request.number()), sender);
+    // A leader's log loses no write, so a retry only waits with it. The probes of a read can be
+    // lost.
+    if (isFirst || request.method().equals("GET")) {
+      current = request;
+      store.request(request);
+      current = null;
+    }
+  }
+
+  void tick() {
+    if (!replica.isLeader()) {
+      waitingSessions.removeAll().forEach(this::refuse);
+      waitingRequests.removeAll(); // no refusal, because the next leader may still commit them
+    }
+    waitingSessions.tick();
+    waitingRequests.tick();
+    housekeeping.tick();
+  }
+
+  // The methods that the store calls
+
+  @Override
+  public boolean isLeader() {
+    return replica.isLeader();
+  }
+
+  /** Adds the facts of the request, which every server needs for the sessions and the quota. */
+  @Override
+  public void propose(String command) {
+    if (current == null) {
+      proposeEntry(Command.newBuilder().setStoreCommand(command));
+      return;
+    }
+    Execute.Builder execute =
+        Execute.newBuilder()
+            .setStoreCommand(command)
+            .setClient(current.client())
+            .setNumber(current.number())
+            .setMethod(current.method())
+            .setKey(current.key())
+            .setValueLength(current.value().length());
+    proposeEntry(Command.newBuilder().setExecute(execute));
+  }
+
+  @Override
+  public void read(int id) {
+    replica.read(id);
+  }
+
+  @Override
+  public void answer(int client, int number, String value) {
+    housekeeping.storeAnswered(value);
+    reply(
+        waitingRequests.remove(new RequestId(client, number)), Reply.newBuilder().setValue(value));
+  }
+
+  // The results of Raft. Every server gets them, but only the leader has waiting attempts.
+
+  void apply(Command command) {
+    switch (command.getKindCase()) {
+      case OPEN_SESSION -> applyOpenSession(command.getOpenSession());
+      case EXECUTE -> applyExecute(command.getExecute());
+      case CLOCK -> {
+        state.advance(command.getClock());
+        housekeeping.clockApplied();
+      }
+      case STORE_COMMAND -> {
+        store.apply(command.getStoreCommand());
+        housekeeping.storeChanged();
+      }
+      case OLD_SESSION -> OldFormat.addSession(sessions, command.getOldSession());
+      case KIND_NOT_SET -> {}
+    }
+  }
+
+  private void applyOpenSession(String name) {
+    OptionalInt client = state.openSession(name);
+    List<Sender> senders = waitingSessions.remove(name);
+    if (client.isPresent()) {
+      reply(senders, Reply.newBuilder().setClient(client.getAsInt()));
+    } else {
+      reply(senders, Reply.newBuilder().setRejection(Rejection.TOO_MANY_SESSIONS));
+    }
+  }
+
+  private void applyExecute(Execute request) {
+    Optional<Rejection> rejection = state.execute(request);
+    if (rejection.isPresent()) {
+      RequestId id = new RequestId(request.getClient(), request.getNumber());
+      reply(waitingRequests.remove(id), Reply.newBuilder().setRejection(rejection.get()));
+    } else {
+      housekeeping.storeChanged();
+    }
+  }
+
+  void readable(int id) {
+    store.readable(id);
+  }
+
+  String snapshot() {
+    return state.snapshot();
+  }
+
+  void restore(String snapshot) {
+    state.restore(snapshot);
+    housekeeping.clockApplied(); // a snapshot stands for its clock entries too
+  }
+
+  private void proposeEntry(Command.Builder command) {
+    replica.propose(Encoding.encode(command.build()));
+  }
+
+  /** Refuses an attempt that the store has not seen, and that therefore never takes effect. */
+  private void refuse(Sender sender) {
+    reply(List.of(sender), Reply.newBuilder().setLeaderHint(replica.leader()));
+  }
+
+  private void reply(List<Sender> senders, Reply.Builder reply) {
+    for (Sender sender : senders) {
+      NodeMessage message = NodeMessage.newBuilder().setReply(reply.setId(sender.id())).build();
+      replica.send(sender.server(), message.toByteString());
+    }
+  }
+}

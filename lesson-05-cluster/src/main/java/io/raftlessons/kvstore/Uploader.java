@@ -1,0 +1,63 @@
+package io.raftlessons.kvstore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftlessons.emptypage.archive.Archive;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.storage.SavedState;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** Publishes snapshots on a thread of its own, so Raft never waits for the bucket. */
+final class Uploader {
+  private static final int PAUSE_SECONDS = 3;
+
+  private final Archive archive;
+
+  /** The snapshot for the next upload. Only the main loop writes this field. */
+  private volatile Snapshot newest = SavedState.NO_SNAPSHOT;
+
+  private int publishedIndex;
+
+  Uploader(Archive archive) {
+    this.archive = archive;
+  }
+
+  void start() {
+    var thread = Executors.newSingleThreadScheduledExecutor();
+    var unused =
+        thread.scheduleWithFixedDelay(this::publishNewest, 0, PAUSE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  void offer(Snapshot snapshot) {
+    newest = snapshot;
+  }
+
+  private void publishNewest() {
+    Snapshot snapshot = newest;
+    if (snapshot.index() <= publishedIndex) {
+      return;
+    }
+    try {
+      archive.publish(toBackup(snapshot));
+      publishedIndex = snapshot.index();
+      System.out.println("The bucket has the snapshot up to entry " + publishedIndex);
+    } catch (IOException | RuntimeException e) { // an uncaught one would cancel all later uploads
+      System.err.println("The upload has failed, and is repeated: " + e);
+    }
+  }
+
+  /** Replaces the voters, because a cluster from a backup begins with the first three again. */
+  private static Archive.Snapshot toBackup(Snapshot snapshot) {
+    Set<Integer> firstVoters = SavedState.NO_SNAPSHOT.voters();
+    Snapshot backup =
+        new Snapshot(snapshot.index(), snapshot.term(), firstVoters, snapshot.state());
+    return new Archive.Snapshot(backup.index(), new String(SavedState.encode(backup), UTF_8));
+  }
+
+  static Snapshot fromBackup(Archive.Snapshot backup) {
+    return SavedState.decode(backup.state().getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,45 @@
+package io.raftlessons.kvstore;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterFilesTest {
+  private final Path root;
+  private final ClusterFiles files;
+
+  ClusterFilesTest(@TempDir Path root) throws IOException {
+    this.root = root;
+    files = new ClusterFiles(root, new Classes(""));
+    Files.writeString(root.resolve("cluster-id"), "first");
+  }
+
+  @Test
+  void serverThatHasLostItsFilesIsNeitherOpenedNorCreatedAgain() throws IOException {
+    Files.createDirectory(root.resolve("s0"));
+    Files.writeString(root.resolve("joined-3"), "first");
+    for (int lost : List.of(1, 3)) {
+      assertThatThrownBy(() -> files.open(lost))
+          .hasMessageContainingAll("DELETE /voters/" + lost, "join 4");
+      assertThatThrownBy(() -> files.createServer(lost)).hasMessageContaining("vote twice");
+    }
+    assertThatThrownBy(files::requireNoServer).hasMessageContaining("already has a server");
+  }
+
+  @Test
+  void oldDirectoryOfTheBucketIsNoServer() throws IOException {
+    Files.createDirectories(root.resolve("s3/objects"));
+    files.requireNoServer();
+    assertThatThrownBy(() -> files.open(0)).hasMessageContaining("run init, which restores");
+  }
+
+  @Test
+  void unknownKindOfClassIsRefusedWithTheChoices() {
+    assertThatThrownBy(() -> new Classes("raft")).hasMessageContaining("Raft,Network");
+  }
+}
