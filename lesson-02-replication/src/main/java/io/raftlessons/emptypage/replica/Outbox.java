@@ -11,17 +11,15 @@ import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import io.raftlessons.wire.plain.Wire;
 import io.raftlessons.wire.plain.Wire.Packet;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the messages for one server until the batch is saved, and sends them in few packets. */
 final class Outbox {
-  /** The size at which a packet takes no further payload. */
-  private static final int FULL_PACKET_BYTES = 1 << 20;
+  /** The size of its payloads at which a packet takes no further one. */
+  private static final int PAYLOAD_BYTES_PER_PACKET = 1 << 20;
 
   /** The rate at which a server that does not answer still gets packets. */
   private static final int BYTES_PER_TICK = MAX_PACKET_BYTES / 100;
@@ -32,8 +30,8 @@ final class Outbox {
   // The messages of the current batch. Of several snapshots, only the last one is kept.
   private @Nullable InstallSnapshot install;
   private final List<Message> messages = new ArrayList<>();
-  private final Queue<Probe> probes = new ArrayDeque<>();
-  private final Queue<ByteString> payloads = new ArrayDeque<>();
+  private final List<Probe> probes = new ArrayList<>();
+  private final List<ByteString> payloads = new ArrayList<>();
 
   /** The bytes that were sent after the receiver's last packet. The network may still hold them. */
   private int unansweredBytes;
@@ -72,7 +70,7 @@ final class Outbox {
   /** Sends all messages, or drops them if packets for a frozen receiver would fill the memory. */
   void flush() {
     if (unansweredBytes < MAX_PACKET_BYTES) {
-      sendAll();
+      toPackets().forEach(this::send);
     }
     install = null;
     messages.clear();
@@ -88,45 +86,45 @@ final class Outbox {
     unansweredBytes = Math.max(0, unansweredBytes - BYTES_PER_TICK);
   }
 
-  private void sendAll() {
+  private List<Packet.Builder> toPackets() {
+    List<Packet.Builder> packets = new ArrayList<>();
     if (install != null) {
-      send(toPacket(install));
+      packets.add(toPacket(install));
     }
-    messages.forEach(message -> send(Packets.toPacket(me, message)));
-    probes.forEach(probe -> send(toPacket(probe)));
-    while (!payloads.isEmpty()) {
-      send(takePayloads());
+    messages.forEach(message -> packets.add(Packets.toPacket(me, message).toBuilder()));
+    probes.forEach(probe -> packets.add(toPacket(probe)));
+
+    // The payloads travel in the last packet, because each further one costs a call of gRPC.
+    int bytes = 0;
+    for (ByteString payload : payloads) {
+      if (packets.isEmpty() || bytes >= PAYLOAD_BYTES_PER_PACKET) {
+        packets.add(Packet.newBuilder());
+        bytes = 0;
+      }
+      packets.get(packets.size() - 1).addPayloads(payload);
+      bytes += payload.size();
     }
+    return packets;
   }
 
-  private void send(Packet packet) {
+  private void send(Packet.Builder body) {
+    Packet packet = body.setFrom(me).build();
     unansweredBytes += packet.getSerializedSize();
     network.accept(packet);
   }
 
-  private Packet toPacket(InstallSnapshot message) {
+  private static Packet.Builder toPacket(InstallSnapshot message) {
     ByteString snapshot = ByteString.copyFrom(SavedState.encode(message.snapshot()));
     var body = Wire.InstallSnapshot.newBuilder().setTerm(message.term()).setSnapshot(snapshot);
-    return Packet.newBuilder().setFrom(me).setInstallSnapshot(body).build();
+    return Packet.newBuilder().setInstallSnapshot(body);
   }
 
-  private Packet toPacket(Probe probe) {
+  private static Packet.Builder toPacket(Probe probe) {
     var body =
         Wire.Probe.newBuilder()
             .setTerm(probe.term())
             .setRound(probe.round())
             .setIsReply(probe.isReply());
-    return Packet.newBuilder().setFrom(me).setProbe(body).build();
-  }
-
-  private Packet takePayloads() {
-    Packet.Builder packet = Packet.newBuilder().setFrom(me);
-    int bytes = 0;
-    while (!payloads.isEmpty() && bytes < FULL_PACKET_BYTES) {
-      ByteString payload = payloads.remove();
-      packet.addPayloads(payload);
-      bytes += payload.size();
-    }
-    return packet.build();
+    return Packet.newBuilder().setProbe(body);
   }
 }
