@@ -110,10 +110,10 @@ final class Forwarder implements IngressOutside {
   @Override
   public void send(Attempt attempt) {
     OpenCall open = calls.get(attempt.call());
-    if (open == null) {
-      delay(() -> ingress.answered(attempt, GIVE_UP));
-    } else if (mayLead(attempt.server())) {
+    if (open != null && mayLead(attempt.server())) {
       forward(attempt, open);
+    } else if (open == null && attempt.server() == replica.leader()) {
+      delay(() -> ingress.answered(attempt, GIVE_UP)); // no caller waits, so nothing is sent
     } else {
       delay(() -> ingress.refused(attempt, replica.leader()));
     }

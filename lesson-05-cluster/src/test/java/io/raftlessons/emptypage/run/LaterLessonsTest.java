@@ -134,7 +134,7 @@ class LaterLessonsTest {
     assertThat(answer(cluster.request(2, "GET", "other", "")).status()).isEqualTo(404);
   }
 
-  private static Answer append(OneThreadCluster cluster, int server, String word, String key) {
+  static Answer append(OneThreadCluster cluster, int server, String word, String key) {
     Request request = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", word);
     return answer(cluster.request(server, request, new CallOptions(key, OptionalInt.empty())));
   }
@@ -354,7 +354,7 @@ class LaterLessonsTest {
     assertThat(answer(cluster.request(cluster.leader(), write)).status()).isEqualTo(409);
   }
 
-  private static OneThreadCluster startWithIngress(Ingress.Factory ingress) throws Exception {
+  static OneThreadCluster startWithIngress(Ingress.Factory ingress) throws Exception {
     Program program = new Program(5, true);
     Implementation ours = program.implementation();
     Implementation classes =
