@@ -70,6 +70,6 @@ class OurCostsTest {
         .filteredOn(line -> line.startsWith("|") && line.contains("`" + cost.id() + "`"))
         .singleElement()
         .asString()
-        .contains("(../" + cost.path() + ")");
+        .contains("(../../" + cost.path() + ")");
   }
 }
