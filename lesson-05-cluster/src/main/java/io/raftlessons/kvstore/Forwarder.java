@@ -33,6 +33,11 @@ final class Forwarder implements IngressOutside {
   /** The time after which a session is opened again, which renews it long before it expires. */
   private static final int RENEW_MILLIS = Sessions.LIFETIME_MILLIS / 2;
 
+  private static final int LONG_PAUSE_MILLIS = Sessions.LIFETIME_MILLIS / 2;
+
+  /** The time after a long pause in which the calls arrive that have waited in the sockets. */
+  private static final int RECOVERY_MILLIS = 2_000;
+
   /** Makes the ingress stop the retries of a call. No store answers with such a character. */
   private static final String GIVE_UP = "?";
 
@@ -64,6 +69,8 @@ final class Forwarder implements IngressOutside {
 
   private long lastId; // begins at random, so that a reply to an earlier process matches nothing
   private int hintedLeader = NOBODY; // of the last refusal that has named a leader
+  private long lastTickMillis;
+  private long recoveredAtMillis = Long.MIN_VALUE;
 
   Forwarder(
       Replica<?> replica, Ingress.Factory newIngress, RandomGenerator random, LongSupplier millis) {
@@ -71,17 +78,37 @@ final class Forwarder implements IngressOutside {
     this.millis = millis;
     names = new SessionNames(random);
     lastId = random.nextLong();
+    lastTickMillis = millis.getAsLong();
     ingress = newIngress.start(replica.me(), MAX_SERVERS, this);
   }
 
   /** Starts a call. A caller that stops waiting completes the future itself. */
   void call(Call call, CompletableFuture<Outcome> caller) {
+    if (wasJustPaused()) {
+      replica.answer(caller, Outcome.NOT_DONE);
+      return;
+    }
     calls.put(call.id(), new OpenCall(call, caller, new TreeMap<>()));
     ingress.call(call);
   }
 
+  /**
+   * Returns whether this process has just continued after a long pause. The callers of its calls
+   * may have retried elsewhere, with idempotency keys that have expired by now.
+   */
+  private boolean wasJustPaused() {
+    long now = millis.getAsLong();
+    return now - lastTickMillis > LONG_PAUSE_MILLIS || now < recoveredAtMillis;
+  }
+
   void tick() {
     long now = millis.getAsLong();
+    if (now - lastTickMillis > LONG_PAUSE_MILLIS) {
+      List.copyOf(calls.keySet()).forEach(this::unknown);
+      recoveredAtMillis = now + RECOVERY_MILLIS;
+    }
+    lastTickMillis = now;
+
     recentSessions.values().removeIf(session -> now - session.openedAtMillis() > RENEW_MILLIS);
     calls.values().removeIf(open -> open.caller().isDone());
     names.keepOnly(

@@ -156,7 +156,8 @@ final class HttpFront implements LocalHttpServer.Handler {
       case SERVERS_DO_NOT_RUN ->
           new Response(
               409,
-              "a new voter must run, and so must most voters after the change. Start them, or first remove a server that is lost");
+              "a new voter must run, and so must most voters after the change. Start them,"
+                  + " or first remove a server that is lost");
       case UNKNOWN -> new Response(503, "unknown: the change may still be committed. Repeat it");
     };
   }

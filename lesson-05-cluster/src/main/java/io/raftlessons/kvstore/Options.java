@@ -18,7 +18,7 @@ record Options(Path data, Ports ports, Duration tick, Classes classes) {
     return new Options(
         Path.of(System.getProperty("data", "target/by-hand")),
         new Ports(number("port", 8001, 65_521)),
-        Duration.ofMillis(number("tick", 10, 60_000)),
+        Duration.ofMillis(number("tick", 10, 10_000)),
         new Classes(System.getProperty("mine", "")));
   }
 

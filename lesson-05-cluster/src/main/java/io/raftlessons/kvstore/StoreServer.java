@@ -36,6 +36,9 @@ final class StoreServer implements StoreOutside {
   /** The request that the store is handling; null outside of {@code store.request}. */
   private @Nullable Request current;
 
+  /** The bytes of answers that this tick may still send. Further attempts must be repeated. */
+  private int answerBudget = Quota.MAX_BYTES;
+
   StoreServer(
       Replica<?> replica,
       Sessions sessions,
@@ -77,8 +80,7 @@ final class StoreServer implements StoreOutside {
             message.getValue());
     boolean isFirst =
         waitingRequests.add(new RequestId(request.client(), request.number()), sender);
-    // A leader's log loses no write, so a retry only waits with it. The probes of a read can be
-    // lost.
+    // A retry of a write waits for the first copy's entry. A read begins again: probes get lost.
     if (isFirst || request.method().equals("GET")) {
       current = request;
       store.request(request);
@@ -94,6 +96,7 @@ final class StoreServer implements StoreOutside {
     waitingSessions.tick();
     waitingRequests.tick();
     housekeeping.tick();
+    answerBudget = Quota.MAX_BYTES;
   }
 
   // The methods that the store calls
@@ -129,8 +132,12 @@ final class StoreServer implements StoreOutside {
   @Override
   public void answer(int client, int number, String value) {
     housekeeping.storeAnswered(value);
-    reply(
-        waitingRequests.remove(new RequestId(client, number)), Reply.newBuilder().setValue(value));
+    for (Sender sender : waitingRequests.remove(new RequestId(client, number))) {
+      if (value.length() <= answerBudget) { // or many reads of a long value would fill the heap
+        answerBudget -= value.length();
+        reply(List.of(sender), Reply.newBuilder().setValue(value));
+      }
+    }
   }
 
   // The results of Raft. Every server gets them, but only the leader has waiting attempts.

@@ -88,6 +88,13 @@ final class OneThreadCluster {
     public void write(byte[] bytes, Runnable shortenLog) {}
   }
 
+  /** Lets ticks pass in which a server does not run, but keeps its memory. */
+  void pause(int number, int ticks) {
+    LabServer server = servers.remove(number);
+    tick(ticks);
+    servers.put(number, server);
+  }
+
   void kill(int number) {
     servers.remove(number);
   }

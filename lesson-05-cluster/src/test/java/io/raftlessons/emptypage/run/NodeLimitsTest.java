@@ -58,6 +58,33 @@ class NodeLimitsTest {
   }
 
   @Test
+  void callsThatHaveWaitedAtAPausedServerBeyondTheirKeyAreNotExecuted() {
+    Request order = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "cart", "book");
+    CallOptions key = new CallOptions("order-17", OptionalInt.empty());
+    cluster.request(leader, order, key);
+    cluster.server(follower).submit(order, key, new CompletableFuture<>());
+    cluster.pause(follower, UNTIL_EXPIRY);
+    // The second call has waited in the server's socket.
+    assertThat(cluster.request(follower, order, key)).isCompletedWithValue(Answer.NOT_DONE);
+    cluster.tick(300);
+    assertThat(call("GET", "cart", "", "").text()).isEqualTo("book");
+  }
+
+  @Test
+  void manyReadsOfALongValueAreAnsweredAFewAtATime() {
+    call("PUT", "k", LONG, "");
+    List<CompletableFuture<Answer>> answers =
+        Stream.generate(CompletableFuture<Answer>::new).limit(20).toList();
+    Request read = new Request(HttpApi.NO_CLIENT, 0, "GET", "k", "");
+    answers.forEach(answer -> cluster.server(leader).submit(read, CallOptions.NONE, answer));
+    cluster.tick(1);
+    assertThat(answers.stream().filter(CompletableFuture::isDone).count()).isBetween(1L, 7L);
+    cluster.tick(200);
+    assertThat(answers.stream().map(each -> each.getNow(Answer.UNKNOWN).status()))
+        .containsOnly(200);
+  }
+
+  @Test
   void ingressGoesOnAfterItsIdleSessionHasExpired() {
     call("APPEND", "k", "a", "");
     cluster.tick(UNTIL_EXPIRY);
