@@ -32,11 +32,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests a network with real gRPC on loopback: ours in the build, and yours in ./lab network. */
 @Tag("slow")
+@TestMethodOrder(OrderAnnotation.class)
 class NetworkTest {
   /** Leaves time for a busy machine. A test that passes does not wait this long. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -50,6 +54,7 @@ class NetworkTest {
   private final Queue<Packet> inbox = new ConcurrentLinkedQueue<>();
 
   @Test
+  @Order(1)
   void callReachesTheInboxAndGetsAReceipt() throws IOException {
     open(1);
     ManagedChannel channel =
@@ -65,9 +70,46 @@ class NetworkTest {
         .isNull();
     eventually(
         "The inbox gets no packet, so Raft hears nothing (rule 1).", () -> inbox.contains(VOTE));
+    assertThat(inbox)
+        .withFailMessage("The inbox gets a packet twice, so a command may run twice (rule 1).")
+        .hasSize(1);
   }
 
   @Test
+  @Order(2)
+  void sentPacketArrives() throws IOException {
+    Network sender = open(0);
+    open(1);
+    sendUntil(
+        sender,
+        "No packet arrives, so no election can succeed.\n"
+            + "Does send call the server 'to', on a channel with usePlaintext() (rule 3)?",
+        () -> !inbox.isEmpty());
+  }
+
+  @Test
+  @Order(3)
+  void packetReachesOnlyItsReceiver() throws IOException {
+    try (RecordingPeer first = new RecordingPeer(addresses.get(0), Status.OK);
+        RecordingPeer last = new RecordingPeer(addresses.get(2), Status.OK)) {
+      Network sender = open(1);
+      Packet forFirst = Packets.toPacket(1, new RequestVote(1, 0, 0));
+      Packet forLast = Packets.toPacket(1, new RequestVote(2, 0, 0));
+      eventually(
+          "Server 1 does not reach both server 0 and server 2, so one is cut off (rule 3).",
+          () -> {
+            sender.send(0, forFirst);
+            sender.send(2, forLast);
+            return first.packets.contains(forFirst) && last.packets.contains(forLast);
+          });
+      String harm = "A packet reaches the wrong server, which may count another's vote (rule 3).";
+      assertThat(first.packets).withFailMessage(harm).containsOnly(forFirst);
+      assertThat(last.packets).withFailMessage(harm).containsOnly(forLast);
+    }
+  }
+
+  @Test
+  @Order(4)
   void largePacketArrivesWhole() throws IOException {
     Network sender = open(0);
     open(1);
@@ -76,20 +118,17 @@ class NetworkTest {
         Packet.newBuilder()
             .setOther(ByteString.copyFrom(new byte[Network.MAX_PACKET_BYTES - 100]))
             .build();
-    await(
-            "a packet of 8 MiB arrives. Otherwise a follower that is far behind never catches up (rule 2)")
-        .dontCatchUncaughtExceptions()
-        .atMost(TIMEOUT)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              sender.send(1, large);
-              return inbox.contains(large);
-            });
+    eventually(
+        "A packet of 8 MiB is lost, so a follower that is far behind never catches up (rule 2).",
+        Duration.ofSeconds(1),
+        () -> {
+          sender.send(1, large);
+          return inbox.contains(large);
+        });
   }
 
   @Test
+  @Order(5)
   void packetsShareAConnection() throws IOException {
     try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.OK)) {
       sendSeveral(open(0), peer);
@@ -101,6 +140,19 @@ class NetworkTest {
   }
 
   @Test
+  @Order(6)
+  void deadServerDoesNotStopTheSender() throws IOException {
+    Network sender = open(0);
+    open(1);
+    assertThatCode(() -> sender.send(2, VOTE))
+        .withFailMessage("send throws for a dead server, so one crash stops two servers (rule 4).")
+        .doesNotThrowAnyException();
+    eventually("send waits for a dead server, so Raft stops too (rule 4).", () -> flood(sender));
+    sendUntil(sender, "Heartbeats wait behind a dead server (rule 4).", () -> !inbox.isEmpty());
+  }
+
+  @Test
+  @Order(7)
   void frozenServerDoesNotBlockTheOthers() throws IOException {
     Network sender = open(0);
     open(1);
@@ -113,17 +165,7 @@ class NetworkTest {
   }
 
   @Test
-  void deadServerDoesNotStopTheSender() throws IOException {
-    Network sender = open(0);
-    open(1);
-    assertThatCode(() -> sender.send(2, VOTE))
-        .withFailMessage("send throws for a dead server, so one crash stops two servers (rule 4).")
-        .doesNotThrowAnyException();
-    eventually("send waits for a dead server, so Raft stops too (rule 4).", () -> flood(sender));
-    sendUntil(sender, "Heartbeats wait behind a dead server (rule 4).", () -> !inbox.isEmpty());
-  }
-
-  @Test
+  @Order(8)
   void eachCallHasADeadlineOfItsOwn() throws IOException {
     try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.OK)) {
       Network sender = open(0);
@@ -142,6 +184,7 @@ class NetworkTest {
   }
 
   @Test
+  @Order(9)
   void failedCallIsNotRepeated() throws IOException {
     try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.UNAVAILABLE)) {
       sendSeveral(open(0), peer);
@@ -153,6 +196,7 @@ class NetworkTest {
   }
 
   @Test
+  @Order(10)
   void restartedServerIsReachedWithoutBackoff() throws IOException {
     Network sender = open(0);
     try (ServerSocketChannel down = ServerSocketChannel.open().bind(addresses.get(1))) {
@@ -173,6 +217,7 @@ class NetworkTest {
   }
 
   @Test
+  @Order(11)
   void serverListensOnlyOnItsOwnAddress() throws IOException {
     open(0);
     var otherLoopback = new InetSocketAddress("127.0.0.2", addresses.get(0).getPort());
@@ -184,6 +229,7 @@ class NetworkTest {
   }
 
   @Test
+  @Order(12)
   void takenPortIsReported() throws IOException {
     open(0);
     assertThat(catchThrowable(() -> open(0)))
@@ -193,12 +239,25 @@ class NetworkTest {
   }
 
   @Test
+  @Order(13)
   void closeFreesThePort() throws IOException {
     open(0);
     opened.remove(0).close();
     eventually(
         "The port stays taken after close, so the server cannot restart (rule 8).",
         () -> FreePorts.isFree(addresses.get(0).getPort()));
+  }
+
+  @Test
+  @Order(14)
+  void closeEndsTheConnections() throws IOException {
+    try (RecordingPeer peer = new RecordingPeer(addresses.get(1), Status.OK)) {
+      sendSeveral(open(0), peer);
+      opened.remove(0).close();
+      eventually(
+          "A channel stays open after close, so each stopped network leaks sockets (rule 8).",
+          () -> peer.closedConnections.get() >= peer.connections.get());
+    }
   }
 
   @AfterEach
@@ -245,11 +304,16 @@ class NetworkTest {
   }
 
   private static void eventually(String harm, Callable<Boolean> condition) {
+    eventually(harm, Duration.ofMillis(20), condition);
+  }
+
+  private static void eventually(String harm, Duration pause, Callable<Boolean> condition) {
     try {
       await()
           .dontCatchUncaughtExceptions()
           .atMost(TIMEOUT)
-          .pollInterval(Duration.ofMillis(20))
+          .pollDelay(Duration.ZERO)
+          .pollInterval(pause)
           .until(condition);
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(harm, e);

@@ -23,6 +23,7 @@ final class RecordingPeer extends PeerGrpc.PeerImplBase implements AutoCloseable
   final List<Packet> packets = new CopyOnWriteArrayList<>();
   final List<Deadline> deadlines = new CopyOnWriteArrayList<>();
   final AtomicInteger connections = new AtomicInteger();
+  final AtomicInteger closedConnections = new AtomicInteger();
   private final Status answer;
   private final Server server;
 
@@ -34,6 +35,11 @@ final class RecordingPeer extends PeerGrpc.PeerImplBase implements AutoCloseable
           public Attributes transportReady(Attributes attributes) {
             connections.incrementAndGet();
             return attributes;
+          }
+
+          @Override
+          public void transportTerminated(Attributes attributes) {
+            closedConnections.incrementAndGet();
           }
         };
     server =

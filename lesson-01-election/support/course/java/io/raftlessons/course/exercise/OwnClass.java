@@ -1,5 +1,6 @@
 package io.raftlessons.course.exercise;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.DoesNotCompileException;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.StudentImplementation;
@@ -23,18 +24,18 @@ import java.util.stream.Stream;
  * is one file that is compiled in memory, so a mistake in it cannot stop the build.
  */
 public enum OwnClass {
-  NETWORK("lesson-01-election", "Network"),
-  STORAGE("lesson-02-replication", "Storage"),
-  SNAPSHOT_FILE("lesson-04-snapshots", "SnapshotFile");
+  NETWORK(Chapter.NETWORK, "Network"),
+  STORAGE(Chapter.STORAGE, "Storage"),
+  SNAPSHOT_FILE(Chapter.SNAPSHOT_FILE, "SnapshotFile");
 
   /** The message of the exception that the constructor of a starter throws. */
   public static final String UNWRITTEN = "\"not written yet\"";
 
-  private final String module;
+  private final Chapter chapter;
   private final String interfaceName;
 
-  OwnClass(String module, String interfaceName) {
-    this.module = module;
+  OwnClass(Chapter chapter, String interfaceName) {
+    this.chapter = chapter;
     this.interfaceName = interfaceName;
   }
 
@@ -50,6 +51,15 @@ public enum OwnClass {
 
   public String command() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public Chapter chapter() {
+    return chapter;
+  }
+
+  /** Returns the next hint for this class as text for the console. */
+  public String nextHint(Hints hints) throws IOException {
+    return hints.next(lesson(), command(), "My" + interfaceName + ": " + chapter.inWords() + ".");
   }
 
   public String packageName() {
@@ -85,7 +95,7 @@ public enum OwnClass {
   }
 
   private Lesson lesson() {
-    return new Lesson(Lesson.current().directory().resolveSibling(module));
+    return new Lesson(Lesson.current().directory().resolveSibling(chapter.directory()));
   }
 
   /** Returns whether the student has removed the exception of the starter, or commented it out. */

@@ -127,9 +127,13 @@ public final class Lab {
     return gradeOnce(List.of("*"), System.out);
   }
 
-  /** Returns the next hint of an exercise or of a {@link LessonCommand}. */
+  /** Returns the next hint of an exercise, an {@link OwnClass} or a {@link LessonCommand}. */
   static String hint(String name, List<String> args) throws IOException {
     Hints hints = Hints.in(Lesson.current().directory().resolve("target/hints"));
+    Optional<OwnClass> own = OwnClass.ofCommand(name);
+    if (own.isPresent()) {
+      return own.get().nextHint(hints);
+    }
     Optional<LessonCommand> command = LessonCommand.named(name);
     return command.isPresent() ? command.get().hint(args, hints) : hints.next(exercise(name));
   }

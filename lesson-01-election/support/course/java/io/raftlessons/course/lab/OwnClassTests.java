@@ -1,5 +1,6 @@
 package io.raftlessons.course.lab;
 
+import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.testrun.Outcome;
@@ -7,11 +8,15 @@ import io.raftlessons.course.testrun.TestRun;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Order;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
@@ -47,44 +52,73 @@ public record OwnClassTests(OwnClass own) {
     }
     out.accept("Your file: " + own.file());
     Class<?> mine = OwnClass.load(own.compile(), own.myName());
-    List<String> failures = run(OwnClass.load(Map.of(), own.testName()), mine, List.of(), out);
-    if (Files.exists(own.testFile())) {
-      out.accept("Your test: " + own.testFile());
-      Class<?> test = OwnClass.load(own.compile(own.testFile()), own.myName() + "Test");
-      failures.addAll(run(test, mine, List.of(), out));
-    } else {
-      out.accept("You have no " + own.testFile().getFileName() + " beside your file yet.");
+    boolean passed;
+    Path log = Lesson.current().directory().resolve("target/" + own.command() + ".log");
+    try (OutputLog output = new OutputLog(log)) {
+      passed = passesInOrder(ourTest(), mine, output, out);
+      if (Files.exists(own.testFile())) {
+        out.accept("Your test: " + own.testFile());
+        Class<?> test = OwnClass.load(own.compile(own.testFile()), own.myName() + "Test");
+        passed &= passesInOrder(test, mine, output, out);
+      } else if (passed) {
+        out.accept("You have no " + own.testFile().getFileName() + " beside your file yet.");
+      }
     }
-    out.accept(failures.isEmpty() ? "All tests pass." : "Failed tests: " + failures.size());
-    return failures.isEmpty();
+    if (Files.size(log) > 0) {
+      out.accept("The printed output is in " + log);
+    }
+    if (passed) {
+      out.accept("All tests pass.");
+      out.accept("Next: " + own.chapter().next().orElseThrow().inWords() + ".");
+    } else {
+      out.accept("For a hint: ./lab hint " + own.command());
+    }
+    return passed;
   }
 
   /** Runs the named tests on a class, or all if none is named, and returns the failure messages. */
   public List<String> failures(Class<?> tested, String... methods) {
-    return run(OwnClass.load(Map.of(), own.testName()), tested, List.of(methods), line -> {});
+    List<String> names = methods.length == 0 ? testMethods(ourTest()) : List.of(methods);
+    return names.stream().flatMap(name -> failure(ourTest(), name, tested).stream()).toList();
   }
 
-  private static List<String> run(
-      Class<?> test, Class<?> tested, List<String> methods, Consumer<String> out) {
-    List<String> failures = new ArrayList<>();
+  private Class<?> ourTest() {
+    return OwnClass.load(Map.of(), own.testName());
+  }
+
+  /** Stops at the first failure, because a harder test would blame a plain mistake on a crash. */
+  private static boolean passesInOrder(
+      Class<?> test, Class<?> tested, OutputLog output, Consumer<String> out) throws IOException {
+    List<String> methods = testMethods(test);
+    for (int i = 0; i < methods.size(); i++) {
+      String method = methods.get(i);
+      Optional<String> failure = failure(test, method, tested);
+      List<String> printed = output.endTest(method);
+      if (failure.isPresent()) {
+        out.accept("FAILED  " + method + " (test " + (i + 1) + " of " + methods.size() + ")");
+        out.accept(failure.get().indent(8).stripTrailing());
+        printed.forEach(line -> out.accept("        printed: " + line));
+        return false;
+      }
+      out.accept("passed  " + method);
+    }
+    return true;
+  }
+
+  private static Optional<String> failure(Class<?> test, String method, Class<?> tested) {
     UNDER_TEST.set(tested);
     try {
-      for (String method : methods.isEmpty() ? testMethods(test) : methods) {
-        String name = test.getName().replace("io.raftlessons.", "") + "#" + method;
-        Outcome outcome = TestRun.of(name, test.getClassLoader());
-        if (outcome.colour() == Outcome.Colour.GREEN) {
-          out.accept("passed  " + method);
-        } else {
-          failures.add(outcome.grade().why());
-          out.accept("FAILED  " + method + "\n" + outcome.grade().why().indent(8).stripTrailing());
-        }
-      }
+      String name = test.getName().replace("io.raftlessons.", "") + "#" + method;
+      Outcome outcome = TestRun.of(name, test.getClassLoader());
+      return outcome.colour() == Outcome.Colour.GREEN
+          ? Optional.empty()
+          : Optional.of(outcome.grade().why());
     } finally {
       UNDER_TEST.remove();
     }
-    return failures;
   }
 
+  /** Returns the names of the tests by their {@link Order}, which begins with the simplest. */
   private static List<String> testMethods(Class<?> test) {
     List<Method> methods =
         AnnotationSupport.findAnnotatedMethods(
@@ -92,6 +126,14 @@ public record OwnClassTests(OwnClass own) {
     if (methods.isEmpty()) {
       throw new UsageException(test.getSimpleName() + " has no test. Mark a method with @Test");
     }
-    return methods.stream().map(Method::getName).sorted().toList();
+    return methods.stream()
+        .sorted(Comparator.comparingInt(OwnClassTests::order).thenComparing(Method::getName))
+        .map(Method::getName)
+        .toList();
+  }
+
+  private static int order(Method test) {
+    Order order = test.getAnnotation(Order.class);
+    return order == null ? Order.DEFAULT : order.value();
   }
 }

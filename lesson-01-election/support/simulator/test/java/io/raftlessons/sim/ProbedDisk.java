@@ -87,6 +87,7 @@ public final class ProbedDisk implements Disk {
   /** The files from {@link #openUncached} that are open, and whose appends have not ended. */
   private final List<File> uncached = new ArrayList<>();
 
+  private int openFiles;
   private int calls;
 
   /** The number of the call that fails; 0 if none does. */
@@ -222,6 +223,11 @@ public final class ProbedDisk implements Disk {
     return call("open", !disk.exists(name), () -> new ProbedFile(disk.open(name)), Change.NOTHING);
   }
 
+  /** Returns how many files were opened and not closed. */
+  public int openFiles() {
+    return openFiles;
+  }
+
   /** Returns how many files would hold a second descriptor on a real disk. */
   public int uncachedFiles() {
     return uncached.size();
@@ -286,6 +292,7 @@ public final class ProbedDisk implements Disk {
 
     ProbedFile(File file) {
       this.file = file;
+      openFiles++;
     }
 
     ProbedFile uncached() {
@@ -331,6 +338,7 @@ public final class ProbedDisk implements Disk {
     @Override
     public void close() throws IOException {
       uncached.remove(this);
+      openFiles--;
       file.close();
     }
   }

@@ -1,9 +1,11 @@
 package io.raftlessons.emptypage.storage;
 
+import io.raftlessons.course.testrun.Failure;
 import io.raftlessons.sim.SimDisk;
 import io.raftlessons.sim.SimDisk.CrashMode;
 import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
+import java.util.Map;
 
 /**
  * Repeats some work on new simulated disks, and cuts the power one operation later each time.
@@ -26,21 +28,34 @@ public record PowerCuts(String harm, int tries) {
         prepare.run(machine.disk);
         // The cut comes just before the next operation, so the code between the two has run.
         machine.disk.crashAt(machine.disk.operations() + operation, SimDisk.CrashPoint.BEFORE);
-        String moment = "crash at the end";
+        String moment = "after the last disk operation";
         try {
           work.run(machine.disk);
           finished = true;
         } catch (SimDisk.Crash crash) {
-          moment = "operation " + operation + ": " + crash.getMessage() + " it takes effect";
+          moment = "before disk operation " + operation + " (" + operationOf(crash) + ")";
         }
         machine.crash(mode);
         try {
           check.run(machine.disk);
         } catch (AssertionError | IOException | RuntimeException e) {
-          throw new AssertionError(
-              "%s (%s; unsynced changes: %s)%n%s".formatted(harm, moment, mode, e), e);
+          String cut = "The power fails " + moment + ". " + inWords(mode);
+          throw new AssertionError(harm + ".\n" + cut + "\n" + new Failure(e).text(Map.of()), e);
         }
       }
     }
+  }
+
+  private static String operationOf(SimDisk.Crash crash) {
+    return crash.getMessage().replace("crash at ", "").replace(", BEFORE", "");
+  }
+
+  private static String inWords(CrashMode mode) {
+    return switch (mode) {
+      case KEEP_ALL -> "All unsynced changes survive, as after a kill.";
+      case DROP_ALL -> "All unsynced changes are lost.";
+      case TORN -> "The unsynced changes survive only up to a random point.";
+      case REORDERED, RANDOM -> "A random part of the unsynced changes survives.";
+    };
   }
 }

@@ -3,8 +3,10 @@ package io.raftlessons.emptypage.storage;
 import static io.raftlessons.emptypage.RaftServer.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.testrun.Failure;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.storage.Storage.Stored;
@@ -16,14 +18,20 @@ import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.DB;
 import org.mapdb.DataOutput2;
@@ -32,6 +40,7 @@ import org.mapdb.StoreTx;
 
 /** The tests of chapter 7. {@code ./lab storage} runs them on your class. */
 @Tag("slow")
+@TestMethodOrder(OrderAnnotation.class)
 class StorageTest {
   private static final String FILE = "raft.db";
   private static final int KILOBYTE = 1000;
@@ -41,15 +50,24 @@ class StorageTest {
   private final TestDisk machine = new TestDisk(1);
 
   @Test
+  @Order(1)
   void realFileKeepsTheStateAcrossARestart(@TempDir Path directory) throws IOException {
     Disk disk = new RealDisk(directory);
     assertThat(load(disk)).as("A lost file would pass for a saved state").isEmpty();
-    Stored state = state(12, 2, "1:", "1:put a:b, c\nd", "12:雪", "12");
-    save(disk, state);
-    assertLoads(disk, state, "A restarted server has lost its term, its vote or a command");
+    save(disk, OLD);
+    assertLoads(disk, OLD, "A restarted server has lost its term, its vote or a command");
   }
 
   @Test
+  @Order(2)
+  void commandMayBeAnyText() throws IOException {
+    assertSurvives(
+        "A restart changes a command. Storage.format and Storage.parse keep every entry",
+        state(12, 2, "1:", "1:put a:b, c\nd", "12:雪", "12"));
+  }
+
+  @Test
+  @Order(3)
   void savedTermAndVoteSurviveAPowerCut() throws IOException {
     assertSurvives("A new server cannot restart: its first save is lost", state(0, NOBODY));
     assertSurvives("The server would obey a deposed leader", state(1, NOBODY), state(2, NOBODY));
@@ -58,6 +76,7 @@ class StorageTest {
   }
 
   @Test
+  @Order(4)
   void savedLogSurvivesAPowerCut() throws IOException {
     assertSurvives(
         "Confirmed entries are lost or out of order", entries(1, 2, 1), entries(1, 20, 1));
@@ -67,23 +86,19 @@ class StorageTest {
   }
 
   @Test
+  @Order(5)
   void logMayBeginAfterASnapshot() throws IOException {
     String harm = "After a snapshot, entries are lost or have wrong indexes";
     assertSurvives(harm, OLD, new Stored(2, state(1, 0, "1:c", "1:d").saved()));
     assertSurvives(harm, OLD, new Stored(9, state(1, 0).saved()));
     assertSurvives(harm, entries(1, 3, 1), entries(10, 12, 1));
+    // Only the snapshot's index tells these states apart.
+    Saved equalEntries = state(1, 0, "1:a", "1:a").saved();
+    assertSurvives(harm, new Stored(0, equalEntries), new Stored(1, equalEntries));
   }
 
   @Test
-  void crashDuringASaveLeavesTheOldStateOrTheNewOne() throws IOException {
-    new PowerCuts("A crash leaves half a save", 4)
-        .afterEachOperation(
-            disk -> save(disk, OLD),
-            disk -> save(disk, NEW),
-            disk -> assertThat(load(disk)).get().isIn(OLD, NEW));
-  }
-
-  @Test
+  @Order(6)
   void saveWritesOnlyWhatHasChanged() throws IOException {
     try (DB db = MapDbVolume.open(machine.disk, FILE)) {
       DataOutput2 written = new DataOutput2();
@@ -98,6 +113,7 @@ class StorageTest {
   }
 
   @Test
+  @Order(7)
   void entriesBeforeTheSnapshotFreeTheirSpace() throws IOException {
     for (int first = 1; first < 6000; first += 500) {
       save(machine.disk, entries(first, first + 499, KILOBYTE));
@@ -108,6 +124,7 @@ class StorageTest {
   }
 
   @Test
+  @Order(8)
   void damagedCommandIsReported(@TempDir Path directory) throws IOException {
     Disk disk = new RealDisk(directory);
     save(disk, state(1, 0, "1:" + "q".repeat(100)));
@@ -122,6 +139,77 @@ class StorageTest {
     assertThatCode(() -> load(disk))
         .withFailMessage("The server would use a damaged log. load() must throw an IOException")
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  @Order(9)
+  void damagedTermOrVoteIsReported() throws IOException {
+    // The number is so large that no other bytes in the file equal it.
+    int number = 1_234_567_891;
+    int damaged = number ^ 0b11; // MapDB's parity bit would reveal a single changed bit.
+    for (Stored state : List.of(state(number, 0), state(1, number))) {
+      Disk disk = new TestDisk(1).disk;
+      save(disk, state);
+      replaceInFile(disk, number, damaged);
+      // A class with another encoding loads an undamaged state.
+      if (catchThrowable(() -> load(disk)) == null) {
+        Saved loaded = load(disk).orElseThrow().saved();
+        assertThat(List.of(loaded.currentTerm(), loaded.votedFor()))
+            .withFailMessage(
+                "A damaged term or vote is loaded, so the server could vote twice. The checksum must cover both")
+            .doesNotContain(damaged);
+      }
+    }
+  }
+
+  @Test
+  @Order(10)
+  void crashDuringASaveLeavesTheOldStateOrTheNewOne() throws IOException {
+    new PowerCuts("A crash leaves half a save", 4)
+        .afterEachOperation(
+            disk -> save(disk, OLD),
+            disk -> save(disk, NEW),
+            disk -> assertThat(load(disk)).get().isIn(OLD, NEW));
+  }
+
+  @Test
+  @Order(11)
+  void crashWhileTheLogIsShortenedLeavesTheOldStateOrTheNewOne() throws IOException {
+    Stored shortened = new Stored(2, state(1, 0, "1:c").saved());
+    new PowerCuts("A crash leaves half a save", 1)
+        .afterEachOperation(
+            disk -> save(disk, OLD),
+            disk -> save(disk, shortened),
+            disk -> assertThat(load(disk)).get().isIn(OLD, shortened));
+  }
+
+  @Test
+  @Order(12)
+  void failedSaveIsReported() throws IOException {
+    new DiskErrors("The server confirms entries that it has not saved. save() must throw")
+        .inEachOperation(
+            disk -> {
+              Storage storage = start(MapDbVolume.open(disk, FILE));
+              storage.save(OLD);
+              return () -> storage.save(NEW);
+            },
+            (disk, hasThrown) -> {
+              if (!hasThrown) {
+                assertThat(load(disk)).as("save() has returned").contains(NEW);
+              }
+            });
+  }
+
+  @Test
+  @Order(13)
+  void failedLoadIsReported() throws IOException {
+    new DiskErrors("The server forgets its vote or its log. load() must throw")
+        .inEachOperation(
+            disk -> {
+              save(disk, OLD);
+              Storage storage = create(MapDbVolume.open(disk, FILE));
+              return () -> assertThat(storage.load()).contains(OLD);
+            });
   }
 
   /** Saves the states in order and cuts the power, first without and then with restarts between. */
@@ -142,7 +230,21 @@ class StorageTest {
     try {
       assertThat(load(disk)).as(harm).contains(expected);
     } catch (IOException | RuntimeException e) {
-      throw new AssertionError(harm + ". load() throws " + e, e);
+      throw new AssertionError(harm + ". load() throws\n" + new Failure(e).text(Map.of()), e);
+    }
+  }
+
+  /** Replaces a number wherever the file has it as four bytes. */
+  private static void replaceInFile(Disk disk, int number, int damaged) throws IOException {
+    try (Disk.File file = disk.open(FILE)) {
+      ByteBuffer content = ByteBuffer.allocate((int) file.size());
+      file.read(0, content);
+      for (int i = 0; i <= content.limit() - Integer.BYTES; i++) {
+        if (content.getInt(i) == number) {
+          content.putInt(i, damaged);
+        }
+      }
+      file.writeAt(0, content.flip());
     }
   }
 
@@ -164,8 +266,12 @@ class StorageTest {
     return new DB((StoreTx) store, true, false, loader, 0);
   }
 
+  private static Storage create(DB db) throws IOException {
+    return OwnClassTests.create(Storage.class, PlainStorage.class, db);
+  }
+
   private static Storage start(DB db) throws IOException {
-    Storage storage = OwnClassTests.create(Storage.class, PlainStorage.class, db);
+    Storage storage = create(db);
     storage.load();
     return storage;
   }
@@ -178,7 +284,7 @@ class StorageTest {
 
   private static Optional<Stored> load(Disk disk) throws IOException {
     try (DB db = MapDbVolume.open(disk, FILE)) {
-      return OwnClassTests.create(Storage.class, PlainStorage.class, db).load();
+      return create(db).load();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.lab.OwnClassTests;
 import io.raftlessons.emptypage.lab.RaftLesson;
@@ -93,6 +94,45 @@ class OwnClassDesignsTest {
     List<String> report = new ArrayList<>();
     assertThat(tests.check(report::add)).as("%s", report).isTrue();
     assertThat(report).contains("passed  stoppedLeaderIsReplaced");
+    assertThat(report).last().asString().startsWith("Next: chapter 4,");
+  }
+
+  @Test
+  void plainMistakeFailsOnlyTheSimplestTest(@TempDir Path root) throws IOException {
+    assertThat(reportOfMistake(root, OwnClass.SNAPSHOT_FILE, "header.flip()", "header"))
+        .containsOnlyOnce("FAILED")
+        .contains("(test 1 of", "in MySnapshotFile.java, line", "./lab hint snapshot-file")
+        .doesNotContain("crash");
+  }
+
+  @Test
+  void repeatedOutputOfGrpcAndOfTheStudentIsShownOnce(@TempDir Path root) throws IOException {
+    String noisy =
+        """
+        for (int i = 0; i < 100; i++) new Exception("printed by the student").printStackTrace();
+        for (int i = 0; i < 100; i++) java.util.logging.Logger.getLogger("io.grpc.Server").info("logged");
+        if (true) throw new IllegalStateException();
+        """;
+    String report = reportOfMistake(root, OwnClass.NETWORK, "inbox.accept(packet);", noisy);
+    assertThat(report).containsOnlyOnce("printed by the student").containsOnlyOnce("gRPC: logged");
+    assertThat(report.lines()).hasSizeLessThan(15);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachClassHasHints(OwnClass own, @TempDir Path seen) throws IOException {
+    assertThat(own.nextHint(Hints.in(seen))).contains(own.chapter().path(), "Hint 1 of 3");
+  }
+
+  private static String reportOfMistake(Path root, OwnClass own, String right, String wrong)
+      throws IOException {
+    System.setProperty("raft.exercises", root.toString());
+    Files.createDirectories(own.file().getParent());
+    String ours = TextFile.readString(own.solutionFile());
+    Files.writeString(own.file(), ours.replaceAll("\\bPlain", "My").replace(right, wrong));
+    List<String> report = new ArrayList<>();
+    assertThat(new OwnClassTests(own).check(report::add)).as("%s", report).isFalse();
+    return String.join("\n", report);
   }
 
   private static String listing(String start) throws IOException {

@@ -5,21 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.testrun.Failure;
+import io.raftlessons.emptypage.storage.DiskErrors;
 import io.raftlessons.emptypage.storage.PowerCuts;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
+import io.raftlessons.sim.ProbedDisk;
+import io.raftlessons.sim.SimDisk.CrashMode;
 import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tests of chapter 10. {@code ./lab snapshot-file} runs them on your class. */
+@TestMethodOrder(OrderAnnotation.class)
 class SnapshotFileTest {
   private static final String OLD = "the old state";
   private static final String NEW = "the new state, which is longer";
@@ -30,6 +40,7 @@ class SnapshotFileTest {
   private final AtomicInteger shortened = new AtomicInteger();
 
   @Test
+  @Order(1)
   void realFileKeepsTheNewestSnapshot(@TempDir Path directory) throws IOException {
     Disk disk = new RealDisk(directory);
     disk.open("log").close();
@@ -38,9 +49,8 @@ class SnapshotFileTest {
         .doesNotThrowAnyException();
     for (String state : List.of(NEW, OLD, "", "\0\nÿ".repeat(100_000))) {
       write(disk, state);
-      assertThat(read(disk))
-          .withFailMessage("A restart loses or changes a state of %s bytes", state.length())
-          .contains(state);
+      String harm = "A restart loses or changes a state of " + state.length() + " bytes";
+      assertReads(open(disk), state, harm);
       assertThat(shortened).as("The log grows forever unless shortenLog runs once").hasValue(1);
     }
     assertThat(disk.list("")).as("The file of the log is deleted").contains("log");
@@ -48,6 +58,51 @@ class SnapshotFileTest {
   }
 
   @Test
+  @Order(2)
+  void oneObjectWritesSeveralSnapshots() throws IOException {
+    String harm = "No server can restart: a field keeps data of an earlier call";
+    write(machine.disk, OLD);
+    SnapshotFile file = open(machine.disk);
+    assertReads(file, OLD, harm);
+    for (String state : List.of(NEW, OLD, OLD)) {
+      write(file, state);
+      assertReads(open(machine.disk), state, harm);
+      assertThat(shortened).as("The log grows forever unless shortenLog runs once").hasValue(1);
+    }
+  }
+
+  @Test
+  @Order(3)
+  void writeClosesItsFiles() throws IOException {
+    ProbedDisk disk = new ProbedDisk(machine.disk, machine.faults);
+    SnapshotFile file = open(disk);
+    for (int i = 0; i < 10; i++) {
+      write(file, "state " + i);
+    }
+    assertThat(disk.openFiles())
+        .as("The server runs out of file descriptors. Open files after 10 writes")
+        .isLessThan(5);
+  }
+
+  @Test
+  @Order(4)
+  void changedOrTruncatedFileIsReported() throws IOException {
+    write(machine.disk, NEW);
+    assertThat(machine.disk.list("")).as("No snapshot is in the disk's root").isNotEmpty();
+    for (String name : machine.disk.list("")) {
+      byte[] intact = machine.content(name);
+      for (int i = 0; i < intact.length; i++) {
+        byte[] changed = intact.clone();
+        changed[i] ^= (byte) 0x80;
+        assertReported(name, changed, "a changed byte at position " + i);
+        assertReported(name, Arrays.copyOf(intact, i), "only its first " + i + " bytes");
+      }
+      overwrite(name, intact);
+    }
+  }
+
+  @Test
+  @Order(5)
   void crashDuringAWriteLeavesTheOldSnapshotOrTheNewOne() throws IOException {
     new PowerCuts("A crash destroys the only snapshot", 50)
         .afterEachOperation(
@@ -57,6 +112,7 @@ class SnapshotFileTest {
   }
 
   @Test
+  @Order(6)
   void logIsShortenedOnlyWhenTheSnapshotIsDurable() throws IOException {
     new PowerCuts("Entries are in neither the log nor the snapshot", 50)
         .afterEachOperation(
@@ -70,6 +126,17 @@ class SnapshotFileTest {
   }
 
   @Test
+  @Order(7)
+  void laterSnapshotOfOneObjectSurvivesAPowerCut() throws IOException {
+    SnapshotFile file = open(machine.disk);
+    write(file, OLD);
+    write(file, NEW);
+    machine.crash(CrashMode.DROP_ALL);
+    assertReads(open(machine.disk), NEW, "A power cut loses the second snapshot of a server");
+  }
+
+  @Test
+  @Order(8)
   void leftoversOfACrashDoNoHarm() throws IOException {
     new PowerCuts("An unfinished write spoils the restart or the next snapshot", 50)
         .afterEachOperation(
@@ -83,28 +150,56 @@ class SnapshotFileTest {
   }
 
   @Test
-  void failedSyncIsReportedAndKeepsTheLog() throws IOException {
-    SnapshotFile file = open(machine.disk);
-    machine.faults.syncErrorProbability = 1;
-    assertThatCode(() -> file.write(new byte[1], shortened::incrementAndGet))
-        .withFailMessage("The server relies on an unsynced snapshot. write() must throw")
-        .isInstanceOf(IOException.class);
-    assertThat(shortened).as("Entries are deleted although the write has failed").hasValue(0);
+  @Order(9)
+  void failedWriteIsReportedAndKeepsTheLog() throws IOException {
+    new DiskErrors("The server relies on a snapshot although the write has failed")
+        .inEachOperation(
+            disk -> {
+              SnapshotFile file = open(disk);
+              write(file, OLD);
+              return () -> write(file, NEW);
+            },
+            (disk, hasThrown) -> {
+              if (!hasThrown) {
+                assertReads(open(disk), NEW, "write() returns, but a power cut loses the snapshot");
+              } else if (shortened.get() > 0) {
+                assertReads(open(disk), NEW, "shortenLog runs, but a power cut loses the snapshot");
+              } else {
+                assertThat(read(disk)).get().isIn(OLD, NEW);
+              }
+            });
   }
 
   @Test
-  void changedOrTruncatedFileIsReported() throws IOException {
-    write(machine.disk, NEW);
-    assertThat(machine.disk.list("")).as("No snapshot is in the disk's root").isNotEmpty();
-    for (String name : machine.disk.list("")) {
-      byte[] intact = machine.content(name);
-      for (int i = 0; i < intact.length; i++) {
-        byte[] changed = intact.clone();
-        changed[i] ^= (byte) 0x80;
-        assertReported(name, changed, "a changed byte at position " + i);
-        assertReported(name, Arrays.copyOf(intact, i), "only its first " + i + " bytes");
-      }
-      overwrite(name, intact);
+  @Order(10)
+  void failureOfShortenLogIsReported() throws IOException {
+    SnapshotFile file = open(machine.disk);
+    Runnable failing =
+        () -> {
+          throw new UncheckedIOException(new IOException("the log cannot be saved"));
+        };
+    assertThatCode(() -> file.write(new byte[1], failing))
+        .withFailMessage(
+            "The server relies on an unsaved log. If shortenLog throws, write() must too")
+        .isInstanceOf(Exception.class);
+  }
+
+  @Test
+  @Order(11)
+  void failedReadIsReported() throws IOException {
+    new DiskErrors("A disk error passes for a missing snapshot. read() must throw")
+        .inEachOperation(
+            disk -> {
+              write(disk, OLD);
+              return () -> assertThat(read(disk)).contains(OLD);
+            });
+  }
+
+  private static void assertReads(SnapshotFile file, String expected, String harm) {
+    try {
+      assertThat(read(file)).withFailMessage(harm).contains(expected);
+    } catch (IOException | RuntimeException e) {
+      throw new AssertionError(harm + ". read() throws\n" + new Failure(e).text(Map.of()), e);
     }
   }
 
@@ -126,12 +221,20 @@ class SnapshotFileTest {
   }
 
   private void write(Disk disk, String state) throws IOException {
+    write(open(disk), state);
+  }
+
+  private void write(SnapshotFile file, String state) throws IOException {
     shortened.set(0);
-    open(disk).write(state.getBytes(ISO_8859_1), shortened::incrementAndGet);
+    file.write(state.getBytes(ISO_8859_1), shortened::incrementAndGet);
   }
 
   private static Optional<String> read(Disk disk) throws IOException {
-    return open(disk).read().map(bytes -> new String(bytes, ISO_8859_1));
+    return read(open(disk));
+  }
+
+  private static Optional<String> read(SnapshotFile file) throws IOException {
+    return file.read().map(bytes -> new String(bytes, ISO_8859_1));
   }
 
   private static SnapshotFile open(Disk disk) throws IOException {

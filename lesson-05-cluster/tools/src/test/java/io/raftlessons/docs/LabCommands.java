@@ -67,7 +67,7 @@ final class LabCommands {
       case "bug" -> bug(String.join(" ", words.subList(1, words.size())));
       case "grade", "gradescope", "zoo", "matrix" -> forInstructors(words);
       case "hint" ->
-          String.join(" ", words).matches("hint raft [1-8]")
+          String.join(" ", words).matches("hint (raft [1-8]|network|storage|snapshot-file)")
               ? ""
               : exercise(words.subList(1, words.size()));
       case "start", "solution" -> exercise(words.subList(1, words.size()));

@@ -52,6 +52,10 @@ final class ChapterAdvice {
   }
 
   private static String command(List<File> chapters) throws IOException {
+    String subject = chapters.get(0).getName().replaceAll("^\\d+-|\\.md$", "");
+    if (LabCommand.OWN_CLASS_LESSONS.containsKey(subject)) {
+      return "Test your class with ./lab " + subject;
+    }
     for (File chapter : chapters) {
       Matcher stage =
           STAGE.matcher(Files.readString(chapter.toPath(), StandardCharsets.ISO_8859_1));

@@ -29,9 +29,12 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
   /** The number of the first lesson that has the checker of the student's own Raft. */
   private static final int CHECKER_LESSON = 2;
 
-  /** The lessons of the commands that test the student's classes for the network and the disk. */
-  private static final Map<String, Integer> OWN_CLASS_LESSONS =
-      Map.of("network", 1, "storage", 2, "snapshot-file", 4);
+  /**
+   * The lessons of the commands that test the student's classes for the network and the disk. The
+   * network shares the build of the checker, so that a student of lesson 1 waits for one build.
+   */
+  static final Map<String, Integer> OWN_CLASS_LESSONS =
+      Map.of("network", CHECKER_LESSON, "storage", 2, "snapshot-file", 4);
 
   /** Lists the scenarios whose names differ from those of their scripts. */
   private static final String SCENARIOS =
@@ -119,6 +122,9 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         if (name().equals("hint") && word(1).equals(RAFT)) {
           return ofRaft();
         }
+        if (name().equals("hint") && OWN_CLASS_LESSONS.containsKey(word(1))) {
+          return numbered(OWN_CLASS_LESSONS.get(word(1)));
+        }
         return word(1).equals("--all") ? lesson : ofExercise(word(1));
       case "bug":
         require(
@@ -149,10 +155,14 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
         }
         Integer number = OWN_CLASS_LESSONS.get(name().equals("debug") ? word(1) : first);
         if (number != null) {
-          return first(each -> number(each).equals(number.toString()));
+          return numbered(number);
         }
         return first.matches("[1-9]\\..*|\\d+") ? ofExercise(first) : lesson;
     }
+  }
+
+  private Path numbered(int number) throws IOException {
+    return first(each -> number(each).equals(Integer.toString(number)));
   }
 
   private static void require(boolean condition, String message) {

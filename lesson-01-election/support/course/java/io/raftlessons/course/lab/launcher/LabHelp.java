@@ -26,6 +26,7 @@ final class LabHelp {
         ./lab duplicateVotesCountOnce
                                runs only this graded test, and shows all that your code printed
         ./lab hint #.3         prints the next of three hints
+        ./lab hint network     does the same for chapter 3, and so do hint storage and hint snapshot-file
         ./lab bug E10          puts a known bug into the reference and shows the first test that fails
         ./lab bug E10 --all    runs every test that detects the bug, and shows each failure in full
         ./lab bug E10 --diff   also shows the changed lines. Warning: they may solve an exercise

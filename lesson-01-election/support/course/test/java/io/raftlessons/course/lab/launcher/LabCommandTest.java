@@ -41,6 +41,9 @@ class LabCommandTest {
     "reference MembershipScriptsTest, 3",
     "1.3 duplicateVotesCountOnce, 1",
     "hunt, 1",
+    "network, 2",
+    "hint network, 2",
+    "hint snapshot-file, 4",
     "zoo, 1",
     "zoo --quick R08, 2",
     "matrix R08, 2",
@@ -122,6 +125,8 @@ class LabCommandTest {
     "hint 5.7, 13-ingress.md, ./lab raft 7",
     "5.9, 12-store.md, ./lab raft 6",
     "4.6, 11-library.md, no graded stage",
+    "hint 3, 03-network.md, ./lab network",
+    "raft 10, 10-snapshot-file.md, ./lab snapshot-file",
     "6, 06-crashes.md, ./lab raft 3",
     "raft 14, 14-archive.md, ./lab raft 8",
   })
