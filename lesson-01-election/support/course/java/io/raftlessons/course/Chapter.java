@@ -23,7 +23,8 @@ public enum Chapter {
   STORE(5, "12-store", 6),
   INGRESS(5, "13-ingress", 7),
   ARCHIVE(5, "14-archive", 8),
-  FINALE(5, "15-finale", 0);
+  FINALE(5, "15-finale", 0),
+  PRODUCTION(5, "16-production", 0);
 
   private static final List<String> LESSON_SUBJECTS =
       List.of("election", "replication", "membership", "snapshots", "cluster");
@@ -89,7 +90,7 @@ public enum Chapter {
     return "chapter " + number() + ", in " + path();
   }
 
-  /** Returns the following chapter, which is empty after the finale. */
+  /** Returns the following chapter, which is empty after the last one. */
   public Optional<Chapter> next() {
     int next = ordinal() + 1;
     return next < values().length ? Optional.of(values()[next]) : Optional.empty();

@@ -129,7 +129,7 @@ final class NodeMap {
     down("arrow", Part.FAILOVER, Part.RAFT, "new chain");
     down("arrow", Part.MACHINES, Part.SNAPSHOTS, "state");
     down("arrow", Part.SNAPSHOTS, Part.ARCHIVE, "newest file");
-    down("arrow both", Part.LOGS, Part.NODE_PORT, "copies");
+    down("arrow both", Part.LOGS, Part.NODE_PORT, "to the replicas");
     down("arrow both", Part.NODE_PORT, Part.OTHER_NODES, "");
     down("arrow", Part.ARCHIVE, Part.BUCKET, "");
     across(Part.PARTITIONS, Part.MACHINES, "apply");

@@ -67,7 +67,7 @@ class ReadingOrderTest {
   }
 
   @ParameterizedTest
-  @EnumSource(value = Chapter.class, mode = EnumSource.Mode.EXCLUDE, names = "FINALE")
+  @EnumSource(value = Chapter.class, mode = EnumSource.Mode.EXCLUDE, names = "PRODUCTION")
   void firstLinkUnderNextLeadsToTheFollowingChapter(Chapter chapter) throws IOException {
     assertThat(links(root.resolve(chapter.path()), "## Next"))
         .startsWith(root.resolve(chapter.next().orElseThrow().path()));

@@ -31,6 +31,11 @@ class TourFiguresPageTest {
   }
 
   @Test
+  void figureOfBothClustersIsUpToDate() throws IOException {
+    GeneratedFile.assertUpToDate(figure("two-clusters"), TwoClusters.svg(sources));
+  }
+
+  @Test
   void drawingRefusesAClassThatDoesNotExist() {
     assertThatThrownBy(() -> new Drawing(sources).classNames(0, 0, List.of("Router", "Rooter")))
         .isInstanceOf(DocsException.class)

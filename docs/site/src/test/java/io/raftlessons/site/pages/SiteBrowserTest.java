@@ -352,7 +352,7 @@ class SiteBrowserTest {
     }
     assertThat(page.locator("a[rel=next]")).hasCount(0);
     follow("a[rel=prev]");
-    assertShows(Chapter.ARCHIVE);
+    assertShows(Chapter.FINALE);
   }
 
   @Test
