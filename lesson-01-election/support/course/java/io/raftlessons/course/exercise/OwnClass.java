@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -112,10 +113,16 @@ public enum OwnClass {
    * @throws CompilerErrors if a file does not compile
    */
   public Map<String, byte[]> compile(Path... others) throws IOException {
+    return compile(text -> text, others);
+  }
+
+  /** Works like {@link #compile(Path...)}, but changes the text of each file first. */
+  public Map<String, byte[]> compile(UnaryOperator<String> edit, Path... others)
+      throws IOException {
     List<Path> files = Stream.concat(Stream.of(file()), Stream.of(others)).toList();
     Map<String, String> texts = new TreeMap<>();
     for (Path file : files) {
-      texts.put(String.valueOf(file.getFileName()), TextFile.readString(file));
+      texts.put(String.valueOf(file.getFileName()), edit.apply(TextFile.readString(file)));
     }
     try (MutantCompiler compiler = new MutantCompiler()) {
       return compiler.compile(texts, DoesNotCompileException::new);

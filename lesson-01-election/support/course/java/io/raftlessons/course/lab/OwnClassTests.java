@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -25,6 +26,9 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 public record OwnClassTests(OwnClass own) {
   /** The class that replaces our solution in the tests of this thread; unset in a normal build. */
   private static final ThreadLocal<Class<?>> UNDER_TEST = new InheritableThreadLocal<>();
+
+  private static final Pattern EXIT =
+      Pattern.compile("(?<![\\w.])(System|Runtime\\.getRuntime\\(\\))\\.(exit|halt)\\(");
 
   /** Creates an object of the class under test, which is our solution in a normal build. */
   public static <T> T create(Class<T> type, Class<? extends T> ours, Object... arguments)
@@ -51,14 +55,14 @@ public record OwnClassTests(OwnClass own) {
       return false;
     }
     out.accept("Your file: " + own.file());
-    Class<?> mine = OwnClass.load(own.compile(), own.myName());
+    Class<?> mine = OwnClass.load(compile(), own.myName());
     boolean passed;
     Path log = Lesson.current().directory().resolve("target/" + own.command() + ".log");
     try (OutputLog output = new OutputLog(log)) {
       passed = passesInOrder(ourTest(), mine, output, out);
       if (Files.exists(own.testFile())) {
         out.accept("Your test: " + own.testFile());
-        Class<?> test = OwnClass.load(own.compile(own.testFile()), own.myName() + "Test");
+        Class<?> test = OwnClass.load(compile(own.testFile()), own.myName() + "Test");
         passed &= passesInOrder(test, mine, output, out);
       } else if (passed) {
         out.accept("You have no " + own.testFile().getFileName() + " beside your file yet.");
@@ -80,6 +84,17 @@ public record OwnClassTests(OwnClass own) {
   public List<String> failures(Class<?> tested, String... methods) {
     List<String> names = methods.length == 0 ? testMethods(ourTest()) : List.of(methods);
     return names.stream().flatMap(name -> failure(ourTest(), name, tested).stream()).toList();
+  }
+
+  /** A class may stop its server after a disk error, but must not stop the JVM of the tests. */
+  private Map<String, byte[]> compile(Path... others) throws IOException {
+    String substitute = OwnClassTests.class.getName() + ".exit(";
+    return own.compile(text -> EXIT.matcher(text).replaceAll(substitute), others);
+  }
+
+  /** Takes the place of {@code System.exit} in the student's files. */
+  public static void exit(int status) {
+    throw new IllegalStateException("your class ends the process with the status " + status);
   }
 
   private Class<?> ourTest() {

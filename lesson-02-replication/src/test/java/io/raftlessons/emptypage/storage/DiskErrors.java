@@ -67,7 +67,11 @@ public record DiskErrors(String harm) {
     try {
       work.run();
       return false;
-    } catch (IOException | RuntimeException reported) {
+    } catch (IOException | RuntimeException | Error thrown) {
+      // A class may wrap the disk's exception in any type. A failed assertion has no cause.
+      if (thrown instanceof AssertionError failed && failed.getCause() == null) {
+        throw failed;
+      }
       return true;
     }
   }

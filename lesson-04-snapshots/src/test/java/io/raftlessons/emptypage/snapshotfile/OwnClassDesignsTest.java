@@ -99,7 +99,7 @@ class OwnClassDesignsTest {
 
   @Test
   void plainMistakeFailsOnlyTheSimplestTest(@TempDir Path root) throws IOException {
-    assertThat(reportOfMistake(root, OwnClass.SNAPSHOT_FILE, "header.flip()", "header"))
+    assertThat(reportAfterEdit(root, OwnClass.SNAPSHOT_FILE, "header.flip()", "header"))
         .containsOnlyOnce("FAILED")
         .contains("(test 1 of", "in MySnapshotFile.java, line", "./lab hint snapshot-file")
         .doesNotContain("crash");
@@ -113,9 +113,16 @@ class OwnClassDesignsTest {
         for (int i = 0; i < 100; i++) java.util.logging.Logger.getLogger("io.grpc.Server").info("logged");
         if (true) throw new IllegalStateException();
         """;
-    String report = reportOfMistake(root, OwnClass.NETWORK, "inbox.accept(packet);", noisy);
+    String report = reportAfterEdit(root, OwnClass.NETWORK, "inbox.accept(packet);", noisy);
     assertThat(report).containsOnlyOnce("printed by the student").containsOnlyOnce("gRPC: logged");
     assertThat(report.lines()).hasSizeLessThan(15);
+  }
+
+  @Test
+  void classThatEndsTheProcessAfterAFailedCommitPasses(@TempDir Path root) throws IOException {
+    String exits = "try { db.commit(); } catch (RuntimeException e) { System.exit(1); }";
+    assertThat(reportAfterEdit(root, OwnClass.STORAGE, "db.commit();", exits))
+        .contains("All tests pass.");
   }
 
   @ParameterizedTest
@@ -124,14 +131,15 @@ class OwnClassDesignsTest {
     assertThat(own.nextHint(Hints.in(seen))).contains(own.chapter().path(), "Hint 1 of 3");
   }
 
-  private static String reportOfMistake(Path root, OwnClass own, String right, String wrong)
+  private static String reportAfterEdit(Path root, OwnClass own, String find, String replace)
       throws IOException {
     System.setProperty("raft.exercises", root.toString());
     Files.createDirectories(own.file().getParent());
     String ours = TextFile.readString(own.solutionFile());
-    Files.writeString(own.file(), ours.replaceAll("\\bPlain", "My").replace(right, wrong));
+    Files.writeString(own.file(), ours.replaceAll("\\bPlain", "My").replace(find, replace));
     List<String> report = new ArrayList<>();
-    assertThat(new OwnClassTests(own).check(report::add)).as("%s", report).isFalse();
+    boolean passed = new OwnClassTests(own).check(report::add);
+    assertThat(passed).isEqualTo(report.contains("All tests pass."));
     return String.join("\n", report);
   }
 
