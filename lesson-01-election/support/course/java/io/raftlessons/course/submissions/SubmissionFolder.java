@@ -1,5 +1,6 @@
 package io.raftlessons.course.submissions;
 
+import io.raftlessons.runtime.DesktopFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ final class SubmissionFolder {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.sorted().toList()) {
         String name = String.valueOf(file.getFileName());
-        if (!name.startsWith(".") && !name.equals("__MACOSX")) {
+        if (!name.startsWith(".") && !DesktopFiles.matches(name)) {
           Entry entry = entry(name, Files.isDirectory(file));
           entries.computeIfAbsent(entry.name(), first -> entry).files().add(file);
         }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Files below a root directory of this machine.
+ * Files below a root directory of this machine. Lists leave out the {@link DesktopFiles}.
  *
  * <p>On Windows {@link #syncDirectory} does nothing, so a power failure can undo the latest
  * creation or rename of a file. {@link PortableFiles} has the details.
@@ -107,6 +107,9 @@ public final class RealDisk implements Disk {
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw new IOException(name + " is a file");
     }
+    if (Files.exists(path)) {
+      DesktopFiles.deleteIn(path);
+    }
     Files.deleteIfExists(path);
   }
 
@@ -145,7 +148,7 @@ public final class RealDisk implements Disk {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory(directory))) {
       for (Path entry : entries) {
-        if (wanted.test(entry)) {
+        if (wanted.test(entry) && !DesktopFiles.matches(entry)) {
           names.add(entry.getFileName().toString());
         }
       }

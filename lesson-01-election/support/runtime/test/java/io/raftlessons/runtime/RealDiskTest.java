@@ -115,4 +115,15 @@ class RealDiskTest extends DiskContract {
     new RealDisk(root).open("f").close();
     assertThat(new RealDisk(root).list("")).containsExactly("f");
   }
+
+  @Test
+  void desktopFilesAreNotListedAndDoNotKeepTheirDirectory() throws IOException {
+    RealDisk disk = new RealDisk(directory);
+    Files.createFile(Files.createDirectories(directory.resolve("a/.AppleDouble")).resolve("f"));
+    Files.createFile(directory.resolve("a/Thumbs.db"));
+    assertThat(disk.list("a")).isEmpty();
+    assertThat(disk.listDirectories("a")).isEmpty();
+    disk.deleteDirectory("a");
+    assertThat(directory.resolve("a")).doesNotExist();
+  }
 }

@@ -36,7 +36,7 @@ final class TrialCheckers {
     String packagePath = "io/raftlessons/emptypage/" + subject.toLowerCase(Locale.ROOT) + "/check/";
     String name = packagePath.replace('/', '.') + subject + "Checker";
     Path directory = Variant.ROOT.resolve(lesson.directory() + "/src/course/java/" + packagePath);
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.java");
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[!.]*.java");
         MutantCompiler compiler = new MutantCompiler()) {
       Map<String, String> sources = new TreeMap<>();
       for (Path file : files) {

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.launcher;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.File;
 import java.io.IOException;
@@ -279,7 +280,10 @@ final class ClassArchive implements AutoCloseable {
 
   private static List<Path> files(Path directory, String ending) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+      return files
+          .filter(file -> file.toString().endsWith(ending) && !DesktopFiles.matches(file))
+          .sorted()
+          .toList();
     }
   }
 

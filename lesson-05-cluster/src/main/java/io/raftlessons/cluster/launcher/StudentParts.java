@@ -106,7 +106,7 @@ record StudentParts(List<Integer> lessons, Optional<Path> classes) {
   /** Returns whether the file is a part, and neither a test nor a file of "your own Raft". */
   private static boolean isPart(Path file) {
     String name = String.valueOf(file.getFileName());
-    return name.endsWith(".java")
+    return name.matches("[^.].*\\.java") // Editors and macOS leave hidden files.
         && !name.endsWith("Test.java")
         && !file.toString().replace('\\', '/').contains("raftlessons/emptypage/");
   }

@@ -1,6 +1,7 @@
 package io.raftlessons.cluster.s3;
 
 import io.raftlessons.cluster.config.Settings;
+import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,7 +82,7 @@ final class DurableFiles extends ForwardingBlobStore {
     Path arrivals = directory.resolve("arrivals");
     Files.createDirectories(arrivals.resolve(ARRIVING));
     try (Stream<Path> left = Files.list(arrivals.resolve(ARRIVING))) {
-      for (Path file : left.toList()) {
+      for (Path file : left.filter(file -> !DesktopFiles.matches(file)).toList()) {
         Files.delete(file);
       }
     }

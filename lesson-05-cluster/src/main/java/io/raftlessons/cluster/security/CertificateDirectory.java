@@ -3,6 +3,7 @@ package io.raftlessons.cluster.security;
 import io.raftlessons.cluster.config.ConfigException;
 import io.raftlessons.cluster.config.SecurityFiles;
 import io.raftlessons.cluster.security.CertificateAuthority.Identity;
+import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +73,7 @@ public final class CertificateDirectory {
     }
     Files.createDirectories(root);
     try (Stream<Path> files = Files.list(root)) {
-      if (files.findAny().isPresent()) {
+      if (!files.allMatch(DesktopFiles::matches)) {
         throw new ConfigException(
             root + " contains other files and no " + AUTHORITY + "; use a new directory");
       }

@@ -177,4 +177,10 @@ class CertsCommandTest {
     assertThat(result.err()).contains(message);
     assertThat(certs).doesNotExist();
   }
+
+  @Test
+  void directoryWithOnlyADesktopFileCountsAsEmpty() throws IOException {
+    Files.createFile(Files.createDirectory(certs).resolve(".DS_Store"));
+    assertThat(run("--nodes=1").code()).isZero();
+  }
 }

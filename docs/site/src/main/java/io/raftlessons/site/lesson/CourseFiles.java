@@ -3,6 +3,7 @@ package io.raftlessons.site.lesson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.raftlessons.runtime.DesktopFiles;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -58,7 +59,8 @@ public final class CourseFiles {
   static Map<String, String> below(Path root) throws IOException {
     Map<String, String> texts = new TreeMap<>();
     try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+      for (Path file :
+          files.filter(Files::isRegularFile).filter(file -> !DesktopFiles.matches(file)).toList()) {
         texts.put(root.relativize(file).toString(), Files.readString(file));
       }
     }

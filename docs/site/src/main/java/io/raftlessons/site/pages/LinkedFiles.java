@@ -1,6 +1,7 @@
 package io.raftlessons.site.pages;
 
 import io.raftlessons.course.TextFile;
+import io.raftlessons.runtime.DesktopFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,7 @@ final class LinkedFiles {
       List<String> names =
           files
               .filter(Files::isRegularFile)
+              .filter(file -> !DesktopFiles.matches(file))
               .map(file -> directory.relativize(file).toString().replace('\\', '/'))
               .sorted()
               .toList();
