@@ -373,6 +373,21 @@ public final class Capacity {
             MemoryBudget.automatic(MemoryBudget.LARGEST_AUTOMATIC_HEAP).data() >> 20));
   }
 
+  /** Returns a sentence for operators if this node accepts longer messages than another member. */
+  public Optional<String> messageLimitNote() {
+    Limit now = limit();
+    int safeBytes = now.memory().longestMessage();
+    if (safeBytes >= memory.longestMessage()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "inputs, outputs and results of steps are safe on all nodes only up to %d MiB, because %s has a smaller heap. A longer one succeeds or gets 413, depending on the node that handles it. Give all nodes the same 'heap'",
+            safeBytes >> 20,
+            now.node()));
+  }
+
   /** Returns a sentence for operators if the room for idempotency keys is nearly full. */
   public Optional<String> keyWarning() {
     double ratio = keyRatio();

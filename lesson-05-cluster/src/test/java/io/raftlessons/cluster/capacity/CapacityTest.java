@@ -57,6 +57,13 @@ class CapacityTest {
     return first;
   }
 
+  @Test
+  void differentHeapsGiveANoteWithTheMessageLimitOfTheSmallest() {
+    assertThat(clusterWith(AUTOMATIC).messageLimitNote()).isEmpty();
+    assertThat(clusterWith(new MemoryBudget(256 * MIB)).messageLimitNote().orElse(""))
+        .contains("up to 8 MiB", "node-3");
+  }
+
   private static boolean stopsHandlers(Capacity capacity) {
     ServiceCommand.Builder command = ServiceCommand.newBuilder();
     capacity.describeTo(command);
