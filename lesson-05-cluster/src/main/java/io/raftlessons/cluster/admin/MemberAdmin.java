@@ -48,7 +48,8 @@ import tools.jackson.databind.node.ObjectNode;
  * The parameter {@code seconds} limits the time, and a change with {@code if_index} fails if the
  * configuration has another index. A change that would leave no reachable quorum gets 409, unless
  * it has the parameter {@code force}. The answer to a change contains a {@code message} for the
- * user, and a {@code problem} if the outcome is not the one that was asked for.
+ * user, a {@code warning} if too few voters are left for {@code default-replication}, and a {@code
+ * problem} if the outcome is not the one that was asked for.
  */
 public final class MemberAdmin implements AdminRoutes {
   /** Each request occupies a thread of the admin server until the leader has answered. */
@@ -289,9 +290,11 @@ public final class MemberAdmin implements AdminRoutes {
   }
 
   private static ObjectNode done(Changed changed, String now, String already) {
-    return changed.getLogged()
-        ? message(String.format(Locale.ROOT, "%s (configuration %d)", now, changed.getIndex()))
-        : message(already);
+    ObjectNode answer =
+        changed.getLogged()
+            ? message(String.format(Locale.ROOT, "%s (configuration %d)", now, changed.getIndex()))
+            : message(already);
+    return changed.getWarning().isEmpty() ? answer : answer.put("warning", changed.getWarning());
   }
 
   private static ObjectNode message(String text) {
@@ -304,7 +307,7 @@ public final class MemberAdmin implements AdminRoutes {
 
   private static ObjectNode snapshot(Context request, OperatorClient leader)
       throws InterruptedException {
-    SnapshotTaken taken = leader.takeSnapshot();
+    SnapshotTaken taken = leader.takeManualSnapshot();
     String snapshot =
         String.format(
             Locale.ROOT,

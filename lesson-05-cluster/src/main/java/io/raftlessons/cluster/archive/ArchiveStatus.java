@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param destination where the snapshots are stored, as text for operators
  * @param newestIndex log index at which the newest archived snapshot ends; 0 if none is known
- * @param oldestIndex log index at which the oldest archived snapshot ends; 0 if none is known.
- *     Nodes keep all log entries after that index
+ * @param oldestIndex log index at which the oldest archived snapshot ends, apart from the history;
+ *     0 if none is known. Nodes keep all log entries after that index
  * @param uploads number of snapshots that this node has uploaded since it started
  * @param failures number of failed uploads and failed reads of the archive since this node started
  * @param problem the reason why the last attempt failed, or that an upload is late; empty otherwise

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.archive;
 
 import io.raftlessons.wire.SnapshotMeta;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The part of the logs that a snapshot contains. The snapshot's index does not say that, because
@@ -27,6 +28,12 @@ public record Coverage(long timeMillis, List<Long> ends) {
 
   boolean hasPositions() {
     return !ends.isEmpty();
+  }
+
+  /** Returns whether the other snapshot has more records of some log. */
+  boolean isBehind(Coverage other) {
+    return IntStream.range(0, Math.min(ends.size(), other.ends.size()))
+        .anyMatch(place -> ends.get(place) < other.ends.get(place));
   }
 
   boolean contains(int place, long position, long writtenMillis) {

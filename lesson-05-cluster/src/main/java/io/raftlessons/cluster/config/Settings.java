@@ -56,7 +56,7 @@ public final class Settings {
   private static final ValueType<Optional<String>> TOKEN =
       ValueType.text(
           "[\\x21-\\x7e]{16,256}",
-          "16 to 256 characters without blanks",
+          "16 to 256 characters without spaces",
           token -> Optional.of(token).filter(text -> !text.isEmpty()));
 
   /** A host with a port, also in the form of a URL. */
@@ -228,7 +228,7 @@ public final class Settings {
           "The maximum heap size of one node. Each node keeps all data in memory, so the smallest heap of all"
               + " nodes limits how much the cluster can store. With auto, the heap grows up to 1 GiB, or less on a"
               + " small machine, and holds up to 154 MiB of data beside full journals. With a size, data and"
-              + " journals share one room: 93 MiB with 256m.");
+              + " journals share one memory limit: 93 MiB with 256m.");
 
   public static final Setting<List<String>> JVM_OPTIONS =
       add(
@@ -236,7 +236,7 @@ public final class Settings {
           "",
           ValueType.text(
                   "-\\S{1,200}( -\\S{1,200}){0,20}",
-                  "options that begin with a dash, separated by blanks",
+                  "options that begin with a dash, separated by spaces",
                   options -> options.isEmpty() ? List.<String>of() : List.of(options.split(" ")))
               .respelled(options -> SettingsFile.BLANKS.collapseFrom(options, ' ')),
           "Further options for the JVM of a node, for example -XX:+UseG1GC for a heap of several"
@@ -402,8 +402,9 @@ public final class Settings {
           "worker.snapshots.num-retained",
           "2",
           ValueType.number("a number", 1, 100),
-          "How many snapshots the destination keeps. Nodes keep their logs back to the oldest one, up to"
-              + " `worker.snapshots.max-log-size`.");
+          "How many of the newest snapshots the destination keeps. Nodes keep their logs back to the oldest"
+              + " of these, up to `worker.snapshots.max-log-size`. If it is not set, the destination also keeps"
+              + " a history of 13 older snapshots. Any value, even `2`, deletes that history.");
 
   public static final Setting<Long> SNAPSHOT_MAX_LOG_SIZE =
       add(
@@ -428,7 +429,7 @@ public final class Settings {
           SWITCH,
           "Whether to refuse to create an empty cluster if the destination contains snapshots or cannot"
               + " be read. With `false`, nodes that have all lost their disks warn, and start without data."
-              + " If it is not set, a node with `bootstrap-expect` above 1 refuses if it finds snapshots,"
+              + " Leaving it out differs from `false`: a node with `bootstrap-expect` above 1 then refuses if it finds snapshots,"
               + " and only warns if it cannot read the destination.");
 
   public static final Setting<String> S3_ENDPOINT_URL =

@@ -102,6 +102,9 @@ abstract class BaseCommand {
     if (answer.has("message")) {
       out().println(answer.path("message").asString());
     }
+    if (answer.has("warning")) {
+      out().println("warning: " + answer.path("warning").asString());
+    }
     if (answer.has("problem")) {
       throw new CommandException(answer.path("problem").asString());
     }

@@ -7,6 +7,8 @@ import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.LocalFiles;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.control.ControlFile;
+import io.raftlessons.cluster.node.DirectoryWatch;
+import io.raftlessons.runtime.DesktopFiles;
 import io.raftlessons.runtime.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -37,9 +39,6 @@ final class ClusterDirectory {
 
   /** The end of the name of a file that is not complete. */
   private static final String TEMPORARY = ".tmp";
-
-  /** A directory that some file systems create at the root of a disk. */
-  private static final String LOST_AND_FOUND = "lost+found";
 
   private final Path root;
 
@@ -181,14 +180,14 @@ final class ClusterDirectory {
       throw e;
     }
     try (Stream<Path> made = Files.list(unfinished)) {
-      for (Path node : made.sorted().toList()) {
+      for (Path node : made.filter(file -> !DesktopFiles.matches(file)).sorted().toList()) {
         PortableFiles.rename(node, root.resolve(node.getFileName()));
       }
     }
     // After a power failure, the identity must not exist without the directories of the nodes.
     PortableFiles.syncDirectory(root);
     write(ClusterIdentity.FILE, identity.json());
-    Files.delete(unfinished);
+    deleteTree(unfinished);
     return index;
   }
 
@@ -244,11 +243,10 @@ final class ClusterDirectory {
   private List<String> foreignFiles() throws IOException {
     List<String> ours = new ArrayList<>(ownNames());
     ours.add(ClusterIdentity.FILE);
-    ours.add(LOST_AND_FOUND);
     try (Stream<Path> files = Files.list(root)) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> !ours.contains(name))
+          .filter(name -> !ours.contains(name) && !DesktopFiles.matches(name))
           .sorted()
           .toList();
     }
@@ -312,6 +310,11 @@ final class ClusterDirectory {
     }
   }
 
+  /** Returns a watch for a directory that contains a cluster. The caller must hold the lock. */
+  DirectoryWatch watch() throws IOException {
+    return new DirectoryWatch(root, List.of(), List.of(LOCK, ClusterIdentity.FILE));
+  }
+
   /**
    * Deletes the files of the cluster, and the directory itself if nothing else remains in it. The
    * caller must hold the lock.
@@ -326,7 +329,11 @@ final class ClusterDirectory {
     Files.deleteIfExists(root.resolve(ClusterIdentity.FILE));
     List<String> left = foreignFiles();
     if (left.isEmpty()) {
-      Files.delete(root);
+      DesktopFiles.deleteIn(root);
+      // The root of a disk keeps its lost+found and its trash.
+      if (MoreFiles.listFiles(root).isEmpty()) {
+        Files.delete(root);
+      }
     }
     return left;
   }

@@ -343,12 +343,18 @@ final class DataCommands extends BaseCommand {
     out().print(table);
   }
 
-  @Command(description = "Makes the leader take a snapshot now.")
+  @Command(
+      description = {
+        "Makes the leader take a snapshot now, and upload it to S3.",
+        "By default, S3 keeps the last three such snapshots for at least a week."
+      })
   void snapshot() {
     report(cluster().snapshot(SNAPSHOT_LIMIT));
   }
 
-  @Command(description = "Shows the snapshots in S3. The cluster may be running, stopped or lost.")
+  @Command(
+      description =
+          "Shows the snapshots in S3, with their ages and why they are kept. The cluster may be running, stopped or lost.")
   void snapshots(
       @Option(
               names = "--check",

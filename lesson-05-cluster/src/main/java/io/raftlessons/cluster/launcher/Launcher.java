@@ -12,6 +12,7 @@ import io.raftlessons.cluster.config.NodePorts;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.AdminHttp;
+import io.raftlessons.cluster.node.DirectoryWatch;
 import io.raftlessons.cluster.node.FirstMembers;
 import io.raftlessons.cluster.node.NodeMain;
 import io.raftlessons.cluster.node.StoppedNode;
@@ -121,6 +122,7 @@ final class Launcher implements AutoCloseable {
   private final StudentParts parts;
   private final ClassArchive classes;
   private final ControlServer control;
+  private final DirectoryWatch watch;
   private final CountDownLatch finished = new CountDownLatch(1);
 
   /**
@@ -132,6 +134,9 @@ final class Launcher implements AutoCloseable {
   private volatile @Nullable EmbeddedS3 s3;
   private volatile boolean ready;
   private volatile boolean closing;
+
+  /** What has happened to the data directory; null unless the directory is gone. */
+  private volatile @Nullable String loss;
 
   /** Tells the caller of {@code cluster down} why the stop waits. */
   private volatile Consumer<String> stopProgress = reason -> {};
@@ -182,6 +187,7 @@ final class Launcher implements AutoCloseable {
                 identity.partitions()));
       }
       addFirstNodes();
+      watch = directory.watch();
       NodePorts.Reservation reservation = NodePorts.of(config).reserve();
       try (reservation) {
         control = new ControlServer(REQUEST_TIME_LIMIT, this::handle);
@@ -284,7 +290,12 @@ final class Launcher implements AutoCloseable {
           .forEach(
               node ->
                   node.start(
-                      !identity.bootstrapped(), parts, classes, this::ended, console::waiting));
+                      nodes.size(),
+                      !identity.bootstrapped(),
+                      parts,
+                      classes,
+                      this::ended,
+                      console::waiting));
       Map<String, ClusterView> settled =
           await(
               this::views,
@@ -511,9 +522,36 @@ final class Launcher implements AutoCloseable {
         running ? Optional.of(node.pid()) : Optional.empty());
   }
 
-  /** Waits until a command has stopped the cluster and all nodes have ended. */
+  /**
+   * Waits until a command has stopped the cluster and all nodes have ended.
+   *
+   * @throws CommandException if the data directory is gone; no node is running then
+   */
   void awaitEnd() throws InterruptedException {
+    // Commands find the launcher through the directory, so nothing else could stop the cluster.
+    watch.start(
+        what -> {
+          loss = what;
+          finished.countDown();
+        });
     finished.await();
+    if (loss != null) {
+      console.event(loss + ", so the cluster stops");
+      awaitNodesWithoutData();
+      throw new CommandException(
+          "the cluster has stopped, because "
+              + loss
+              + ". If the directory was moved, move it back. Otherwise 'cluster up' creates an empty cluster, and 'cluster restore' one from a backup");
+    }
+  }
+
+  /** Gives the nodes time to notice the loss, try their last uploads, and end by themselves. */
+  private void awaitNodesWithoutData() throws InterruptedException {
+    closing = true;
+    long deadline = System.nanoTime() + config.get(Settings.STOP_TIMEOUT).toNanos();
+    while (nodes.values().stream().anyMatch(LocalNode::running) && System.nanoTime() < deadline) {
+      statusChanged.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   private ObjectNode handle(String command, int number, Consumer<String> waiting) {
@@ -657,7 +695,9 @@ final class Launcher implements AutoCloseable {
   }
 
   private String startNode(LocalNode node, Consumer<String> waiting) {
-    node.start(false, parts, classes, this::ended, waiting.andThen(console::waiting));
+    // A dead node that this one replaces needs no memory.
+    int running = (int) nodes.values().stream().filter(LocalNode::running).count();
+    node.start(running + 1, false, parts, classes, this::ended, waiting.andThen(console::waiting));
     await(
         () -> ask(node).join(),
         Optional::isPresent,
@@ -725,6 +765,9 @@ final class Launcher implements AutoCloseable {
       return;
     }
     List<LocalNode> alive = nodes.values().stream().filter(LocalNode::hasConfirmedDrain).toList();
+    if (alive.isEmpty() && loss != null) {
+      return; // Each node has reported its own last upload.
+    }
     if (alive.isEmpty()) {
       uploadWarning =
           event(
@@ -778,9 +821,12 @@ final class Launcher implements AutoCloseable {
 
   private void shutDown() {
     stopAll(SIGNAL_STOP_LIMIT);
+    watch.close();
     try {
       control.close();
-      Files.deleteIfExists(directory.controlFile());
+      if (loss == null) { // Otherwise the path may belong to a new cluster.
+        Files.deleteIfExists(directory.controlFile());
+      }
     } catch (IOException e) {
       console.event("cannot remove the control file: " + e);
     }

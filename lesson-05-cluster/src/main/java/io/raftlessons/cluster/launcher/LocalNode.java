@@ -115,6 +115,7 @@ final class LocalNode {
   /**
    * Starts the node's process. Does not wait until the node answers.
    *
+   * @param nodes how many nodes share this machine, including this one
    * @param bootstrap whether the node writes the first configuration if it has no data
    * @param parts the student's parts that the node uses
    * @param classes the archive that the node uses or helps to create
@@ -122,6 +123,7 @@ final class LocalNode {
    * @param waiting receives the reason if the start has to wait for a port
    */
   void start(
+      int nodes,
       boolean bootstrap,
       StudentParts parts,
       ClassArchive classes,
@@ -130,7 +132,7 @@ final class LocalNode {
     CompletableFuture<?> before = lastReport();
     before.join(); // Otherwise, the report would describe the new process.
     PortCheck.requireFree(config, number, waiting);
-    spawn(before, NodeCommand.node(config, number, bootstrap, parts, classes), ended);
+    spawn(before, NodeCommand.node(config, number, nodes, bootstrap, parts, classes), ended);
   }
 
   /** Returns {@link #reported} of a node that is not running. */

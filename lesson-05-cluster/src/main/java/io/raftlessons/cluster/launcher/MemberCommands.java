@@ -258,10 +258,18 @@ final class MemberCommands extends BaseCommand {
   void remove(@Mixin Target target) throws InterruptedException {
     String name = target.name();
     RunningCluster cluster = cluster();
-    report(
+    JsonNode answer =
         explainingDelay(
-            DEPARTURE_STEPS,
-            () -> cluster.manage("POST", target.path("remove"), departureLimit())));
+            DEPARTURE_STEPS, () -> cluster.manage("POST", target.path("remove"), departureLimit()));
+    report(answer);
+    if (answer.has("warning")) {
+      // With too few voters, no partition can begin the segment for which this command would wait.
+      out()
+          .printf(
+              "%s was not stopped, and its data was not deleted. Keep the data until the cluster accepts writes again%n",
+              name);
+      return;
+    }
     awaitCopies(name, cluster);
     cluster
         .launcher()

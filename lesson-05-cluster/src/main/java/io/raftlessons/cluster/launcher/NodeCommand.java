@@ -47,9 +47,16 @@ final class NodeCommand {
   /**
    * Returns the command that starts a node. The whole configuration is in its environment, so the
    * node needs neither the flags nor the configuration file.
+   *
+   * @param nodes how many nodes share this machine, including this one
    */
   static ProcessBuilder node(
-      ClusterConfig config, int node, boolean bootstrap, StudentParts parts, ClassArchive classes) {
+      ClusterConfig config,
+      int node,
+      int nodes,
+      boolean bootstrap,
+      StudentParts parts,
+      ClassArchive classes) {
     List<String> arguments = new ArrayList<>(List.of("--supervised", NodeMain.TOGETHER));
     if (bootstrap) {
       arguments.add(NodeMain.BOOTSTRAP);
@@ -62,7 +69,8 @@ final class NodeCommand {
     } else {
       options.addAll(classes.jvmOptions()); // The archive fits only the program's own class path.
     }
-    options.addAll(jvmOptions(config, Math.max(Settings.FIRST_NODES, node)));
+    // A smaller cluster may grow to three nodes while this one runs.
+    options.addAll(jvmOptions(config, Math.max(Settings.FIRST_NODES, nodes)));
     if (RealHost.hasFewProcessors()) {
       // The optimizing compilers of three nodes would slow down all requests in the first minutes.
       // The JVM uses the last value of an option, so the user's options must follow this one.

@@ -2,7 +2,10 @@ package io.raftlessons.cluster.launcher;
 
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.StoredSnapshot;
+import io.raftlessons.cluster.text.DurationText;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** Shows an operator the snapshots in a bucket. */
@@ -11,9 +14,16 @@ final class SnapshotTables {
 
   /** Returns the snapshots of the cluster that owns the destination. */
   static String ofOwner(S3SnapshotStore store) throws IOException {
-    Table table = new Table("ID", "INDEX", "TERM", "BYTES", "LAST WRITE");
+    Table table = new Table("ID", "INDEX", "TERM", "BYTES", "LAST WRITE", "AGE", "KEPT AS");
     for (StoredSnapshot one : store.ofOwner()) {
-      table.row(one.id(), one.index(), one.term(), one.size(), lastWrite(store, one));
+      table.row(
+          one.id(),
+          one.index(),
+          one.term(),
+          one.size(),
+          lastWrite(store, one),
+          age(one),
+          one.reason());
     }
     return "snapshots of cluster %s in %s%n%n%s"
         .formatted(store.owner().clusterName(), store, table);
@@ -21,7 +31,8 @@ final class SnapshotTables {
 
   /** Returns the snapshots of former owners; an empty text if there are none. */
   static String ofFormerOwners(S3SnapshotStore store) throws IOException {
-    Table table = new Table("ID", "INDEX", "LAST WRITE", "CLUSTER", "FINGERPRINT", "OBJECTS");
+    Table table =
+        new Table("ID", "INDEX", "LAST WRITE", "CLUSTER", "FINGERPRINT", "OBJECTS", "AGE");
     for (StoredSnapshot one : store.ofFormerOwners()) {
       table.row(
           one.id(),
@@ -29,12 +40,26 @@ final class SnapshotTables {
           lastWrite(store, one),
           one.owner().clusterName(),
           "%016x".formatted(one.owner().fingerprint()),
-          one.directory());
+          one.directory(),
+          age(one));
     }
     return table.isEmpty()
         ? ""
         : "%nsnapshots of former owners, which stay until you delete their objects%n%n%s"
             .formatted(table);
+  }
+
+  private static String age(StoredSnapshot snapshot) {
+    return age(Duration.between(snapshot.taken(), Instant.now()));
+  }
+
+  /** Returns an age that is rounded down, so that no snapshot seems to predate a mistake in it. */
+  static String age(Duration age) {
+    if (age.toSeconds() <= 0) {
+      return age.toMinutes() < 0 ? "future" : "0s";
+    }
+    return DurationText.format(
+        age.truncatedTo(age.toHours() > 0 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS));
   }
 
   private static String lastWrite(S3SnapshotStore store, StoredSnapshot snapshot)

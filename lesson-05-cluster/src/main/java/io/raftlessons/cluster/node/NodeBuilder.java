@@ -49,7 +49,7 @@ import java.util.function.Consumer;
  */
 public final class NodeBuilder {
   /** Name of the directory with the logs of the partitions, below the node's directory. */
-  private static final String PARTITIONS = "partitions";
+  static final String PARTITIONS = "partitions";
 
   /**
    * How long a stop waits for a loop. It may give up, because all that the node has acknowledged is

@@ -34,6 +34,7 @@ import io.raftlessons.snapshots.Raft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,6 +72,13 @@ final class NodeProcess implements AutoCloseable {
   private final Optional<Archive> archive;
   private final JettyServiceClient serviceClient;
   private final Node node;
+  private final DirectoryWatch watch;
+
+  /** The number of resources that were opened before the HTTP ports. */
+  private final int resourcesBeforePorts;
+
+  /** What has happened to this node's directory; null unless the directory is gone. */
+  private volatile @Nullable String loss;
 
   /** The port for clients; null until it is open, which is after the admin port. */
   private volatile @Nullable Ingress ingress;
@@ -140,6 +148,13 @@ final class NodeProcess implements AutoCloseable {
       progress.begin("starting its partitions");
       node = startPartitions(builder);
       watchVersions(data);
+      watch =
+          open.add(
+              new DirectoryWatch(
+                  directory,
+                  List.of(Node.LOG, NodeBuilder.PARTITIONS + "/" + Node.LOG),
+                  List.of("lock", "identity")));
+      resourcesBeforePorts = open.size();
       progress.begin("opening its HTTP ports");
       progress.awaitCluster(openHttpPorts(options, movedFrom)::notReady);
     } catch (IOException | RuntimeException e) {
@@ -368,6 +383,11 @@ final class NodeProcess implements AutoCloseable {
   int run(CountDownLatch stop, Consumer<String> steps) throws InterruptedException {
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> shutDown(stop.getCount() == 0, steps), "shutdown"));
+    watch.start(
+        what -> {
+          stopConfirming(what);
+          stop.countDown();
+        });
     int number = config.thisNode();
     log.info(
         "ready node={} ingress={} admin={} peers={}",
@@ -376,14 +396,42 @@ final class NodeProcess implements AutoCloseable {
         config.advertised(number, Listener.ADMIN),
         config.advertised(number, Listener.NODE));
     while (!stop.await(FAULT_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (failure().isPresent()) {
+      if (loss == null && failure().isPresent()) {
         log.error("fault", failure().get());
         // Log this after the stack trace, because the launcher shows the last lines of the output.
         log.error("{}", fault(failure().get()));
         return FAULT;
       }
     }
-    return 0;
+    return loss == null ? 0 : FAULT;
+  }
+
+  /** Stops everything that could acknowledge a write or a vote, which a restart would forget. */
+  private void stopConfirming(String what) {
+    loss = what;
+    node.partitions().stopLogs();
+    network.transport.isolate(true);
+    network.operators.stopServing();
+    node.raft().shutdown();
+    node.client().close();
+    node.services().close();
+    archive.ifPresent(Archive::close);
+    log.error("{}, so this node confirms no more writes", what);
+  }
+
+  private void stopWithoutDirectory(String what, Consumer<String> steps) {
+    // The stores stay open, because closing them writes to a path that may have a new owner.
+    open.closeAllBut(resourcesBeforePorts, resource -> steps.accept("closing " + resource));
+    steps.accept("waiting for the upload of the last writes");
+    Duration limit = StopLimits.giveUpAfter(config).minus(StopLimits.INGRESS);
+    String upload =
+        archive
+            .map(own -> new StateRescue(node, host.loop("apply"), own).run(limit))
+            .orElse("It has no S3 store for a last upload");
+    log.error(
+        "this node stops, because {}. {}. If the directory was moved, move it back. Otherwise replace the node, or restore the cluster if all nodes have lost their data (docs/operate/snapshots.md)",
+        what,
+        upload);
   }
 
   private String fault(Throwable cause) {
@@ -413,8 +461,13 @@ final class NodeProcess implements AutoCloseable {
     // A launcher that orders the stop asks for the last upload itself. A signal may reach all nodes
     // at once, and would end them before the launcher can ask.
     Optional<Archive> toFlush = together && isOrdered ? Optional.empty() : archive;
-    watchdog.watch(
-        () -> stopper().run(handsOver, failure().isEmpty(), toFlush, open, watchdog::begin));
+    String lost = loss;
+    if (lost != null) {
+      watchdog.watch(() -> stopWithoutDirectory(lost, watchdog::begin));
+    } else {
+      watchdog.watch(
+          () -> stopper().run(handsOver, failure().isEmpty(), toFlush, open, watchdog::begin));
+    }
     log.info("stopped");
     OutputQueue.drainStandardStreams();
   }

@@ -1,22 +1,18 @@
 package io.raftlessons.cluster.node;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.google.common.collect.Comparators;
 import io.raftlessons.cluster.archive.Archive;
-import io.raftlessons.cluster.archive.ArchiveStatus;
 import io.raftlessons.cluster.config.StopLimits;
 import io.raftlessons.cluster.group.CallException;
+import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.core.Role;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,9 +63,20 @@ final class NodeShutdown {
   }
 
   private void transferLeadership(Consumer<String> steps) {
-    if (node.raft().state() == Role.LEADER) {
+    if (node.raft().state() == Role.LEADER && new MemberNames(node.raft()).voters().size() > 1) {
       steps.accept("transferring the leadership of the Raft group");
-      await(node.raft().leadershipTransfer(), limits.transfer(), "leadership transfer");
+      // The transfer fails without any fault if the other nodes stop too.
+      CompletableFuture<?> transfer =
+          node.raft()
+              .leadershipTransfer()
+              .exceptionally(
+                  failure -> {
+                    log.info(
+                        "the other nodes must elect a leader: {}",
+                        CallException.causeOf(failure).getMessage());
+                    return null;
+                  });
+      await(transfer, limits.transfer(), "leadership transfer");
     }
   }
 
@@ -79,46 +86,33 @@ final class NodeShutdown {
    * @return a warning for the operator; empty if the archive has the writes
    */
   Optional<String> upload(Archive archive, Duration limit) {
-    String reason;
-    try {
-      if (flush(whenUpToDate(), archive::flush).get(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        return Optional.empty();
-      }
-      reason = "may be incomplete, because no quorum has confirmed that this node has all writes";
-    } catch (ExecutionException e) {
-      reason = "failed: " + CallException.causeOf(requireNonNullElse(e.getCause(), e)).getMessage();
-    } catch (TimeoutException e) {
-      reason =
-          String.format(
-              Locale.ROOT,
-              "did not end within %d s, which stop-timeout extends",
-              limit.toSeconds());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      reason = "was interrupted";
-    }
-    ArchiveStatus status = archive.status();
-    return Optional.of(
-        "the last upload %s. As far as is known, %s. The nodes keep all writes on their disks, and upload them when they run"
-            .formatted(reason, status.describeLag().orElseThrow()));
+    return upload(archive, node.partitions().whenUpToDate(), limit);
   }
 
-  private CompletableFuture<?> whenUpToDate() {
-    return node.partitions()
-        .whenUpToDate()
-        .orTimeout(limits.transfer().toMillis(), TimeUnit.MILLISECONDS);
+  private Optional<String> upload(Archive archive, CompletableFuture<?> catchUp, Duration limit) {
+    // A transfer may fail, and an election then follows.
+    Duration electionLimit = limits.transfer().multipliedBy(2);
+    return new LastUpload(() -> !node.raft().status().leader().isEmpty(), electionLimit)
+        .run(catchUp, archive::flush, () -> archive.status().describeLag().orElseThrow(), limit)
+        .map(
+            problem ->
+                "the last upload "
+                    + problem
+                    + ". The nodes keep all writes on their disks, and upload them when they run");
   }
 
-  /**
-   * Uploads the writes that this node has applied, even if the node cannot catch up.
-   *
-   * @return a future that says whether the node had caught up when the upload began
-   */
-  static CompletableFuture<Boolean> flush(
-      CompletableFuture<?> catchUp, Supplier<CompletableFuture<?>> upload) {
-    return catchUp
-        .handle((done, failure) -> failure == null)
-        .thenCompose(isUpToDate -> upload.get().thenApply(done -> isUpToDate));
+  private void handOverAndUpload(Archive archive, Consumer<String> steps) {
+    long begin = System.nanoTime();
+    // The read begins first: if all nodes stop at once, the quorum may end before the handover.
+    // A later write is known to the node that confirms it, which also uploads before it stops.
+    CompletableFuture<?> catchUp = node.partitions().whenUpToDate();
+    handOverPartitions(limits.handOver(), steps);
+    // The store may hang until a supervisor kills this process, which must lead nothing by then.
+    transferLeadership(steps);
+    // Followers wait too: if all nodes stop at once, the leader needs them for its snapshot.
+    steps.accept("waiting for the upload of the last writes");
+    Duration left = limits.handOver().plus(spare).minusNanos(System.nanoTime() - begin);
+    upload(archive, catchUp, Comparators.max(left, MIN_UPLOAD_LIMIT)).ifPresent(log::warn);
   }
 
   /**
@@ -138,14 +132,14 @@ final class NodeShutdown {
       Consumer<String> steps) {
     if (handsOver) {
       node.partitions().stopAttempts();
-      long begin = System.nanoTime();
-      handOverPartitions(isHealthy ? limits.handOver() : limits.electionTimeout(), steps);
-      if (isHealthy && archive.isPresent()) {
-        // Followers wait too: if all nodes stop at once, the leader needs them for its snapshot.
-        steps.accept("waiting for the upload of the last writes");
-        Duration left = limits.handOver().plus(spare).minusNanos(System.nanoTime() - begin);
-        upload(archive.get(), Comparators.max(left, MIN_UPLOAD_LIMIT)).ifPresent(log::warn);
+      // A removed node gets no answers, and the members upload its writes.
+      boolean isMember = node.members().contains(node.raft().id());
+      if (isHealthy && isMember && archive.isPresent()) {
+        handOverAndUpload(archive.get(), steps);
+      } else {
+        handOverPartitions(isHealthy ? limits.handOver() : limits.electionTimeout(), steps);
       }
+      // During an upload, another node that stops may have made this node the leader.
       transferLeadership(steps);
     }
     Duration answers = handsOver && isHealthy ? ANSWER_LIMIT : Duration.ZERO;

@@ -14,6 +14,7 @@ import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.partition.CatchUpStatus;
+import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.security.ClusterTls;
 import io.raftlessons.cluster.security.ReachablePorts;
 import io.raftlessons.cluster.services.invoker.AttemptQueue;
@@ -35,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Provides the state of a node to the admin API.
@@ -107,7 +109,8 @@ record RaftView(
         space.latest(),
         archive.map(Archive::status),
         problems(catchingUp),
-        calls().notes(),
+        Stream.concat(calls().notes().stream(), node.capacity().messageLimitNote().stream())
+            .toList(),
         catchingUp,
         Optional.of(calls().journals()));
   }
@@ -167,6 +170,8 @@ record RaftView(
         .flatMap(time -> distantLogTime(Duration.between(time, raft().quorumTime().orElse(time))))
         .ifPresent(problems::add);
     catchingUp.map(CatchUpStatus::warning).ifPresent(problems::add);
+    tooFewVoters(new MemberNames(raft()).voters().size(), config.get(Settings.DEFAULT_REPLICATION))
+        .ifPresent(problems::add);
     problems.addAll(otherClusters.problems());
     problems.addAll(versions.problems());
     if (!config.get(Settings.LOG_FSYNC)) {
@@ -232,6 +237,16 @@ record RaftView(
                     .formatted(address, name, name)));
     refusals.forEach((name, why) -> problems.add("%s refuses this node: %s".formatted(name, why)));
     return problems;
+  }
+
+  /** Returns a problem if the voters cannot commit a record. A new node knows no voters. */
+  static Optional<String> tooFewVoters(int voters, int replication) {
+    return voters == 0 || voters >= replication
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster accepts no writes, because it has fewer voters than default-replication, which is "
+                + replication
+                + ". Add a voter");
   }
 
   /** Returns a problem if a sync has been running for so long that the disk counts as hung. */

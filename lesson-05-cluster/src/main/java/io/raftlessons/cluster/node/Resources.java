@@ -35,7 +35,17 @@ public final class Resources implements AutoCloseable {
 
   /** Does the same as {@link #close()}, and announces each resource's name before closing it. */
   void close(Consumer<String> next) {
-    while (!open.isEmpty()) {
+    closeAllBut(0, next);
+  }
+
+  /** Returns the number of open resources. */
+  int size() {
+    return open.size();
+  }
+
+  /** Closes the newest resources, until only {@code count} remain. */
+  void closeAllBut(int count, Consumer<String> next) {
+    while (open.size() > count) {
       Named last = open.pop();
       next.accept(last.name());
       try {

@@ -92,6 +92,15 @@ public final class ChangeGuard {
                     : failedFuture(failure));
   }
 
+  /** Returns the {@link QuorumRule#warning} for the members that have answered lately. */
+  CompletableFuture<Optional<String>> warning(Change change) {
+    QuorumRule rule = new QuorumRule(raft.getConfiguration().latest(), change, minCopies);
+    return raft.members()
+        .thenApply(
+            members ->
+                rule.warning(names(members, one -> one.lastContactNanos() < downAfterNanos)));
+  }
+
   /** Returns a positive duration, because Raft would wait forever with a timeout of 0. */
   private Duration until(long deadline) {
     return Duration.ofNanos(Math.max(POLL_NANOS, deadline - loop.now()));
@@ -164,10 +173,8 @@ public final class ChangeGuard {
       reachable.removeAll(down);
 
       QuorumRule rule = new QuorumRule(now.latest(), change, minCopies);
-      boolean isTargetDown = down.contains(change.id());
       Optional<String> problem =
-          rule.missingVoters(reachable, isTargetDown)
-              .or(() -> rule.missingCopies(reachable, partitions.get()));
+          rule.missingVoters(reachable).or(() -> rule.missingCopies(reachable, partitions.get()));
       if (problem.isEmpty()) {
         return Optional.of(now.latestIndex());
       }
@@ -175,7 +182,7 @@ public final class ChangeGuard {
       boolean isHopeless =
           waited >= downAfterNanos
               && !rule.isPromotion()
-              && rule.missingVoters(Sets.difference(all, down), isTargetDown).isPresent();
+              && rule.missingVoters(Sets.difference(all, down)).isPresent();
       if (isHopeless || waited >= timeout.toNanos()) {
         throw refusal(problem.get(), Sets.difference(all, reachable), down);
       }

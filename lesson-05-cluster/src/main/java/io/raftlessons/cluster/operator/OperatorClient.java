@@ -246,6 +246,11 @@ public final class OperatorClient {
     return takeSnapshot(Question.newBuilder());
   }
 
+  /** Does the same as {@link #takeSnapshot()}, and has the archive keep the snapshot longer. */
+  public SnapshotTaken takeManualSnapshot() throws InterruptedException {
+    return takeSnapshot(Question.newBuilder().setManual(true));
+  }
+
   /** Does the same as {@link #takeSnapshot()}, but does not wait for an upload. */
   public SnapshotTaken takeSnapshotWithoutUpload() throws InterruptedException {
     return takeSnapshot(Question.newBuilder().setWithoutUpload(true));

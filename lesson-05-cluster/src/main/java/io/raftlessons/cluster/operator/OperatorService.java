@@ -103,6 +103,11 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
     this.node = node;
   }
 
+  /** Refuses all further requests, so that their senders ask another node. */
+  public void stopServing() {
+    node = null;
+  }
+
   /**
    * Sets the work that must finish before this node takes a snapshot that an operator requests.
    *
@@ -287,10 +292,19 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       Duration timeout,
       boolean force,
       ChangeGuard.Submission submission) {
-    return (force
-            ? submission.submit(prevIndex, timeout)
-            : guard().make(change, prevIndex, timeout, submission))
-        .thenApply(result -> changed(change.id(), result));
+    if (force) {
+      return submission
+          .submit(prevIndex, timeout)
+          .thenApply(result -> changed(change.id(), result, ""));
+    }
+    // The warning comes first, because a leader that has removed itself cannot list the members.
+    return guard()
+        .warning(change)
+        .thenCompose(
+            warning ->
+                guard()
+                    .make(change, prevIndex, timeout, submission)
+                    .thenApply(result -> changed(change.id(), result, warning.orElse(""))));
   }
 
   @Override
@@ -319,11 +333,12 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
     return Duration.ofMillis(Math.max(1, Math.min(LONGEST_MILLIS, millis)));
   }
 
-  private static Answer changed(String id, ChangeResult result) {
+  private static Answer changed(String id, ChangeResult result, String warning) {
     Changed changed =
         Changed.newBuilder()
             .setIndex(result.index())
             .setLogged(result.logged())
+            .setWarning(warning)
             .setStanding(standing(Configurations.find(result.configuration(), id)))
             .build();
     return Answer.newBuilder().setChanged(changed).build();
@@ -358,7 +373,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
         caller,
         raft ->
             raft.state() == Role.LEADER
-                ? snapshot(raft).thenCompose(meta -> archived(meta, request.getWithoutUpload()))
+                ? snapshot(raft).thenCompose(meta -> archived(meta, request))
                 : CompletableFuture.failedFuture(
                     new RaftException.NotLeader(raft.status().leader())));
   }
@@ -384,7 +399,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
    * Uploads the new snapshot to the archive, which ends an upload that stalls. Reports the snapshot
    * as taken even if the upload fails.
    */
-  private CompletableFuture<Answer> archived(SnapshotMeta meta, boolean withoutUpload) {
+  private CompletableFuture<Answer> archived(SnapshotMeta meta, Question request) {
     SnapshotTaken.Builder taken =
         SnapshotTaken.newBuilder()
             .setId(meta.getId())
@@ -392,11 +407,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
             .setTerm(meta.getTerm())
             .setSize(meta.getSize());
     return archive
-        .filter(present -> !withoutUpload)
+        .filter(present -> !request.getWithoutUpload())
         .map(
             present ->
-                present
-                    .uploadNow()
+                (request.getManual() ? present.uploadManual() : present.uploadNow())
                     .handle(
                         (now, failure) ->
                             failure == null
@@ -482,7 +496,7 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       caller.onError(Status.PERMISSION_DENIED.withDescription(why).asRuntimeException());
       return null;
     } else if (raft == null) {
-      String why = "this node is starting";
+      String why = "this node is starting or stopping";
       caller.onError(Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException());
     }
     return raft;

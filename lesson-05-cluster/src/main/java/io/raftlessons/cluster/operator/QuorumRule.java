@@ -27,7 +27,6 @@ final class QuorumRule {
   private final String target;
   private final Effect effect;
   private final int minCopies;
-  private final List<String> votersBefore;
   private final List<String> voters;
 
   /**
@@ -37,7 +36,6 @@ final class QuorumRule {
     this.minCopies = minCopies;
     target = change.id();
     effect = effect(before, change);
-    votersBefore = voters(before);
     voters =
         change.applyTo(before).getServersList().stream()
             .filter(one -> votes(one) || (effect == Effect.PROMOTION && one.getId().equals(target)))
@@ -76,32 +74,43 @@ final class QuorumRule {
     return effect == Effect.PROMOTION;
   }
 
-  /**
-   * Returns why too few voters would be left to commit a write; empty if enough would be left.
-   *
-   * @param isTargetDown whether the changed node is known to be unreachable
-   */
-  Optional<String> missingVoters(Set<String> reachable, boolean isTargetDown) {
-    if (effect == Effect.NONE) {
-      return Optional.empty();
-    }
+  /** Returns why no majority would be left; empty if one would be left. */
+  Optional<String> missingVoters(Set<String> reachable) {
     long left = count(voters, reachable);
     int majority = voters.size() / 2 + 1;
-    String state =
-        String.format(
-            Locale.ROOT, "%d of the voters %s would be reachable", left, String.join(", ", voters));
-    if (effect == Effect.MOVE) {
-      state = "if the new address is wrong, " + state;
+    if (effect == Effect.NONE || left >= majority) {
+      return Optional.empty();
     }
-    if (left < majority) {
-      return Optional.of(String.format(Locale.ROOT, "%s, but a majority is %d", state, majority));
+    return Optional.of(
+        condition()
+            + String.format(
+                Locale.ROOT,
+                "%d of the voters %s would be reachable, but a majority is %d",
+                left,
+                String.join(", ", voters),
+                majority));
+  }
+
+  /**
+   * Returns a warning if too few voters are left to commit a record. Such a change is allowed,
+   * because the majority can still add a voter.
+   */
+  Optional<String> warning(Set<String> reachable) {
+    long left = count(voters, reachable);
+    if (effect == Effect.NONE || effect == Effect.PROMOTION || left >= minCopies) {
+      return Optional.empty();
     }
-    // A cluster with too few copies must still be able to add nodes, and to replace dead ones.
-    boolean losesCopy = votersBefore.contains(target) && !isTargetDown;
-    return losesCopy && left < minCopies
-        ? Optional.of(
-            String.format(Locale.ROOT, "%s, but default-replication is %d", state, minCopies))
-        : Optional.empty();
+    return Optional.of(
+        condition()
+            + String.format(
+                Locale.ROOT,
+                "the cluster accepts no writes, because default-replication is %d and only %d of its voters can store them. Writes resume when you add a voter or bring one back",
+                minCopies,
+                left));
+  }
+
+  private String condition() {
+    return effect == Effect.MOVE ? "if the new address is wrong, " : "";
   }
 
   /** Returns why a partition could not seal its last segment, which each new leader must do. */

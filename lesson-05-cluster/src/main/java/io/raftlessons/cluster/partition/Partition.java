@@ -68,6 +68,9 @@ final class Partition implements Group, Member, PartitionLog.Listener {
 
   private static final Logger log = LoggerFactory.getLogger(Partition.class);
 
+  /** The time before a failed read is repeated. */
+  private static final long READ_PAUSE_NANOS = 50_000_000;
+
   /** The status of a partition that has applied all records. */
   private static final String ACTIVE = "active";
 
@@ -309,6 +312,23 @@ final class Partition implements Group, Member, PartitionLog.Listener {
                       freshAt = now;
                       return task.get();
                     }));
+  }
+
+  /**
+   * Repeats {@link #whenUpToDate} until a deadline, because partitions change their leaders also
+   * without faults.
+   */
+  <T extends @Nullable Object> CompletableFuture<T> readUntil(Supplier<T> answer, long deadline) {
+    return whenUpToDate(answer, deadline - apply.now())
+        .exceptionallyCompose(
+            failure -> {
+              if (apply.now() + READ_PAUSE_NANOS >= deadline) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              CompletableFuture<Boolean> pause = new CompletableFuture<>();
+              apply.schedule(READ_PAUSE_NANOS, () -> pause.complete(true));
+              return pause.thenCompose(over -> readUntil(answer, deadline));
+            });
   }
 
   @Override

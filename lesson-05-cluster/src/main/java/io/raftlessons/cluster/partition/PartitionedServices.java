@@ -163,25 +163,7 @@ public final class PartitionedServices {
     Supplier<T> answer = () -> query.apply(machines.at(place));
     return place.isGroup()
         ? raft.read(ReadLevel.LINEARIZABLE, answer)
-        : read(partitions.get(place.partition()), answer, apply.now() + readNanos);
-  }
-
-  /**
-   * Repeats a read until a deadline, because partitions change their leaders also without faults.
-   */
-  private <T extends @Nullable Object> CompletableFuture<T> read(
-      Partition partition, Supplier<T> answer, long deadline) {
-    return partition
-        .whenUpToDate(answer, deadline - apply.now())
-        .exceptionallyCompose(
-            failure -> {
-              if (apply.now() + AGAIN_NANOS >= deadline) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              CompletableFuture<Boolean> pause = new CompletableFuture<>();
-              apply.schedule(AGAIN_NANOS, () -> pause.complete(true));
-              return pause.thenCompose(over -> read(partition, answer, deadline));
-            });
+        : partitions.get(place.partition()).readUntil(answer, apply.now() + readNanos);
   }
 
   /** Acts on the commands that the Raft group and the partitions have applied. */

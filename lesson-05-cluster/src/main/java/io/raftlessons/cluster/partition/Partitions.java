@@ -446,6 +446,11 @@ public final class Partitions implements Partition.Siblings {
         * Math.max(electionTimeout.toNanos(), LogConfig.defaults().electionTimeoutNanos());
   }
 
+  /** Stops the logs, so that this node stores and commits no further record. */
+  public void stopLogs() {
+    logs.stop();
+  }
+
   /** See {@link LogNode#pendingSync}. */
   public Duration pendingSync() {
     return logs.pendingSync();
@@ -510,9 +515,10 @@ public final class Partitions implements Partition.Siblings {
 
   /** Waits until this node has applied all writes that were acknowledged before this call. */
   public CompletableFuture<?> whenUpToDate() {
+    long deadline = apply.now() + timeLimitNanos(SETTLE_LIMIT);
     return CompletableFuture.allOf(
         partitions.stream()
-            .map(partition -> partition.whenUpToDate(() -> true, timeLimitNanos(SETTLE_LIMIT)))
+            .map(partition -> partition.readUntil(() -> true, deadline))
             .toArray(CompletableFuture<?>[]::new));
   }
 

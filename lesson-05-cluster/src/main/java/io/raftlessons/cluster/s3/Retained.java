@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.s3;
 
+import com.google.common.primitives.Longs;
 import io.raftlessons.runtime.UnknownFormatException;
 import io.raftlessons.snapshots.SnapshotChecksum;
 import io.raftlessons.snapshots.SnapshotMetas;
@@ -7,9 +8,13 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -22,14 +27,16 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param version number of this list; starts at 1 and increases with each change
  * @param snapshots newest first; the indexes are strictly decreasing
+ * @param notes by the id of the snapshot. Versions up to 0.10 ignore the notes, and write none
  */
-record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
+record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<String, Note> notes) {
   static final int FORMAT = 1;
 
   /** Maximum size of the encoded list in bytes. */
   static final int MAX_BYTES = 1 << 20;
 
   private static final String CHECKSUM = "checksum";
+  private static final String NOTES = "notes";
 
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -70,14 +77,38 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
           key(meta));
     }
 
+    /** Returns the wall-clock time in milliseconds with which the id ends; 0 if it has none. */
+    long takenMillis() {
+      return Objects.requireNonNullElse(Longs.tryParse(id.substring(id.lastIndexOf('-') + 1)), 0L);
+    }
+
     /** Returns the key. Because of its fixed width, keys are sorted by log index. */
     static String key(SnapshotMeta meta) {
       return String.format(Locale.ROOT, "lsn_%020d-snap_%s", meta.getIndex(), meta.getId());
     }
   }
 
+  /**
+   * The facts about a snapshot that {@link Retention} needs. They are in the list, so that an
+   * upload reads no old snapshot.
+   *
+   * @param time the log time of the snapshot in milliseconds
+   * @param reason why the snapshot stays
+   */
+  record Note(long time, String reason) {}
+
   Retained {
     snapshots = List.copyOf(snapshots);
+    notes = Collections.unmodifiableMap(new TreeMap<>(notes));
+  }
+
+  Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
+    this(version, owner, snapshots, Map.of());
+  }
+
+  /** Returns the note of a listed snapshot, or an estimate if it has none. */
+  Note note(Entry entry) {
+    return notes.getOrDefault(entry.id(), new Note(entry.takenMillis(), Retention.NEWEST));
   }
 
   Optional<Entry> find(String id) {
@@ -89,17 +120,56 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
     return snapshots.isEmpty() ? 0 : snapshots.get(0).index();
   }
 
-  /** Returns the lowest index; 0 if there are no snapshots. */
-  long oldestIndex() {
-    return snapshots.isEmpty() ? 0 : snapshots.get(snapshots.size() - 1).index();
+  /** Returns the lowest index of the {@code count} newest snapshots; 0 if there are none. */
+  long oldestIndex(int count) {
+    return snapshots.stream().limit(count).mapToLong(Entry::index).min().orElse(0);
   }
 
-  /** Returns the next list, which has at most {@code retain} snapshots. */
-  Retained with(Entry newest, int retain) {
-    List<Entry> next = new ArrayList<>();
-    next.add(newest);
-    next.addAll(snapshots.subList(0, Math.min(retain - 1, snapshots.size())));
-    return new Retained(version + 1, owner, next);
+  /** Returns the next list, which has a new snapshot with this log time. */
+  Retained with(Entry newest, long millis, Retention retention) {
+    List<Entry> all = new ArrayList<>(snapshots);
+    all.add(0, newest);
+    Map<String, Note> known = new TreeMap<>(notes);
+    known.put(newest.id(), new Note(millis, Retention.NEWEST));
+    return new Retained(version + 1, owner, all, known).thinned(retention);
+  }
+
+  /** Returns the next list, in which a listed snapshot counts as taken by hand. */
+  Retained withManual(Entry entry, Retention retention) {
+    Map<String, Note> known = new TreeMap<>(notes);
+    known.put(entry.id(), new Note(note(entry).time(), Retention.MANUAL));
+    return new Retained(version + 1, owner, snapshots, known).thinned(retention);
+  }
+
+  boolean isManual(Entry entry) {
+    return note(entry).reason().equals(Retention.MANUAL);
+  }
+
+  private Retained thinned(Retention retention) {
+    Map<String, String> reasons =
+        retention.select(
+            snapshots.stream()
+                .map(one -> new Retention.Candidate(one.id(), note(one).time(), isManual(one)))
+                .toList());
+    List<Entry> kept = new ArrayList<>();
+    Map<String, Note> keptNotes = new TreeMap<>();
+    for (Entry entry : snapshots) {
+      String reason = reasons.get(entry.id());
+      if (reason != null) {
+        kept.add(entry);
+        keptNotes.put(entry.id(), new Note(note(entry).time(), reason));
+      }
+    }
+    return new Retained(version, owner, kept, keptNotes);
+  }
+
+  /**
+   * Returns the part of this list that a takeover keeps forever: all snapshots back to the restored
+   * one, and at least {@code count}. The older ones become the new owner's history.
+   */
+  Retained backTo(Entry restored, int count) {
+    int needed = snapshots.contains(restored) ? snapshots.indexOf(restored) + 1 : snapshots.size();
+    return new Retained(version, owner, snapshots.stream().limit(Math.max(needed, count)).toList());
   }
 
   /**
@@ -113,10 +183,11 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
         by,
         snapshots.contains(last)
             ? snapshots.subList(snapshots.indexOf(last), snapshots.size())
-            : List.of(last));
+            : List.of(last),
+        notes);
   }
 
-  /** The content of the file, without its checksum. */
+  /** The content of the file, without its notes and its checksum. */
   private record Content(
       int format,
       long version,
@@ -128,6 +199,9 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
     ObjectNode json =
         JSON.valueToTree(
             new Content(FORMAT, version, owner.clusterName(), hex(owner.fingerprint()), snapshots));
+    if (!notes.isEmpty()) {
+      json.set(NOTES, JSON.valueToTree(notes));
+    }
     json.put(CHECKSUM, checksumOf(json));
     return (json.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
   }
@@ -151,11 +225,18 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots) {
         throw new UnknownFormatException(name, format, FORMAT);
       }
       Content content = JSON.treeToValue(json, Content.class);
+      Map<String, Note> notes = new TreeMap<>();
+      for (Entry entry : content.snapshots()) {
+        if (json.path(NOTES).path(entry.id()) instanceof ObjectNode note) {
+          notes.put(entry.id(), JSON.treeToValue(note, Note.class));
+        }
+      }
       long fingerprint = Long.parseUnsignedLong(content.clusterFingerprint(), 16);
       return new Retained(
           content.version(),
           new SnapshotOwner(content.clusterName(), fingerprint),
-          content.snapshots());
+          content.snapshots(),
+          notes);
     } catch (JacksonException e) {
       throw new BrokenException("not a list of snapshots: " + e.getOriginalMessage());
     } catch (IllegalArgumentException e) {

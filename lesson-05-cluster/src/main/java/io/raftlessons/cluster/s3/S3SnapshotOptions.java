@@ -8,19 +8,24 @@ import java.time.Duration;
 /**
  * The options of an {@link S3SnapshotStore}.
  *
- * @param retain number of snapshots to keep, at least 1
+ * @param retention decides which snapshots stay
  * @param pause wait after the first failed attempt; doubles after each further one
  * @param conditionalWrites whether to refuse a store that ignores {@code If-None-Match}
  */
 record S3SnapshotOptions(
-    SnapshotDestination destination, int retain, Duration pause, boolean conditionalWrites) {
+    SnapshotDestination destination,
+    Retention retention,
+    Duration pause,
+    boolean conditionalWrites) {
   /** Number of attempts if another writer or a broken connection interferes. */
   static final int ATTEMPTS = 8;
 
   static S3SnapshotOptions of(ClusterConfig config) {
     return new S3SnapshotOptions(
         config.snapshotDestination().orElseThrow(),
-        config.get(Settings.SNAPSHOTS_RETAINED),
+        config.isSet(Settings.SNAPSHOTS_RETAINED)
+            ? new Retention(config.get(Settings.SNAPSHOTS_RETAINED), false)
+            : Retention.DEFAULT,
         Duration.ofMillis(50),
         config.get(Settings.REQUIRE_CONDITIONAL_WRITES));
   }

@@ -41,10 +41,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
  * earlier ones. So every listed snapshot exists and is undamaged, and the newest index never
  * decreases.
  *
- * <p><b>Retention.</b> The list keeps only the newest snapshots. The objects of another snapshot
- * are deleted if it ends before the oldest listed one. If a server is still uploading such a
- * snapshot, it would be refused anyway. The remains of failed uploads are deleted by the same rule.
- * The {@link FormerSnapshots} are never deleted.
+ * <p><b>Retention.</b> {@link Retention} decides which snapshots stay in the list. The objects of
+ * another snapshot are deleted if it ends before the {@link Retention#newest} ones. If a server is
+ * still uploading such a snapshot, it would be refused anyway. The remains of failed uploads are
+ * deleted by the same rule. The {@link FormerSnapshots} are never deleted.
  *
  * <p><b>Owner.</b> The list contains the name and the fingerprint of the cluster that created it.
  * Other clusters may neither read nor write: all methods fail with a {@link
@@ -300,9 +300,10 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     Retained named =
         retained.change(
             now -> {
-              Retained current = requireOurs(now.orElseThrow(() -> vanished(meta)));
+              Retained current = requireOurs(now.orElseThrow(() -> vanished(meta.getId())));
               return nameable(current, meta)
-                  ? Optional.of(current.with(Retained.Entry.of(meta), options.retain()))
+                  ? Optional.of(
+                      current.with(Retained.Entry.of(meta), meta.getTime(), options.retention()))
                   : Optional.empty();
             });
     retained.copyToLatest();
@@ -315,17 +316,38 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   }
 
   @Override
-  public List<Archive.Stored> inspect() throws IOException {
-    List<Retained.Entry> listed;
+  public void markManual(String id) throws IOException {
+    if (!options.retention().hasHistory()) {
+      return;
+    }
+    Retained named =
+        retained.change(
+            now -> {
+              Retained current = requireOurs(now.orElseThrow(() -> vanished(id)));
+              Retained.Entry entry = current.find(id).orElseThrow(() -> vanished(id));
+              return current.isManual(entry)
+                  ? Optional.empty()
+                  : Optional.of(current.withManual(entry, options.retention()));
+            });
+    retained.copyToLatest();
+    sweep(named);
+  }
+
+  @Override
+  public Archive.Contents inspect() throws IOException {
+    Retained list;
     try {
-      listed = read().map(Retained::snapshots).orElse(List.of());
+      list = read().orElse(new Retained(0, owner, List.of()));
     } catch (ObjectStoreException e) {
       // A store that is down, or that refuses the key, may still have the snapshots.
       throw e.getCause() instanceof NoSuchBucketException ? new SnapshotsLostException(e) : e;
     } catch (IOException e) {
       throw new SnapshotsLostException(e); // The list is damaged, or names another cluster.
     }
-    return audit.intact(listed);
+    Optional<Archive.Stored> newest = audit.newestIntact(list.snapshots());
+    return newest.isEmpty()
+        ? Archive.Contents.NONE
+        : new Archive.Contents(newest, list.oldestIndex(options.retention().newest()));
   }
 
   @Override
@@ -336,10 +358,10 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     return pruneProblem;
   }
 
-  private IOException vanished(SnapshotMeta meta) {
+  private IOException vanished(String id) {
     return new IOException(
         "snapshot %s was not published: its objects below %s in %s were deleted meanwhile"
-            .formatted(meta.getId(), prefix, objects));
+            .formatted(id, prefix, objects));
   }
 
   /** Returns false if the snapshot is listed already. Fails if it is outdated or its id taken. */
@@ -391,8 +413,9 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   }
 
   /** Returns whether a snapshot can be deleted. The order of keys is that of log indexes. */
-  private static boolean isSurplus(String key, Retained named) {
-    String oldest = String.format(Locale.ROOT, "lsn_%020d", named.oldestIndex());
+  private boolean isSurplus(String key, Retained named) {
+    long oldestIndex = named.oldestIndex(options.retention().newest());
+    String oldest = String.format(Locale.ROOT, "lsn_%020d", oldestIndex);
     return key.compareTo(oldest) < 0
         && named.snapshots().stream().noneMatch(entry -> entry.key().equals(key));
   }
@@ -434,16 +457,20 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
     List<StoredSnapshot> stored = new ArrayList<>();
     for (Retained list : lists) {
       list.snapshots()
-          .forEach(entry -> stored.add(new StoredSnapshot(list.owner(), entry, prefix)));
+          .forEach(
+              entry ->
+                  stored.add(
+                      new StoredSnapshot(list.owner(), entry, list.note(entry).reason(), prefix)));
     }
     return stored;
   }
 
-  /** Returns the time of a snapshot's last write; empty if its metadata is missing or damaged. */
+  /** Returns the time of a snapshot's last write; empty if it lacks its state or valid metadata. */
   public Optional<Instant> lastWrite(StoredSnapshot snapshot) throws IOException {
     try {
+      objects.revision(snapshot.directory() + SnapshotObjects.STATE); // Fails without the object.
       return Optional.of(Instant.ofEpochMilli(snapshots.readMeta(snapshot.entry()).getTime()));
-    } catch (SnapshotDamagedException e) {
+    } catch (SnapshotDamagedException | ObjectStoreException.NotFound e) {
       return Optional.empty();
     }
   }
@@ -492,8 +519,8 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
    * Makes another cluster, which was restored from one of the snapshots, the owner of this
    * destination. Afterwards, all servers of this cluster that still run are refused. Snapshots that
    * are newer than the restored one are removed from the list, because they are not part of the new
-   * cluster's history. All listed snapshots stay in the store as {@link FormerSnapshots}. Does
-   * nothing if the new cluster is already the owner.
+   * cluster's history. These snapshots and the restored one stay in the store as {@link
+   * FormerSnapshots}. Does nothing if the new cluster is already the owner.
    *
    * @param by the new cluster
    * @param restoredFrom id of the snapshot from which the new cluster was restored
@@ -517,7 +544,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
                               "snapshot %s is no longer retained in %s: restore from a newer one"
                                   .formatted(restoredFrom, prefix)));
           // The markers must exist before the new owner can delete anything.
-          former.keep(current);
+          former.keep(current.backTo(last, options.retention().newest()));
           return Optional.of(current.claimed(by, last));
         });
     retained.copyToLatest();

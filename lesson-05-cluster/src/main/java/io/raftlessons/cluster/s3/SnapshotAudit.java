@@ -5,7 +5,6 @@ import io.raftlessons.cluster.archive.Coverage;
 import io.raftlessons.snapshots.SnapshotDamagedException;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +17,14 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Finds out which listed snapshots are still intact, and which writes they contain. The uploader
+ * Finds the newest listed snapshot that is still intact, and which writes it contains. The uploader
  * stores a receipt beside each snapshot. A node downloads a snapshot only if the object differs
  * from its receipt or has none, and then only once. Used by one thread at a time.
  */
 final class SnapshotAudit {
+  /** How many snapshots a check tries. The limit keeps a long list from delaying uploads. */
+  private static final int MAX_CHECKED = 2;
+
   private static final String RECEIPT = "receipt.json";
   private static final int MAX_RECEIPT_BYTES = 1 << 20;
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotAudit.class);
@@ -69,11 +71,10 @@ final class SnapshotAudit {
     }
   }
 
-  /** Returns the intact ones of the listed snapshots, in the same order. */
-  List<Archive.Stored> intact(List<Retained.Entry> listed) throws IOException {
+  /** Returns the first intact one of the newest listed snapshots. */
+  Optional<Archive.Stored> newestIntact(List<Retained.Entry> listed) throws IOException {
     verdicts.keySet().retainAll(listed);
-    List<Archive.Stored> intact = new ArrayList<>();
-    for (Retained.Entry entry : listed) {
+    for (Retained.Entry entry : listed.stream().limit(MAX_CHECKED).toList()) {
       try {
         SnapshotMeta meta = snapshots.readMeta(entry);
         String revision = objects.revision(key(entry, SnapshotObjects.STATE));
@@ -82,13 +83,13 @@ final class SnapshotAudit {
             || verify(entry, meta, revision)) {
           Optional<Coverage> own =
               receipt.filter(one -> one.cluster() == cluster).map(Receipt::coverage);
-          intact.add(new Archive.Stored(meta, own.orElse(Coverage.estimate(meta))));
+          return Optional.of(new Archive.Stored(meta, own.orElse(Coverage.estimate(meta))));
         }
       } catch (SnapshotDamagedException | ObjectStoreException.NotFound e) {
         LOG.debug("snapshot {} is incomplete", entry.id(), e);
       }
     }
-    return intact;
+    return Optional.empty();
   }
 
   private Optional<Receipt> readReceipt(Retained.Entry entry) throws IOException {

@@ -1,14 +1,18 @@
 package io.raftlessons.cluster.s3;
 
+import java.time.Instant;
+
 /** A snapshot in the bucket from which an operator can restore a cluster. Immutable. */
 public final class StoredSnapshot {
   private final SnapshotOwner owner;
   private final Retained.Entry entry;
+  private final String reason;
   private final String prefix;
 
-  StoredSnapshot(SnapshotOwner owner, Retained.Entry entry, String prefix) {
+  StoredSnapshot(SnapshotOwner owner, Retained.Entry entry, String reason, String prefix) {
     this.owner = owner;
     this.entry = entry;
+    this.reason = reason;
     this.prefix = prefix;
   }
 
@@ -30,6 +34,16 @@ public final class StoredSnapshot {
 
   public long term() {
     return entry.term();
+  }
+
+  /** Returns why the owner keeps this snapshot, as a word for operators. */
+  public String reason() {
+    return reason;
+  }
+
+  /** Returns when the snapshot was taken, by its node's clock. Log time lags after a suspend. */
+  public Instant taken() {
+    return Instant.ofEpochMilli(entry.takenMillis());
   }
 
   /** Returns the size of the state in bytes. */

@@ -132,7 +132,8 @@ class MemberAdminTest {
   @Test
   void snapshotWaitsForItsUploadHoweverLongThatTakes() throws Exception {
     post("/snapshots").body().close();
-    assertThat(calls.requests).containsExactly(Question.newBuilder().setCluster(7).build());
+    assertThat(calls.requests)
+        .containsExactly(Question.newBuilder().setCluster(7).setManual(true).build());
     assertThat(calls.limit).isGreaterThan(Duration.ofDays(1));
   }
 

@@ -47,6 +47,7 @@ class ArchiveTest {
     long damagedUpTo;
 
     final Map<Long, Coverage> coverages = new HashMap<>();
+    final List<String> manual = new ArrayList<>();
 
     private void ask() throws IOException {
       asked++;
@@ -80,19 +81,28 @@ class ArchiveTest {
     }
 
     @Override
-    public List<Archive.Stored> inspect() throws IOException {
+    public void markManual(String id) {
+      manual.add(id);
+    }
+
+    @Override
+    public Archive.Contents inspect() throws IOException {
       ask();
       if (takenOver) {
         throw new SnapshotsLostException(new IOException("another owner"));
       }
-      return store.list().stream()
-          .filter(meta -> meta.getIndex() > damagedUpTo)
-          .map(
-              meta ->
-                  new Archive.Stored(
-                      meta.toBuilder().setSize(size).build(),
-                      coverages.getOrDefault(meta.getIndex(), Coverage.estimate(meta))))
-          .toList();
+      List<Archive.Stored> intact =
+          store.list().stream()
+              .filter(meta -> meta.getIndex() > damagedUpTo)
+              .map(
+                  meta ->
+                      new Archive.Stored(
+                          meta.toBuilder().setSize(size).build(),
+                          coverages.getOrDefault(meta.getIndex(), Coverage.estimate(meta))))
+              .toList();
+      return new Archive.Contents(
+          intact.stream().findFirst(),
+          intact.stream().mapToLong(one -> one.meta().getIndex()).min().orElse(0));
     }
 
     @Override
@@ -172,7 +182,7 @@ class ArchiveTest {
     archive.refreshWith(this::refresh);
     archive.askLeaderWith(() -> refresh().thenCompose(taken -> archive.uploadNow()));
     archive.begin(node.asNode());
-    run(Archive.LOOKS_BEFORE_START + 1);
+    run(StartDelay.LOOKS_BEFORE_START + 1);
   }
 
   private void startWithArchivedWrite() {
@@ -215,7 +225,7 @@ class ArchiveTest {
   /** Starts an archive. It first checks the node a second later. */
   private void begin(Archive started) {
     started.begin(node.asNode());
-    run(Archive.LOOKS_BEFORE_START);
+    run(StartDelay.LOOKS_BEFORE_START);
     assertThat(remote.asked).isZero();
   }
 
@@ -245,7 +255,7 @@ class ArchiveTest {
     archive.yieldTo(() -> Math.min(loop.now(), idleFrom));
     take(node.store, 10);
     begin(archive);
-    run(4 + Archive.LOOKS_UNTIL_IDLE);
+    run(4 + StartDelay.LOOKS_UNTIL_IDLE);
     assertThat(remote.asked).isZero();
     run(1);
     assertThat(archive.status().newestIndex()).isEqualTo(10);
@@ -261,7 +271,7 @@ class ArchiveTest {
     archive.yieldTo(() -> loop.now() / (3 * SECOND));
     take(node.store, 10);
     begin(archive);
-    run(Archive.LOOKS_WHILE_BUSY);
+    run(StartDelay.LOOKS_WHILE_BUSY);
     assertThat(remote.asked).isZero();
   }
 
@@ -270,7 +280,7 @@ class ArchiveTest {
     archive.yieldTo(loop::now);
     take(node.store, 10);
     begin(archive);
-    run(Archive.LOOKS_WHILE_BUSY);
+    run(StartDelay.LOOKS_WHILE_BUSY);
     assertThat(remote.asked).isZero();
     run(1);
     assertThat(archive.status().newestIndex()).isEqualTo(10);
@@ -637,6 +647,21 @@ class ArchiveTest {
   }
 
   @Test
+  void flushEndsWhenTheWritesArriveAlthoughTheLeaderNeverAnswers() throws IOException {
+    startWithArchivedWrite();
+    node.leads = false;
+    archive.askLeaderWith(CompletableFuture::new);
+    apply(true);
+    CompletableFuture<?> flushed = archive.flush();
+    run(3);
+    assertThat(flushed).isNotDone();
+    remote.coverages.put(9L, new Coverage(millis(), List.of(10L, nextLsn)));
+    snapshot(remote.store, 9);
+    run(1);
+    assertThat(flushed).isCompleted();
+  }
+
+  @Test
   void failedPruningIsReportedUntilItSucceeds() {
     remote.pruneProblem = Optional.of("access denied");
     startWithArchivedWrite();
@@ -674,5 +699,43 @@ class ArchiveTest {
     assertThat(own.mayCutTo()).as("the node's own snapshots still need it").isEqualTo(10);
     Files.delete(log.resolve("1"));
     assertThat(own.mayCutTo()).isZero();
+  }
+
+  @Test
+  void onlyAnOperatorMarksASnapshotEvenIfItIsAlreadyUploaded() {
+    startWithArchivedWrite();
+    apply(true);
+    archive.flush();
+    run(0);
+    assertThat(remote.manual).isEmpty();
+    archive.uploadManual();
+    run(0);
+    assertThat(remote.manual).containsExactly(remote.store.list().get(0).getId());
+  }
+
+  private CompletableFuture<?> rescue(long... lsns) throws IOException {
+    InmemSnapshotStore memory = new InmemSnapshotStore(() -> 2, 1);
+    snapshot(memory, 1);
+    CompletableFuture<?> done = archive.rescue(memory.open(memory.list().get(0).getId()), lsns);
+    run(0);
+    return done;
+  }
+
+  @Test
+  void rescuedStateGetsTheNextIndexAndIsUploadedOnce() throws IOException {
+    startWithArchivedWrite();
+    apply(true);
+    assertThat(rescue(nextLsn)).isCompleted();
+    assertThat(rescue(nextLsn)).isCompleted();
+    assertThat(remote.store.list()).extracting(SnapshotMeta::getIndex).containsExactly(2L, 1L);
+  }
+
+  @Test
+  void rescuedStateDoesNotHideASnapshotThatIsAheadInAnotherPartition() throws IOException {
+    startWithArchivedWrite();
+    remote.coverages.put(1L, new Coverage(millis(), List.of(2L, nextLsn, 50L)));
+    apply(true);
+    assertThat(rescue(nextLsn, 49)).isCompletedExceptionally();
+    assertThat(remote.store.list()).hasSize(1);
   }
 }

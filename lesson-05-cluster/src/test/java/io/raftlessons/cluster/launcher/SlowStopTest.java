@@ -42,7 +42,8 @@ class SlowStopTest {
     log = data.resolve("node.log");
     Launcher.Console console = new Launcher.Console(new PrintWriter(Writer.nullWriter()), false);
     node = new LocalNode(config, 1, new RotatingLog(log, 1 << 20, 1), console);
-    node.start(true, StudentParts.NONE, ClassArchive.ofThisProgram(true), ended -> {}, why -> {});
+    node.start(
+        1, true, StudentParts.NONE, ClassArchive.ofThisProgram(true), ended -> {}, why -> {});
     await().atMost(ThreeNodes.TIMEOUT).until(() -> Files.readString(log).contains("ready node="));
 
     client = new Socket("127.0.0.1", config.port(1, Settings.Listener.INGRESS));

@@ -24,6 +24,8 @@ import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -181,10 +183,13 @@ class NodeProcessTest {
       environment.put("RAFT_WORKER__SNAPSHOTS__AWS_ACCESS_KEY_ID", "somebody");
       environment.put("RAFT_WORKER__SNAPSHOTS__AWS_SECRET_ACCESS_KEY", "a-secret-of-somebody");
       NodeProcess node = new NodeProcess(config(), FirstMembers.together(), false, List.of());
-      silent.accept(); // The node has connected and is waiting for an answer.
-      long before = System.nanoTime();
-      node.close();
-      assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
+      try (Socket request = silent.accept()) {
+        request.getInputStream().read(); // The node waits for an answer.
+        node.close();
+      }
+      // A node that had waited for the request's timeout would have connected again for a retry.
+      silent.setSoTimeout(1);
+      assertThatThrownBy(silent::accept).isInstanceOf(SocketTimeoutException.class);
     }
   }
 

@@ -33,4 +33,11 @@ class RaftViewTest {
   void healthyNodeHasNoProblems() {
     assertThat(RaftView.problems(Map.of(), Map.of(), Map.of())).isEmpty();
   }
+
+  @Test
+  void fewerVotersThanReplicasAreAProblemOnceTheNodeHasJoined() {
+    assertThat(RaftView.tooFewVoters(2, 3)).isPresent();
+    assertThat(RaftView.tooFewVoters(3, 3)).isEmpty();
+    assertThat(RaftView.tooFewVoters(0, 3)).isEmpty();
+  }
 }

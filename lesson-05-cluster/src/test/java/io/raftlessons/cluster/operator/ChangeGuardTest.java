@@ -128,11 +128,21 @@ class ChangeGuardTest {
   }
 
   @Test
-  void onlyADeadVoterCanLeaveIfRecordsNeedAllVoters() throws IOException {
-    start(3, 3);
-    assertRefused(demote(3), "default-replication is 3", "add another node");
-    dead.add("node-3");
-    assertMade(remove(3));
+  void removalThatLeavesAMajorityButTooFewReplicasIsMadeWithAWarning() throws IOException {
+    start(4, 3);
+    assertThat(await(remove(4)).getChanged().getWarning()).isEmpty();
+    Reply reply = remove(3);
+    assertMade(reply);
+    assertThat(await(reply).getChanged().getWarning())
+        .contains("default-replication is 3", "only 2");
+  }
+
+  @Test
+  void demotionWarnsIfADeadVoterLeavesTooFewReplicas() throws IOException {
+    start(4, 3);
+    dead.add("node-4");
+    run(3_000);
+    assertThat(await(demote(3)).getChanged().getWarning()).contains("only 2");
   }
 
   @Test

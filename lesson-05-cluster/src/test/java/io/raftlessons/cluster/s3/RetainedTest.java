@@ -84,15 +84,18 @@ class RetainedTest {
   void newestEntryComesFirstAndOldestAreDropped() {
     Retained retained = new Retained(1, OWNER, List.of());
     assertThat(retained.newestIndex()).isZero();
-    assertThat(retained.oldestIndex()).isZero();
-    retained = retained.with(ONE, 2).with(TWO, 2);
-    assertThat(retained).isEqualTo(new Retained(3, OWNER, List.of(TWO, ONE)));
+    assertThat(retained.oldestIndex(2)).isZero();
+    retained = retained.with(ONE, 5, new Retention(2, false)).with(TWO, 5, new Retention(2, false));
+    assertThat(retained.version()).isEqualTo(3);
+    assertThat(retained.snapshots()).containsExactly(TWO, ONE);
     assertThat(retained.newestIndex()).isEqualTo(9);
-    assertThat(retained.oldestIndex()).isEqualTo(7);
+    assertThat(retained.oldestIndex(2)).isEqualTo(7);
     Retained.Entry three = new Retained.Entry("a", 11, 3, 0, "", "k");
-    assertThat(retained.with(three, 2).snapshots()).containsExactly(three, TWO);
-    assertThat(retained.with(three, 1).snapshots()).containsExactly(three);
-    assertThat(retained.with(three, 9).snapshots()).containsExactly(three, TWO, ONE);
+    assertThat(retained.with(three, 5, new Retention(2, false)).snapshots())
+        .containsExactly(three, TWO);
+    assertThat(retained.with(three, 5, new Retention(1, false)).snapshots()).containsExactly(three);
+    assertThat(retained.with(three, 5, new Retention(9, false)).snapshots())
+        .containsExactly(three, TWO, ONE);
   }
 
   /** Returns the text with a correct checksum, as if somebody had edited it by hand. */

@@ -74,20 +74,21 @@ class S3SnapshotStoreTest {
     SnapshotMeta meta = publish(store, meta(7), content(3000, 1));
     String state = GROUP + Retained.Entry.key(meta) + "/state.bin";
     objects.put(state, content(3000, 2));
-    assertThat(store.inspect()).isEmpty();
+    assertThat(store.inspect().newest()).isEmpty();
     objects.put(state, content(10, 1));
-    assertThat(store.inspect()).isEmpty();
+    assertThat(store.inspect().newest()).isEmpty();
     objects.delete(state);
-    assertThat(store.inspect()).isEmpty();
+    assertThat(store.inspect().newest()).isEmpty();
     objects.put(state, content(3000, 1));
-    assertThat(store.inspect()).containsExactly(new Archive.Stored(meta, S3Snapshots.COVERAGE));
+    assertThat(store.inspect().newest()).contains(new Archive.Stored(meta, S3Snapshots.COVERAGE));
   }
 
   @Test
   void snapshotWithoutAReceiptHasAnEstimatedCoverage() throws IOException {
     SnapshotMeta meta = publish(store, meta(7), content(3000, 1));
     objects.delete(GROUP + Retained.Entry.key(meta) + "/receipt.json");
-    assertThat(store.inspect()).containsExactly(new Archive.Stored(meta, Coverage.estimate(meta)));
+    assertThat(store.inspect().newest())
+        .contains(new Archive.Stored(meta, Coverage.estimate(meta)));
   }
 
   @Test
@@ -95,8 +96,8 @@ class S3SnapshotStoreTest {
     SnapshotMeta meta = publish(store, meta(7), content(3000, 1));
     store.claim(OTHER, meta.getId());
     assertThatIOException().isThrownBy(store::inspect).isInstanceOf(SnapshotsLostException.class);
-    assertThat(store(OTHER).inspect())
-        .containsExactly(new Archive.Stored(meta, Coverage.estimate(meta)));
+    assertThat(store(OTHER).inspect().newest())
+        .contains(new Archive.Stored(meta, Coverage.estimate(meta)));
   }
 
   @Test

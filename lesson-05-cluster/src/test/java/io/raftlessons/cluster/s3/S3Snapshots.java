@@ -23,7 +23,10 @@ final class S3Snapshots {
 
   static S3SnapshotOptions options(String prefix, boolean conditionalWrites) {
     return new S3SnapshotOptions(
-        new SnapshotDestination("bucket", prefix), 2, Duration.ZERO, conditionalWrites);
+        new SnapshotDestination("bucket", prefix),
+        new Retention(2, false),
+        Duration.ZERO,
+        conditionalWrites);
   }
 
   /** Uploads a snapshot as a node does, and returns its metadata with id, size and checksum. */

@@ -1,0 +1,109 @@
+package io.raftlessons.cluster.s3;
+
+import static io.raftlessons.snapshots.TestSnapshots.content;
+import static io.raftlessons.snapshots.TestSnapshots.meta;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.cluster.config.ClusterConfig;
+import io.raftlessons.cluster.config.ConfigLoader;
+import io.raftlessons.wire.SnapshotMeta;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the history in a bucket. Each upload comes from a node that has just restarted. */
+class SnapshotHistoryTest {
+  private final InmemObjectStore objects = new InmemObjectStore();
+  private Map<String, String> settings = Map.of();
+  private SnapshotOwner owner = S3Snapshots.OWNER;
+  private int requests;
+  private int index;
+
+  private S3SnapshotStore store() {
+    // The launcher passes the settings to its nodes in their environment.
+    ClusterConfig config =
+        ConfigLoader.load(Map.of(), ConfigLoader.load(settings, Map.of()).environment());
+    ObjectStore counted =
+        new BrokenObjectStore(objects, () -> requests++, new SplittableRandom(1), 0, false);
+    return new S3SnapshotStore(counted, () -> 5, owner, S3SnapshotOptions.of(config));
+  }
+
+  /** Uploads snapshots a minute apart, and returns the id of the last one. */
+  private String upload(int count) throws IOException {
+    String id = "";
+    for (int i = 0; i < count; i++) {
+      index++;
+      SnapshotMeta meta = meta(index + 10).toBuilder().setTime(index * 60_000L).build();
+      id = S3Snapshots.publish(store(), meta, content(9, index)).getId();
+    }
+    return id;
+  }
+
+  @Test
+  void historyKeepsAManualSnapshotButHoldsBackNoLogAndNoOtherObjects() throws IOException {
+    String manual = upload(3);
+    store().markManual(manual);
+    upload(30);
+    assertThat(store().ids()).contains(manual);
+    assertThat(S3Snapshots.read(store(), manual)).isEqualTo(content(9, 3));
+    List<StoredSnapshot> listed = store().ofOwner();
+    assertThat(listed)
+        .extracting(StoredSnapshot::reason)
+        .startsWith("newest", "newest", "recent")
+        .endsWith("ten-minute", "manual", "first");
+    assertThat(store().inspect().oldestIndex()).isEqualTo(listed.get(1).index());
+    assertThat(objects.all().keySet()).filteredOn(key -> key.endsWith("state.bin")).hasSize(15);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5})
+  void numRetainedKeepsExactlyTheNewestSnapshotsAndTheirLog(int count) throws IOException {
+    settings = Map.of("worker.snapshots.num-retained", "" + count);
+    store().markManual(upload(1));
+    upload(8);
+    assertThat(store().ids()).hasSize(count);
+    assertThat(store().inspect().oldestIndex()).isEqualTo(store().list().get(count - 1).getIndex());
+  }
+
+  private int requestsOfAnUploadAndACheck() throws IOException {
+    requests = 0;
+    upload(1);
+    store().inspect();
+    return requests;
+  }
+
+  @Test
+  void requestsDoNotGrowWithTheNumberOfSnapshots() throws IOException {
+    upload(1);
+    int withTwo = requestsOfAnUploadAndACheck();
+    upload(12);
+    assertThat(requestsOfAnUploadAndACheck()).isEqualTo(withTwo);
+  }
+
+  @Test
+  void lossOfTheNewestSnapshotIsNoticedByTheNextCheckAndTheListing() throws IOException {
+    String second = upload(5);
+    upload(1);
+    StoredSnapshot newest = store().ofOwner().get(0);
+    objects.delete(newest.directory() + "state.bin");
+    assertThat(store().inspect().newest().orElseThrow().meta().getId()).isEqualTo(second);
+    assertThat(store().lastWrite(newest)).isEmpty();
+  }
+
+  @Test
+  void takeoverKeepsTheLaterSnapshotsForeverAndInheritsTheEarlierOnes() throws IOException {
+    store().markManual(upload(2));
+    String restored = upload(1);
+    upload(3);
+    SnapshotOwner next = new SnapshotOwner("next", 3);
+    store().claim(next, restored);
+    owner = next;
+    upload(20);
+    assertThat(store().ofFormerOwners()).hasSize(4);
+    assertThat(store().ofOwner()).extracting(StoredSnapshot::reason).endsWith("manual", "first");
+  }
+}
