@@ -11,8 +11,8 @@ import io.raftlessons.emptypage.replica.Replica;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
+import io.raftlessons.emptypage.storage.StorageFile;
 import io.raftlessons.runtime.Disk;
-import io.raftlessons.runtime.MapDbVolume;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +81,7 @@ record ClusterFiles(Path root, Classes classes) {
 
   private SavedState load(int server) throws IOException {
     Disk disk = new RealDisk(filesOf(server));
-    Storage storage = classes.storage(MapDbVolume.open(disk, DATABASE));
+    Storage storage = new StorageFile(disk, DATABASE, classes::storage);
     return new SavedState(storage, classes.snapshotFile(disk));
   }
 

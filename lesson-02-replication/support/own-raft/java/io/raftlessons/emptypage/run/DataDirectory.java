@@ -4,15 +4,14 @@ import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
-import io.raftlessons.runtime.MapDbVolume;
+import io.raftlessons.emptypage.storage.StorageFile;
 import io.raftlessons.runtime.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.mapdb.DB;
 
 /** The open files of one server. Only the classes that have written the files can read them. */
-record DataDirectory(DB db, SavedState state) implements AutoCloseable {
+record DataDirectory(StorageFile log, SavedState state) implements AutoCloseable {
   private static final String FILE = "raft.db";
 
   /** Opens the files. Only a new server may lack them: any other would forget its vote. */
@@ -21,16 +20,15 @@ record DataDirectory(DB db, SavedState state) implements AutoCloseable {
     if (!isNew && !Files.exists(path.resolve(FILE))) {
       throw new IOException(path.resolve(FILE) + " is missing. A server needs its own files");
     }
-    DB db = null;
+    StorageFile log = null;
     try {
       RealDisk disk = new RealDisk(path);
-      db = MapDbVolume.open(disk, FILE);
-      Storage log = (Storage) OwnClass.construct(storage, db);
+      log = new StorageFile(disk, FILE, db -> (Storage) OwnClass.construct(storage, db));
       SnapshotFile snapshots = (SnapshotFile) OwnClass.construct(file, disk);
-      return new DataDirectory(db, new SavedState(log, snapshots));
+      return new DataDirectory(log, new SavedState(log, snapshots));
     } catch (IOException | RuntimeException | AssertionError e) { // MapDB throws all three
-      if (db != null) {
-        db.close();
+      if (log != null) {
+        log.close();
       }
       throw new IOException("the files in " + path + " are damaged or in use: " + e, e);
     }
@@ -38,6 +36,6 @@ record DataDirectory(DB db, SavedState state) implements AutoCloseable {
 
   @Override
   public void close() {
-    db.close();
+    log.close();
   }
 }
