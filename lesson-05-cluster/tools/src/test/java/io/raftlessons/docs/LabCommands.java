@@ -48,8 +48,9 @@ final class LabCommands {
     List<String> problems = new ArrayList<>();
     Matcher command = COMMAND.matcher(text);
     while (command.find()) {
-      List<String> words =
-          List.of(command.group().replaceFirst("\\s#.*", "").strip().split("\\s+"));
+      // Every command of lab accepts system properties, at any position.
+      String bare = command.group().replaceFirst("\\s#.*", "").replaceAll("\\s-D\\w\\S*", "");
+      List<String> words = List.of(bare.strip().split("\\s+"));
       String problem = problem(words.subList(1, words.size()));
       if (!problem.isEmpty()) {
         problems.add(problem + ": " + command.group());
