@@ -84,6 +84,7 @@
     <test.jvmArgs/>
     <!-- JaCoCo adds the option for its agent here. -->
     <argLine/>
+    <test.argLine>@{argLine} -Xmx${test.heap} -ea -Dfile.encoding=UTF-8 ${test.jit} ${test.jvmArgs}</test.argLine>
     <!--
       The code that the tests run on: "reference", or "mine" for the student's classes.
       See io.raftlessons.course.StudentImplementation.
@@ -481,7 +482,7 @@
               <configurationParameters>raft.console.quiet = ${test.quiet}</configurationParameters>
             </properties>
             <forkCount>${test.forks}</forkCount>
-            <argLine>@{argLine} -Xmx${test.heap} -ea -Dfile.encoding=UTF-8 ${test.jit} ${test.jvmArgs}</argLine>
+            <argLine>${test.argLine}</argLine>
             <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <raft.impl>${raft.impl}</raft.impl>

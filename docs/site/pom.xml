@@ -203,6 +203,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <workingDirectory>${site.directory}</workingDirectory>
+          <!--
+            The tests use a fixed language, as Main and the programs in a browser do. Playwright needs it too:
+            in Turkish, it misspells its own options.
+          -->
+          <argLine>${test.argLine} -Duser.language=en -Duser.country=US -Duser.language.format=en -Duser.country.format=US</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -4,6 +4,7 @@ import io.raftlessons.course.UsageException;
 import io.raftlessons.site.play.PlayPageBuild;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 
 /** Runs a command of the site. The working directory must be that of lesson 5. */
 public final class Main {
@@ -24,6 +25,8 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) throws IOException {
+    // The Markdown library derives anchors with the default locale, which changes "I" in Turkish.
+    Locale.setDefault(Locale.US);
     String command = args.length == 0 ? "site" : args[0];
     try {
       switch (command) {
