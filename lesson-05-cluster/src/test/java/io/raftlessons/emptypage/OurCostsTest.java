@@ -64,6 +64,7 @@ class OurCostsTest {
   /** The site has a page for a source file only if a text links to that file. */
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void manualNamesTheRowAndLinksToItsProductionClass(Cost cost) throws IOException {
     assertThat(Path.of("..", cost.path())).isRegularFile();
     assertThat(TextFile.readString(Path.of("../docs/learn/plain-raft.md")).lines())

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -413,6 +414,7 @@ class ScoreTest {
   }
 
   @Test
+  @Tag("slow")
   void assertionWithoutADescriptionShowsWhatItChecked() {
     int votes = 3;
     Throwable bare = catchThrowable(() -> assertThat(Math.max(votes, 4)).isEqualTo(5));
