@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AtomicFile implements Closeable {
   private static final int BLOCK_BYTES = 4096;
+  private static final int MAX_CACHED_BLOCKS = 256;
 
   private final Disk disk;
   private final String name;
@@ -28,6 +30,9 @@ final class AtomicFile implements Closeable {
 
   /** The blocks with uncommitted writes, by their position. */
   private final TreeMap<Long, byte[]> dirty = new TreeMap<>();
+
+  /** Committed blocks by position. MapDB reads a few bytes at a time, and has no cache itself. */
+  private final Map<Long, byte[]> cached = new HashMap<>();
 
   /** Null until the first commit creates the file. So an empty file is always a damaged one. */
   private Disk.@Nullable File file;
@@ -95,9 +100,10 @@ final class AtomicFile implements Closeable {
     if (end > size) {
       throw CheckedFile.damaged(name, size, "it ends before byte " + end);
     }
-    byte[] bytes = readCommitted(position, length);
-    for (Map.Entry<Long, byte[]> block : dirty.subMap(blockOf(position), end).entrySet()) {
-      copyOverlap(block.getValue(), block.getKey(), bytes, position);
+    byte[] bytes = new byte[length];
+    for (long start = blockOf(position); start < end; start += BLOCK_BYTES) {
+      byte[] block = dirty.get(start);
+      copyOverlap(block == null ? committedBlock(start) : block, start, bytes, position);
     }
     return bytes;
   }
@@ -107,7 +113,7 @@ final class AtomicFile implements Closeable {
     for (long start = blockOf(position); start < end; start += BLOCK_BYTES) {
       byte[] block = dirty.get(start);
       if (block == null) {
-        block = readCommitted(start, BLOCK_BYTES);
+        block = committedBlock(start).clone();
         dirty.put(start, block);
       }
       copyOverlap(bytes, position, block, start);
@@ -120,7 +126,8 @@ final class AtomicFile implements Closeable {
     List<RedoRecord.Change> changes = new ArrayList<>();
     while (!dirty.isEmpty()) {
       Map.Entry<Long, byte[]> block = requireNonNull(dirty.pollFirstEntry());
-      byte[] before = readCommitted(block.getKey(), BLOCK_BYTES);
+      byte[] before = committedBlock(block.getKey());
+      cached.put(block.getKey(), block.getValue());
       if (!Arrays.equals(before, block.getValue())) {
         changes.add(RedoRecord.Change.between(block.getKey(), before, block.getValue()));
       }
@@ -144,6 +151,19 @@ final class AtomicFile implements Closeable {
     file.sync();
     RedoRecord.erase(redo);
     committedSize = record.fileSize();
+  }
+
+  /** Returns a block that the caller must not change. */
+  private byte[] committedBlock(long start) throws IOException {
+    byte[] block = cached.get(start);
+    if (block == null) {
+      if (cached.size() >= MAX_CACHED_BLOCKS) {
+        cached.clear();
+      }
+      block = readCommitted(start, BLOCK_BYTES);
+      cached.put(start, block);
+    }
+    return block;
   }
 
   /** Returns bytes from the disk, with zeros beyond the end of the file. */

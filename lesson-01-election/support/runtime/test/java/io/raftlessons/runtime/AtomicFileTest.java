@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,30 @@ class AtomicFileTest {
         .isThrownBy(new AtomicFile(test.disk, "data")::recover)
         .withMessageContaining("data does not match the unfinished commit");
     assertThat(test.content("data")).containsExactly(3);
+  }
+
+  @Test
+  void readsSeeEveryWriteInAFileThatIsLargerThanTheCache() throws IOException {
+    TestDisk test = new TestDisk(1);
+    Random random = new Random(1);
+    byte[] expected = new byte[1_500_000];
+    try (AtomicFile file = new AtomicFile(test.disk, "data")) {
+      file.recover();
+      file.growTo(expected.length);
+      for (int step = 1; step <= 500; step++) {
+        byte[] bytes = new byte[random.nextInt(9_000)];
+        random.nextBytes(bytes);
+        int from = random.nextInt(expected.length - 10_000);
+        System.arraycopy(bytes, 0, expected, from, bytes.length);
+        file.write(from, bytes);
+        if (step % 50 == 0) {
+          file.commit();
+        }
+        assertThat(file.read(from, 10_000))
+            .isEqualTo(Arrays.copyOfRange(expected, from, from + 10_000));
+      }
+    }
+    assertThat(Arrays.mismatch(test.content("data"), expected)).isEqualTo(-1);
   }
 
   private static long open(Disk disk, boolean commitNext) throws IOException {
