@@ -23,6 +23,10 @@ public final class StorageFile implements Storage, Closeable {
   private final Disk disk;
   private final String name;
   private final Factory factory;
+
+  /** Keeps other processes out during a move, in which the database releases its own lock. */
+  private final Closeable lock;
+
   private DB db;
   private Storage storage;
   private int snapshotIndex; // of the state with which the file was opened
@@ -31,11 +35,17 @@ public final class StorageFile implements Storage, Closeable {
     this.disk = disk;
     this.name = name;
     this.factory = factory;
-    db = MapDbVolume.open(disk, name);
+    lock = disk.lock(name + ".move.lock");
+    try {
+      db = MapDbVolume.open(disk, name);
+    } catch (IOException e) {
+      lock.close();
+      throw e;
+    }
     try {
       storage = factory.create(db);
     } catch (IOException | RuntimeException | Error e) {
-      db.close(); // releases the lock
+      close();
       throw e;
     }
   }
@@ -49,7 +59,10 @@ public final class StorageFile implements Storage, Closeable {
 
   @Override
   public void save(Stored next) {
-    if (next.snapshotIndex() / ENTRIES_PER_FILE == snapshotIndex / ENTRIES_PER_FILE) {
+    // Rounding makes the moves independent of restarts, which would reset a count.
+    boolean staysInFile =
+        next.snapshotIndex() / ENTRIES_PER_FILE == snapshotIndex / ENTRIES_PER_FILE;
+    if (staysInFile) {
       storage.save(next);
       return;
     }
@@ -84,6 +97,10 @@ public final class StorageFile implements Storage, Closeable {
 
   @Override
   public void close() {
-    db.close();
+    try (lock) {
+      db.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
@@ -8,6 +9,8 @@ import io.raftlessons.emptypage.storage.Storage.Stored;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +52,24 @@ class StorageFileTest {
               assertThat(run(disk, last).orElseThrow()).isIn(possible);
               assertThat(run(disk)).contains(last);
             });
+  }
+
+  @Test
+  void secondProcessCannotOpenTheOldFileDuringTheMove() throws IOException {
+    Disk disk = new TestDisk(1).disk;
+    List<Throwable> refusals = new ArrayList<>();
+    InvocationHandler opensBeforeRename =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("rename")) {
+            refusals.add(catchThrowable(() -> run(disk)));
+          }
+          return method.invoke(disk, arguments);
+        };
+    Class<?>[] types = {Disk.class};
+    run(
+        (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, opensBeforeRename),
+        MOVED);
+    assertThat(refusals).singleElement().isInstanceOf(IOException.class);
   }
 
   /** Opens the file and saves the states. Returns the state that the file had at first. */
