@@ -6,7 +6,10 @@ import java.util.function.LongSupplier;
 
 /** Decides when the leader proposes a clock entry, and when a quiet server takes a snapshot. */
 final class Housekeeping {
-  /** The sessions keep their answers, so this many bytes of answers are a reason to measure. */
+  /**
+   * The bytes of answers after which the leader measures early. The quota counts every answer, but
+   * a session keeps only its last one, so a busy store would soon look full.
+   */
   private static final int ANSWER_BYTES_PER_CLOCK = 250_000;
 
   /** The time after which a write gets into a snapshot, and so into the bucket. */

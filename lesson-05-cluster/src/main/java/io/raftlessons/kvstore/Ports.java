@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 
-/** The ports of a cluster. The first three servers and S3 need only the first seven. */
+/**
+ * The ports of a cluster: HTTP and gRPC of the servers 0 to 2, S3, and then the further servers.
+ */
 record Ports(int first) {
   // The distance from the first port, by server
   private static final List<Integer> HTTP = List.of(0, 1, 2, 7, 8, 9, 10);

@@ -32,7 +32,7 @@ final class Server {
   private final String cluster;
 
   private final AtomicBoolean hasSeenOtherCluster = new AtomicBoolean();
-  private int lastLedTerm;
+  private int lastLedTerm; // the last term in which this process has led, or 0
 
   Server(int me, String clusterId, SavedState disk, Uploader uploader, Options options) {
     this.me = me;
@@ -68,6 +68,7 @@ final class Server {
     replica.tick();
     replica.machine().tick();
     replica.compactIfDue();
+    // Only the leader uploads. An empty snapshot also ends the retries of a former leader.
     uploader.offer(replica.isLeader() ? disk.snapshot() : SavedState.NO_SNAPSHOT);
     if (replica.isLeader() && replica.term() != lastLedTerm) {
       lastLedTerm = replica.term();

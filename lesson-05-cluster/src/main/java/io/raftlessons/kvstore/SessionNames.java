@@ -33,12 +33,16 @@ final class SessionNames {
     return idsOfOpenKeys.computeIfAbsent(idempotencyKey, absent -> nextKeyId++);
   }
 
+  /** Forgets the ids of the idempotency keys whose calls have ended. */
   void keepOnly(Set<String> openKeys) {
     idsOfOpenKeys.keySet().retainAll(openKeys);
   }
 
   /** Returns the name of the session that the ingress has chosen for a call. */
   String nameOf(int id, Call call) {
-    return id >= FIRST_KEY_ID ? "k" + call.idempotencyKey() : "n" + process + "." + id;
+    if (id >= FIRST_KEY_ID) {
+      return "k" + call.idempotencyKey(); // from clientOf: all nodes share this session
+    }
+    return "n" + process + "." + id; // from newClient: only this process uses the session
   }
 }

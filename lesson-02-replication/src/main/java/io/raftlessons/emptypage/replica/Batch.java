@@ -14,8 +14,8 @@ import java.util.function.BiConsumer;
 
 /**
  * Group commit: collects the effects of many tasks, so that they share one save. No packet and no
- * answer leaves before that save. To other servers and to clients, a crash therefore looks as if
- * the whole batch, or its packets and answers, had been lost in the network.
+ * answer leaves before that save. After a crash, no other server and no client has therefore heard
+ * of a state that this server has lost.
  */
 final class Batch {
   private final SavedState disk;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds the messages for one server until the batch is saved, and sends them in few packets. */
 final class Outbox {
-  /** The size of its payloads at which a packet takes no further one. */
+  /** A packet is full when it has this many bytes of payloads, the state machine's messages. */
   private static final int PAYLOAD_BYTES_PER_PACKET = 1 << 20;
 
   /** The rate at which a server that does not answer still gets packets. */
@@ -59,6 +59,7 @@ final class Outbox {
     payloads.add(payload);
   }
 
+  /** Returns whether a later message has all entries of an earlier one, and so can replace it. */
   private static boolean includes(Message later, Message earlier) {
     return later instanceof AppendEntries longer
         && earlier instanceof AppendEntries shorter

@@ -43,7 +43,10 @@ public final class Replica<M extends StateMachine> {
   /** The number of applied entries between two snapshots. */
   public static final int SNAPSHOT_ENTRIES = 100;
 
-  /** The delay of {@code compact}. Without it, a follower one entry behind needs the snapshot. */
+  /**
+   * The time for which Raft keeps the entries of a new snapshot. Without this delay, a follower
+   * that is one entry behind would need the whole snapshot.
+   */
   private static final int COMPACT_TICKS = 20;
 
   /** The longest election timeout. A leader that was not heard for so long counts as gone. */
@@ -58,10 +61,13 @@ public final class Replica<M extends StateMachine> {
   private final RaftServer raft;
   private final M machine;
 
-  /** The calls between Raft and the machine. Each waits until the current call has returned. */
+  /**
+   * The waiting calls between Raft and the machine. A direct call could enter Raft from within one
+   * of its own methods.
+   */
   private final Queue<Runnable> laterCalls = new ArrayDeque<>();
 
-  /** Begins the entries of this process's reads, if Raft has no ReadIndex. */
+  /** Marks the reads that this process sends through the log, if Raft has no ReadIndex. */
   private final String readPrefix;
 
   private long ticks;
