@@ -66,8 +66,7 @@ public final class LabNode implements Service {
     node =
         new Node(
             new Forwarder(replica, ingress, random, lab::millis),
-            new StoreServer(
-                replica, sessions, newStore.andThen(NamedClients::keepSessions), lab::millis),
+            new StoreServer(replica, sessions, newStore, lab::millis),
             new Membership(replica, lab::millis));
   }
 

@@ -5,8 +5,6 @@ import static io.raftlessons.emptypage.members.MemberServer.MAX_SERVERS;
 import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.replica.Replica;
 import io.raftlessons.emptypage.run.Answer;
-import io.raftlessons.emptypage.store.ShrinkableStore;
-import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.kvstore.wire.NodeMessage;
 import io.raftlessons.kvstore.wire.Reply;
@@ -104,7 +102,7 @@ final class NamedClients {
     return request.getNumber() < Math.max(seen, executed);
   }
 
-  /** Applies a request. A named client gets a session first, and keeps it after a rejection. */
+  /** Applies a request. A named client gets a session first, and may repeat a rejected number. */
   void withSession(int client, Runnable apply) {
     if (!isNamed(client)) {
       apply.run();
@@ -116,54 +114,15 @@ final class NamedClients {
     apply.run();
     Optional<Session> after = sessions.find(client).or(() -> before);
     after.ifPresent(
-        session -> sessions.put(session.toBuilder().setLastUseMillis(Long.MAX_VALUE).build()));
+        session ->
+            sessions.put(
+                session.toBuilder()
+                    .clearRejectedNumber()
+                    .setLastUseMillis(Long.MAX_VALUE)
+                    .build()));
   }
 
   private static boolean isNamed(int client) {
     return client < Sessions.FIRST_CLIENT;
-  }
-
-  /** Returns a store that never removes the session of a named client. */
-  static Store keepSessions(Store store) {
-    return store instanceof ShrinkableStore shrinkable ? new KeepingStore(shrinkable) : store;
-  }
-
-  private record KeepingStore(ShrinkableStore store) implements ShrinkableStore {
-    @Override
-    public void removeSession(int client) {
-      if (!isNamed(client)) {
-        store.removeSession(client);
-      }
-    }
-
-    @Override
-    public void removeKey(String key) {
-      store.removeKey(key);
-    }
-
-    @Override
-    public void request(Request request) {
-      store.request(request);
-    }
-
-    @Override
-    public void apply(String command) {
-      store.apply(command);
-    }
-
-    @Override
-    public void readable(int id) {
-      store.readable(id);
-    }
-
-    @Override
-    public String snapshot() {
-      return store.snapshot();
-    }
-
-    @Override
-    public void restore(String snapshot) {
-      store.restore(snapshot);
-    }
   }
 }

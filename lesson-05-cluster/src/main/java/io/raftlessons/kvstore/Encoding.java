@@ -12,8 +12,9 @@ import java.util.Base64;
 
 /** Converts protobuf messages to the texts that Raft takes as commands and snapshots, and back. */
 final class Encoding {
-  private static final String COMMAND_PREFIX = "command-2 ";
-  private static final String SNAPSHOT_PREFIX = "\0header-2 ";
+  // Version 0.10 would skip an entry that does not begin with "store". Its store fails at this one.
+  private static final String COMMAND_PREFIX = "store needs-version-0.11 ";
+  private static final String SNAPSHOT_PREFIX = "\0needs-version-0.11 ";
 
   /** The two parts of a snapshot. */
   record State(SnapshotHeader header, String storeSnapshot) {}
@@ -57,6 +58,7 @@ final class Encoding {
       case EXECUTE -> "store " + command.getExecute().getStoreCommand();
       case STORE_COMMAND -> "store " + command.getStoreCommand();
       case CLOCK -> "clock " + command.getClock().getToMillis() + " ms";
+      case BARRIER -> "barrier";
       case OLD_SESSION, KIND_NOT_SET -> text;
     };
   }

@@ -33,27 +33,30 @@ final class Forwarder implements IngressOutside {
   /** The time after which a session is opened again, which renews it long before it expires. */
   private static final int RENEW_MILLIS = Sessions.LIFETIME_MILLIS / 2;
 
-  private static final int LONG_PAUSE_MILLIS = Sessions.LIFETIME_MILLIS / 2;
-
-  /** The time after a long pause in which the calls arrive that have waited in the sockets. */
-  private static final int RECOVERY_MILLIS = 2_000;
-
-  /** Makes the ingress stop the retries of a call. No store answers with such a character. */
+  /**
+   * A made-up answer, which stops the retries of a call that this class has ended. An ingress knows
+   * only answers and refusals, and retries after a refusal. No store answers with this character.
+   */
   private static final String GIVE_UP = "?";
 
   /**
    * A call without an outcome.
    *
+   * @param keyForIngress the idempotency key that the ingress has seen
    * @param clients the store's client id for each session that the call has used. The id never
    *     changes during the call, or the store would not recognize a retry
    */
   private record OpenCall(
-      Call call, CompletableFuture<Outcome> caller, Map<String, Integer> clients) {}
+      Call call,
+      String keyForIngress,
+      CompletableFuture<Outcome> caller,
+      Map<String, Integer> clients) {}
 
   private record RecentSession(int client, long openedAtMillis) {}
 
   private final Replica<?> replica;
   private final LongSupplier millis;
+  private final PauseDetector pauses;
   private final SessionNames names;
   private final Ingress ingress;
   private final Map<Integer, OpenCall> calls = new TreeMap<>();
@@ -69,8 +72,7 @@ final class Forwarder implements IngressOutside {
 
   private long lastId; // begins at random, so that a reply to an earlier process matches nothing
   private int hintedLeader = NOBODY; // of the last refusal that has named a leader
-  private long lastTickMillis;
-  private long recoveredAtMillis = Long.MIN_VALUE;
+  private long giveUps; // the number of GIVE_UP answers
 
   Forwarder(
       Replica<?> replica, Ingress.Factory newIngress, RandomGenerator random, LongSupplier millis) {
@@ -78,43 +80,39 @@ final class Forwarder implements IngressOutside {
     this.millis = millis;
     names = new SessionNames(random);
     lastId = random.nextLong();
-    lastTickMillis = millis.getAsLong();
+    pauses = new PauseDetector(millis);
     ingress = newIngress.start(replica.me(), MAX_SERVERS, this);
   }
 
   /** Starts a call. A caller that stops waiting completes the future itself. */
   void call(Call call, CompletableFuture<Outcome> caller) {
-    if (wasJustPaused()) {
+    if (pauses.wasJustPaused()) {
       replica.answer(caller, Outcome.NOT_DONE);
       return;
     }
-    calls.put(call.id(), new OpenCall(call, caller, new TreeMap<>()));
-    ingress.call(call);
+    String key = keyForIngress(call.idempotencyKey());
+    calls.put(call.id(), new OpenCall(call, key, caller, new TreeMap<>()));
+    ingress.call(new Call(call.id(), key, call.method(), call.key(), call.value(), call.timeout()));
   }
 
   /**
-   * Returns whether this process has just continued after a long pause. The callers of its calls
-   * may have retried elsewhere, with idempotency keys that have expired by now.
+   * Renames the keys after each GIVE_UP, or an ingress that caches answers would repeat that one.
    */
-  private boolean wasJustPaused() {
-    long now = millis.getAsLong();
-    return now - lastTickMillis > LONG_PAUSE_MILLIS || now < recoveredAtMillis;
+  private String keyForIngress(String idempotencyKey) {
+    return idempotencyKey.isEmpty() || giveUps == 0
+        ? idempotencyKey
+        : idempotencyKey + "/" + giveUps;
   }
 
   void tick() {
-    long now = millis.getAsLong();
-    if (now - lastTickMillis > LONG_PAUSE_MILLIS) {
+    if (pauses.wasJustPaused()) {
       List.copyOf(calls.keySet()).forEach(this::unknown);
-      recoveredAtMillis = now + RECOVERY_MILLIS;
     }
-    lastTickMillis = now;
-
+    long now = millis.getAsLong();
     recentSessions.values().removeIf(session -> now - session.openedAtMillis() > RENEW_MILLIS);
     calls.values().removeIf(open -> open.caller().isDone());
     names.keepOnly(
-        calls.values().stream()
-            .map(open -> open.call().idempotencyKey())
-            .collect(Collectors.toSet()));
+        calls.values().stream().map(OpenCall::keyForIngress).collect(Collectors.toSet()));
 
     List<Runnable> due = List.copyOf(delayedReplies);
     delayedReplies.clear();
@@ -140,13 +138,15 @@ final class Forwarder implements IngressOutside {
     if (open != null && mayLead(attempt.server())) {
       forward(attempt, open);
     } else if (open == null && attempt.server() == replica.leader()) {
-      delay(() -> ingress.answered(attempt, GIVE_UP)); // no caller waits, so nothing is sent
+      // No caller waits. The ingress takes a server that answers for the leader, so all others
+      // must refuse.
+      delay(() -> giveUp(attempt));
     } else {
       delay(() -> ingress.refused(attempt, replica.leader()));
     }
   }
 
-  /** The ingress tries all servers that can exist, but most of them do not. */
+  /** Returns whether a server is worth an attempt. The ingress also tries unused server numbers. */
   private boolean mayLead(int server) {
     return replica.voters().contains(server)
         || server == replica.leader()
@@ -219,22 +219,29 @@ final class Forwarder implements IngressOutside {
     }
     String session = sessionOf(attempt, open);
     open.clients().putIfAbsent(session, client);
+    // A call with an idempotency key always asks the leader, because that renews the key.
     if (open.call().idempotencyKey().isEmpty()) {
       recentSessions.put(session, new RecentSession(client, millis.getAsLong()));
     }
     forward(attempt, open);
   }
 
-  /** Ends a call that no retry can help. The interface of the ingress has no reply for that. */
+  /** Ends a call that no retry can help. */
   private void onRejection(Attempt attempt, Rejection rejection) {
     OpenCall open = calls.get(attempt.call());
     if (open == null) {
       return;
     }
     recentSessions.remove(sessionOf(attempt, open));
+    // Without a client id, no request of this call has left this node.
     boolean wasNeverSent = open.clients().isEmpty();
     boolean hasNoEffect = rejection == Rejection.STORE_FULL || wasNeverSent;
     finish(attempt.call(), hasNoEffect ? Outcome.FULL : Outcome.UNKNOWN);
+    giveUp(attempt);
+  }
+
+  private void giveUp(Attempt attempt) {
+    giveUps++;
     ingress.answered(attempt, GIVE_UP);
   }
 

@@ -34,12 +34,11 @@ final class HttpFront implements LocalHttpServer.Handler {
       """;
 
   static final String STORE_FULL =
-      "the store is full. Retry in a minute, when old sessions have expired, or DELETE"
+      "the store is full. Retry in about a minute, when old sessions have expired, or DELETE"
           + " some keys. Your own store frees its sessions only if it is a ShrinkableStore";
 
-  private static final int WAIT_SECONDS = 10;
   private static final Pattern VOTER_PATH = Pattern.compile("/voters/([0-6])");
-  private static final String CHECK = " If that fails too, check /status of each server";
+  private static final String STATUS_ADVICE = " If that fails too, check /status of each server";
 
   private final MainLoop<Replica<Node>> loop;
   private final Ports ports;
@@ -111,8 +110,10 @@ final class HttpFront implements LocalHttpServer.Handler {
     exchange.getResponseHeaders().set("Outcome", headerOf(outcome));
     return switch (outcome.kind()) {
       case DONE -> responseOf(method, Escaping.unescapeValue(outcome.value()));
-      case NOT_DONE -> new Response(503, "not done: retry, and keep the Idempotency-Key." + CHECK);
-      case UNKNOWN -> new Response(503, "unknown: retry with the same Idempotency-Key." + CHECK);
+      case NOT_DONE ->
+          new Response(503, "not done: retry, and keep the Idempotency-Key." + STATUS_ADVICE);
+      case UNKNOWN ->
+          new Response(503, "unknown: retry with the same Idempotency-Key." + STATUS_ADVICE);
       case FULL -> new Response(507, STORE_FULL);
     };
   }
@@ -167,7 +168,7 @@ final class HttpFront implements LocalHttpServer.Handler {
     loop.offer(replica -> replica.answer(caller, replica.leader()));
     int leader = await(caller, NOBODY);
     if (leader == NOBODY) {
-      return new Response(503, "this server knows no leader. Ask another one." + CHECK);
+      return new Response(503, "this server knows no leader. Ask another one." + STATUS_ADVICE);
     }
     String url = ports.httpUrl(leader) + exchange.getRequestURI().getPath();
     exchange.getResponseHeaders().set("Location", url);
@@ -175,6 +176,8 @@ final class HttpFront implements LocalHttpServer.Handler {
   }
 
   private static <T> T await(CompletableFuture<T> result, T afterTimeout) {
-    return result.completeOnTimeout(afterTimeout, WAIT_SECONDS, TimeUnit.SECONDS).join();
+    return result
+        .completeOnTimeout(afterTimeout, Sessions.LONGEST_CALL_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 }

@@ -37,8 +37,9 @@ final class Membership {
     final Action action;
     final int server;
     final CompletableFuture<Result> caller;
-    final long startMillis; // also the number of its pings
+    final long startMillis; // also the number of its barrier and its pings
     final Set<Integer> running = new TreeSet<>(); // the servers that have answered a ping
+    boolean isBarrierApplied;
     boolean isProposed;
 
     Change(Action action, int server, CompletableFuture<Result> caller, long startMillis) {
@@ -66,8 +67,15 @@ final class Membership {
       replica.answer(caller, Result.BUSY);
     } else {
       open = new Change(action, server, caller, millis.getAsLong());
-      // A change needs a committed entry of this term, and not every Raft appends one by itself.
-      replica.propose(Encoding.encode(Command.getDefaultInstance()));
+      // Until a new entry is applied, this server's voters may be stale. Raft also accepts a change
+      // only after it has committed an entry of this term.
+      replica.propose(Encoding.encode(Command.newBuilder().setBarrier(open.startMillis).build()));
+    }
+  }
+
+  void onBarrier(long number) {
+    if (open != null && open.startMillis == number) {
+      open.isBarrierApplied = true;
     }
   }
 
@@ -83,7 +91,14 @@ final class Membership {
 
   void tick() {
     ticks++;
-    if (open != null && ticks % RETRY_TICKS == 0) {
+    if (open == null || ticks % RETRY_TICKS != 0) {
+      return;
+    }
+    if (millis.getAsLong() - open.startMillis > TIMEOUT_MILLIS) {
+      finish(open, open.isProposed ? Result.UNKNOWN : Result.SERVERS_DO_NOT_RUN);
+    } else if (!replica.isLeader() && !open.isProposed) {
+      finish(open, Result.NOT_LEADER);
+    } else if (open.isBarrierApplied) {
       advance(open);
     }
   }
@@ -94,8 +109,6 @@ final class Membership {
       finish(change, Result.DONE);
     } else if (wanted.size() < 2) {
       finish(change, Result.TOO_FEW_VOTERS);
-    } else if (millis.getAsLong() - change.startMillis > TIMEOUT_MILLIS) {
-      finish(change, change.isProposed ? Result.UNKNOWN : Result.SERVERS_DO_NOT_RUN);
     } else if (enoughServersRun(change, wanted)) {
       propose(change); // again and again, because Raft ignores a change that comes too early
     } else {

@@ -2,6 +2,7 @@ package io.raftlessons.kvstore;
 
 import com.google.protobuf.ByteString;
 import io.raftlessons.emptypage.replica.StateMachine;
+import io.raftlessons.kvstore.wire.Command;
 import io.raftlessons.kvstore.wire.NodeMessage;
 
 /** The state machine of one server. It only passes each call on to one of its three parts. */
@@ -28,8 +29,13 @@ record Node(Forwarder forwarder, StoreServer storeServer, Membership membership)
   }
 
   @Override
-  public void apply(String command) {
-    storeServer.apply(Encoding.decodeCommand(command));
+  public void apply(String text) {
+    Command command = Encoding.decodeCommand(text);
+    if (command.hasBarrier()) {
+      membership.onBarrier(command.getBarrier());
+    } else {
+      storeServer.apply(command);
+    }
   }
 
   @Override

@@ -38,7 +38,7 @@ final class OldFormat {
       }
       storeSnapshot = text.substring(lineEnd + 1);
     }
-    SnapshotHeader.Builder header = SnapshotHeader.newBuilder();
+    SnapshotHeader.Builder header = SnapshotHeader.newBuilder().setHasUncountedValues(true);
     sessions.writeTo(header);
     return new Encoding.State(header.build(), storeSnapshot);
   }

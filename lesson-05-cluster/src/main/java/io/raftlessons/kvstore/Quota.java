@@ -21,7 +21,7 @@ final class Quota {
   /** The estimate for the numbers and separators around a session or a key. */
   private static final int OVERHEAD_BYTES = 32;
 
-  /** The length of each key's value, because the store cannot be asked for it. */
+  /** The length of each key's value, because only the store can read its own state. */
   private final Map<String, Integer> valueLengths = new TreeMap<>();
 
   /** The estimated size of a snapshot in bytes. Only a correction lowers it. */
@@ -29,6 +29,10 @@ final class Quota {
 
   long size() {
     return size;
+  }
+
+  boolean knows(String key) {
+    return valueLengths.containsKey(key);
   }
 
   void correct(long bytes) {
@@ -43,15 +47,16 @@ final class Quota {
   /** Counts a new request. Returns false if it does not fit. */
   boolean admitRequest(Execute request) {
     String key = request.getKey();
-    int oldLength = valueLengths.getOrDefault(key, 0);
+    int oldLength = valueLengths.getOrDefault(key, request.getUncountedLength());
     int keptLength = request.getMethod().equals("PUT") ? 0 : oldLength;
     int newLength = keptLength + request.getValueLength();
 
-    int keyBytes = oldLength == 0 ? OVERHEAD_BYTES + 2 * key.length() : 0; // here and in the store
+    // A new key appears twice in a snapshot: in the store, and in valueLengths.
+    int keyBytes = knows(key) ? 0 : OVERHEAD_BYTES + 2 * key.length();
     int valueBytes = Math.max(0, newLength - oldLength);
     int answerBytes = newLength; // the session keeps the answer, which is the whole value
-    boolean addsData = request.getValueLength() > 0 && newLength >= oldLength;
-    int limit = addsData ? MAX_BYTES : MAX_BYTES + RESERVE_BYTES;
+    boolean readsOrShrinks = request.getValueLength() == 0 || newLength < oldLength;
+    int limit = readsOrShrinks ? MAX_BYTES + RESERVE_BYTES : MAX_BYTES;
     if (!admit(keyBytes + valueBytes + answerBytes, limit)) {
       return false;
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlessons.emptypage.store.ShrinkableStore;
 import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.kvstore.wire.Clock;
 import io.raftlessons.kvstore.wire.Execute;
 import io.raftlessons.kvstore.wire.Rejection;
@@ -20,19 +21,33 @@ final class ReplicatedState {
   private final Store store;
   private final Sessions sessions;
   private final Quota quota = new Quota();
+  private final UncountedValues uncounted;
 
-  /**
-   * Whether the next measurement may differ from the last. Only the leader's timing depends on it.
-   */
+  /** Whether the quota's estimate may be wrong. This flag only tells a leader when to measure. */
   private boolean sizeIsStale = true;
 
-  ReplicatedState(Store store, Sessions sessions) {
+  ReplicatedState(Store store, Sessions sessions, UncountedValues uncounted) {
     this.store = store;
     this.sessions = sessions;
+    this.uncounted = uncounted;
+  }
+
+  /** Returns the parts of a request that {@link #execute} needs. Only the leader calls this. */
+  Execute describe(Request request) {
+    String key = request.key();
+    return Execute.newBuilder()
+        .setClient(request.client())
+        .setNumber(request.number())
+        .setMethod(request.method())
+        .setKey(key)
+        .setValueLength(request.value().length())
+        .setUncountedLength(quota.knows(key) ? 0 : uncounted.lengthOf(key))
+        .build();
   }
 
   /** Opens or renews a session. Returns its client id; empty if a new session does not fit. */
   OptionalInt openSession(String name) {
+    sizeIsStale = true;
     if (sessions.byName().containsKey(name) || quota.admitSession(name)) {
       return OptionalInt.of(sessions.open(name));
     }
@@ -50,42 +65,72 @@ final class ReplicatedState {
       store.apply(request.getStoreCommand()); // a retry: even a full store repeats its answer
       return Optional.empty();
     }
+    if (request.getNumber() <= session.getRejectedNumber()) {
+      return Optional.of(Rejection.STORE_FULL);
+    }
+    sizeIsStale = true;
     if (!quota.admitRequest(request)) {
-      close(session); // or a late copy of the rejected request could still be executed
+      sessions.reject(session, request.getNumber());
       return Optional.of(Rejection.STORE_FULL);
     }
     sessions.renew(session, request.getNumber());
-    sizeIsStale = true;
     store.apply(request.getStoreCommand());
-    boolean deletes = request.getMethod().equals("PUT") && request.getValueLength() == 0;
-    if (deletes && store instanceof ShrinkableStore shrinkable) {
-      shrinkable.removeKey(request.getKey());
+    if (request.getMethod().equals("PUT") && request.getValueLength() == 0) {
+      removeKey(request.getKey());
     }
     return Optional.empty();
   }
 
-  /** Returns an entry that lets time pass, and that corrects the quota. Changes nothing. */
+  /** Applies a command that belongs to no known request. A full store treats it as lost. */
+  void executeUncounted(String storeCommand) {
+    if (quota.size() <= Quota.MAX_BYTES) {
+      store.apply(storeCommand);
+      uncounted.setExist(true);
+      sizeIsStale = true;
+    }
+  }
+
+  /** Returns a clock entry for the leader to propose. The state changes only when it is applied. */
   Clock measure(long elapsedMillis) {
     int realSize = snapshot().getBytes(UTF_8).length;
     return Clock.newBuilder()
         .setFromMillis(sessions.now())
         .setToMillis(sessions.now() + elapsedMillis)
         .setSizeCorrection(realSize - quota.size())
+        .setExpiresSessions(canForget())
         .build();
   }
 
   /** Applies an entry of {@link #measure}. */
   void advance(Clock clock) {
-    if (clock.getFromMillis() == sessions.now()) { // two leaders may have measured the same time
-      quota.correct(clock.getSizeCorrection());
-      sizeIsStale = false;
-      sessions.advanceTo(clock.getToMillis()).forEach(this::close);
+    if (clock.getFromMillis() != sessions.now()) {
+      return; // another clock entry came first, and has counted the same time and the same bytes
+    }
+    quota.correct(clock.getSizeCorrection());
+    sizeIsStale = clock.getSizeCorrection() != 0; // the leader measures until the estimate is right
+    sessions.advanceTo(clock.getToMillis());
+    if (clock.getExpiresSessions()) {
+      sessions.expired().forEach(this::close);
     }
   }
 
   /** Returns whether a clock entry has work: a session to expire, or a size to correct. */
   boolean needsClock() {
-    return sessions.anyWillExpire() || sizeIsStale;
+    return (canForget() && sessions.anyWillExpire()) || sizeIsStale;
+  }
+
+  /**
+   * Returns whether expiry frees memory. Otherwise it would only make clients open new sessions.
+   */
+  boolean canForget() {
+    return store instanceof ShrinkableStore;
+  }
+
+  private void removeKey(String key) {
+    uncounted.dropCopy();
+    if (store instanceof ShrinkableStore shrinkable) {
+      shrinkable.removeKey(key);
+    }
   }
 
   private void close(Session session) {
@@ -100,6 +145,7 @@ final class ReplicatedState {
     SnapshotHeader.Builder header = SnapshotHeader.newBuilder();
     sessions.writeTo(header);
     quota.writeTo(header);
+    header.setHasUncountedValues(uncounted.exist());
     return Encoding.encode(new Encoding.State(header.build(), store.snapshot()));
   }
 
@@ -107,6 +153,7 @@ final class ReplicatedState {
     Encoding.State state = Encoding.decodeState(snapshot);
     sessions.restore(state.header());
     quota.restore(state.header());
+    uncounted.setExist(state.header().getHasUncountedValues());
     sizeIsStale = true;
     store.restore(state.storeSnapshot());
   }

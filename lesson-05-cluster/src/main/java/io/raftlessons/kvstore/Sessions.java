@@ -17,9 +17,13 @@ final class Sessions {
   /** The time for which an unused session, and so an idempotency key, counts at least. */
   static final int LIFETIME_MILLIS = 60_000;
 
-  /** The most time that one entry lets pass. A session's time of use can be so much too early. */
+  /** The time that a call may need from its arrival to the leader's log. Sessions wait for it. */
+  static final int LONGEST_CALL_MILLIS = 10_000;
+
+  /** The most time that one clock entry lets pass. */
   static final int STEP_MILLIS = 1_000;
 
+  /** The first id that the log hands out. Callers of lab may choose the lower ids themselves. */
   static final int FIRST_CLIENT = 1_000_000_000;
 
   private final NavigableMap<String, Session> byName = new TreeMap<>();
@@ -55,6 +59,15 @@ final class Sessions {
     put(session.toBuilder().setLastNumber(lastNumber).setLastUseMillis(now).build());
   }
 
+  /** Makes sure that no late copy of a rejected request is executed. */
+  void reject(Session session, int number) {
+    if (session.getLastNumber() == 0) {
+      remove(session); // a retry with the same idempotency key then begins with a new client id
+    } else {
+      put(session.toBuilder().setRejectedNumber(number).build());
+    }
+  }
+
   void put(Session session) {
     byName.put(session.getName(), session);
     byClient.put(session.getClient(), session);
@@ -65,14 +78,18 @@ final class Sessions {
     byClient.remove(session.getClient());
   }
 
+  /** Returns whether a session is aging. A session with a last use in the future is permanent. */
   boolean anyWillExpire() {
     return byClient.values().stream().anyMatch(session -> session.getLastUseMillis() <= now);
   }
 
-  /** Sets the log's time, and returns the sessions that have expired. */
-  List<Session> advanceTo(long millis) {
+  void advanceTo(long millis) {
     now = millis;
-    long oldestUse = now - LIFETIME_MILLIS - STEP_MILLIS;
+  }
+
+  List<Session> expired() {
+    // A use gets the time of the last clock entry, and so may look one step older than it is.
+    long oldestUse = now - LIFETIME_MILLIS - LONGEST_CALL_MILLIS - STEP_MILLIS;
     return byClient.values().stream().filter(each -> each.getLastUseMillis() < oldestUse).toList();
   }
 

@@ -34,9 +34,12 @@ final class StoreServer implements StoreOutside {
   private final WaitingList<RequestId> waitingRequests = new WaitingList<>();
 
   /** The request that the store is handling; null outside of {@code store.request}. */
-  private @Nullable Request current;
+  private @Nullable Execute current;
 
-  /** The bytes of answers that this tick may still send. Further attempts must be repeated. */
+  /**
+   * The bytes of answers that this tick may still send. Without a limit, many reads of a long value
+   * would fill the heap. An attempt beyond the limit gets no reply, and its ingress retries.
+   */
   private int answerBudget = Quota.MAX_BYTES;
 
   StoreServer(
@@ -47,7 +50,7 @@ final class StoreServer implements StoreOutside {
     this.replica = replica;
     this.sessions = sessions;
     store = newStore.apply(this);
-    state = new ReplicatedState(store, sessions);
+    state = new ReplicatedState(store, sessions, new UncountedValues(store, newStore));
     housekeeping = new Housekeeping(replica, state, millis);
   }
 
@@ -80,9 +83,10 @@ final class StoreServer implements StoreOutside {
             message.getValue());
     boolean isFirst =
         waitingRequests.add(new RequestId(request.client(), request.number()), sender);
-    // A retry of a write waits for the first copy's entry. A read begins again: probes get lost.
+    // A repeated write waits for the entry of its first attempt. A repeated read goes to the store
+    // again, because Raft does not repeat a lost probe.
     if (isFirst || request.method().equals("GET")) {
-      current = request;
+      current = state.describe(request);
       store.request(request);
       current = null;
     }
@@ -106,22 +110,18 @@ final class StoreServer implements StoreOutside {
     return replica.isLeader();
   }
 
-  /** Adds the facts of the request, which every server needs for the sessions and the quota. */
+  /** Proposes the command together with its request, so every server can check session and size. */
   @Override
   public void propose(String command) {
-    if (current == null) {
+    if (current != null) {
+      proposeEntry(Command.newBuilder().setExecute(current.toBuilder().setStoreCommand(command)));
+    } else if (state.canForget()) {
+      throw new IllegalStateException(
+          "a ShrinkableStore may call propose only in request, or a retry could outlive its session."
+              + " Move that call, or implement Store instead");
+    } else {
       proposeEntry(Command.newBuilder().setStoreCommand(command));
-      return;
     }
-    Execute.Builder execute =
-        Execute.newBuilder()
-            .setStoreCommand(command)
-            .setClient(current.client())
-            .setNumber(current.number())
-            .setMethod(current.method())
-            .setKey(current.key())
-            .setValueLength(current.value().length());
-    proposeEntry(Command.newBuilder().setExecute(execute));
   }
 
   @Override
@@ -133,7 +133,7 @@ final class StoreServer implements StoreOutside {
   public void answer(int client, int number, String value) {
     housekeeping.storeAnswered(value);
     for (Sender sender : waitingRequests.remove(new RequestId(client, number))) {
-      if (value.length() <= answerBudget) { // or many reads of a long value would fill the heap
+      if (value.length() <= answerBudget) {
         answerBudget -= value.length();
         reply(List.of(sender), Reply.newBuilder().setValue(value));
       }
@@ -151,11 +151,11 @@ final class StoreServer implements StoreOutside {
         housekeeping.clockApplied();
       }
       case STORE_COMMAND -> {
-        store.apply(command.getStoreCommand());
+        state.executeUncounted(command.getStoreCommand());
         housekeeping.storeChanged();
       }
       case OLD_SESSION -> OldFormat.addSession(sessions, command.getOldSession());
-      case KIND_NOT_SET -> {}
+      case BARRIER, KIND_NOT_SET -> {}
     }
   }
 

@@ -3,6 +3,9 @@ package io.raftlessons.emptypage.store;
 /**
  * A store that frees memory. A running cluster calls these methods on every server, at the same
  * place in the log. Any other store works too, but fills up. The checker never calls them.
+ *
+ * <p>This store may propose only in {@link #request}, and only the command of that request. The
+ * cluster can then reject each command of an expired session.
  */
 public interface ShrinkableStore extends Store {
   /** Forgets a client's session, if it has one. No later command belongs to this client. */

@@ -135,7 +135,7 @@ public class Node implements StateMachine, Store.StoreOutside {
 
   /** Stops the server, because it would silently skip the writes of a later version. */
   private static void requireOldFormat(String text) {
-    if (text.startsWith("command-2 ") || text.startsWith("\0header-2 ")) {
+    if (text.startsWith("store needs-version-0.11 ") || text.startsWith("\0needs-version-0.11 ")) {
       throw new IllegalStateException(
           "io.raftlessons.kvstore.Main has written this data. Run that class, with -Dmine for your own classes");
     }

@@ -371,7 +371,7 @@ class LaterLessonsTest {
     append(cluster, 0, "b", "order-17");
     Request tooLarge = new Request(7, 2, "PUT", "k", FILLING + FILLING);
     assertThat(answer(cluster.request(0, tooLarge))).isEqualTo(LabNode.FULL);
-    cluster.tick(7_000);
+    cluster.tick(7_500);
     for (int server = 0; server < 3; server++) {
       cluster.start(server);
     }

@@ -3,9 +3,11 @@ package io.raftlessons.emptypage.run;
 import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.replica.SourceBug;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /** Tests the sessions and the quota of the key-value store in simulated time. */
 class NodeLimitsTest {
   private static final int MINUTE = 6_000; // in ticks
-  private static final int UNTIL_EXPIRY = MINUTE + 500;
+  private static final int UNTIL_EXPIRY = MINUTE + 1_500;
   private static final String LONG = "x".repeat(400_000);
 
   private final Program program = new Program(5, true);
@@ -47,6 +49,19 @@ class NodeLimitsTest {
     assertThat(call("APPEND", "cart", "book", "order-17").text()).isEqualTo("book");
     cluster.tick(UNTIL_EXPIRY);
     assertThat(call("APPEND", "cart", "book", "order-17").text()).isEqualTo("bookbook");
+  }
+
+  @Test
+  void retryAtTheEndOfTheMinuteCountsEvenIfItReachesTheLeaderLater() {
+    call("APPEND", "cart", "book", "order-17");
+    cluster.tick(MINUTE - 10);
+    cluster.isolated = follower;
+    Request order = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "cart", "book");
+    var retry = cluster.request(follower, order, new CallOptions("order-17", OptionalInt.empty()));
+    cluster.tick(100);
+    cluster.isolated = -1;
+    cluster.tick(200);
+    assertThat(retry.getNow(Answer.NO_OUTCOME).text()).isEqualTo("book");
   }
 
   @Test
@@ -115,16 +130,26 @@ class NodeLimitsTest {
 
   @Test
   void lateCopyOfARejectedWriteIsNotExecuted() {
+    lateCopyIsNotExecuted("late");
+  }
+
+  private void lateCopyIsNotExecuted(String idempotencyKey) {
     fillWithSessions();
     List<Packet> attempts =
         attemptsOf(
             () ->
-                assertThat(call("PUT", "late", "y".repeat(150_000), "late"))
+                assertThat(call("PUT", "late", "y".repeat(150_000), idempotencyKey))
                     .isEqualTo(LabNode.FULL));
-    call("PUT", "k", "", "");
+    call("PUT", "k", "", "deletion");
     cluster.tick(200);
     deliverAgain(attempts);
     assertThat(call("GET", "late", "", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void lateCopyOfARejectedWriteOfAUsedSessionIsNotExecuted() {
+    call("PUT", "first", "a", "");
+    lateCopyIsNotExecuted("");
   }
 
   @Test
@@ -144,10 +169,31 @@ class NodeLimitsTest {
   @Test
   void burstOfAppendsToALongValueKeepsTheSnapshotSmall() {
     call("PUT", "k", LONG, "");
+    appendInABurst();
+  }
+
+  @Test
+  void burstOfAppendsToAValueOfVersion010KeepsTheSnapshotSmall() throws IOException {
+    Snapshot old = new Snapshot(3, 9, Set.of(0, 1, 2), "k " + LONG + ";");
+    for (int server = 0; server < 3; server++) {
+      cluster.server(server).disk().save(new Saved(9, 0, List.of()), old);
+      cluster.start(server);
+    }
+    cluster.tick(200);
+    for (int server = 0; server < 3; server++) {
+      cluster.server(server).compact(); // the value moves into a snapshot of the new format
+      cluster.start(server);
+    }
+    cluster.tick(200);
+    appendInABurst();
+  }
+
+  private void appendInABurst() {
     List<CompletableFuture<Answer>> answers =
         Stream.generate(CompletableFuture<Answer>::new).limit(25).toList();
     Request append = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", "a");
-    answers.forEach(answer -> cluster.server(leader).submit(append, CallOptions.NONE, answer));
+    answers.forEach(
+        answer -> cluster.server(cluster.leader()).submit(append, CallOptions.NONE, answer));
     cluster.tick(10);
     assertThat(state(leader).length()).isLessThan(MAX_PACKET_BYTES / 2);
     long done =
@@ -195,6 +241,16 @@ class NodeLimitsTest {
     assertThat(call("APPEND", "cart", "Zbook", "order-17").text()).isEqualTo("Zbook");
     cluster.tick(UNTIL_EXPIRY);
     assertThat(state(0)).isEqualTo(state(1)).endsWith("\ncart Zbook;");
+  }
+
+  @Test
+  void storeOfVersion010StopsAtANewEntryInsteadOfSkippingIt() {
+    call("PUT", "k", "a", "");
+    List<Entry> log = cluster.server(leader).disk().saved().log();
+    String command = log.get(log.size() - 1).command();
+    assertThat(command).as("0.10 skips other entries").startsWith("store ");
+    assertThatThrownBy(() -> new PlainStore(null).apply(command.substring("store ".length())))
+        .hasMessageContaining("needs-version-0.11");
   }
 
   @Tag("slow")

@@ -45,8 +45,13 @@ class StudentDesignsTest {
               assertThat(append(cluster, 0, "a", "order-17").text()).isEqualTo("a");
               assertThat(append(cluster, 1, "a", "order-17").text()).isEqualTo("a");
               assertThat(append(cluster, 2, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
+              for (int retry = 0; retry < 2; retry++) {
+                assertThat(append(cluster, 2, "x".repeat(1_500_000), "order-18"))
+                    .as(design.name())
+                    .isEqualTo(LabNode.FULL);
+              }
               assertThat(append(cluster, 2, "; b", "").text()).isEqualTo("a; b");
-              cluster.tick(7_000);
+              cluster.tick(7_500);
               assertThat(append(cluster, 2, "c", "").text()).isEqualTo("a; bc");
             });
   }

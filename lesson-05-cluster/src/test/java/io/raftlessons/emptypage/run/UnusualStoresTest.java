@@ -1,0 +1,149 @@
+package io.raftlessons.emptypage.run;
+
+import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
+import static io.raftlessons.emptypage.run.LaterLessonsTest.append;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lesson5.PlainStore;
+import io.raftlessons.emptypage.store.ShrinkableStore;
+import io.raftlessons.emptypage.store.Store;
+import io.raftlessons.emptypage.store.Store.StoreOutside;
+import io.raftlessons.kvstore.LabNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the key-value store with stores that cannot forget, or that propose late. */
+class UnusualStoresTest {
+  private static final int UNTIL_EXPIRY = 7_500; // in ticks
+
+  private Function<StoreOutside, Store> newStore = KeepingStore::new;
+
+  @Test
+  void storeThatCannotForgetGainsNoSessionFromAQuietTimeOrARejection() throws Exception {
+    OneThreadCluster cluster = start();
+    append(cluster, 0, "a", "");
+    cluster.tick(UNTIL_EXPIRY);
+    append(cluster, 0, "b", "");
+    assertThat(append(cluster, 0, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
+    append(cluster, 0, "c", "");
+    assertThat(state(cluster)).endsWith("\nk abc;1000000000 4 abc;");
+  }
+
+  @Test
+  void keysCountUntilTheStoreLearnsToForgetThem() throws Exception {
+    OneThreadCluster cluster = start();
+    append(cluster, 0, "a", "order-17");
+    cluster.tick(UNTIL_EXPIRY);
+    assertThat(append(cluster, 0, "a", "order-17").text()).isEqualTo("a");
+    newStore = PlainStore::new;
+    for (int server = 0; server < 3; server++) {
+      cluster.start(server);
+    }
+    cluster.tick(UNTIL_EXPIRY);
+    assertThat(state(cluster)).endsWith("\nk a;");
+  }
+
+  @Test
+  @Tag("slow")
+  void storeThatProposesLateStopsGrowingWhenItIsFull() throws Exception {
+    newStore = LateStore::new;
+    OneThreadCluster cluster = start();
+    for (int i = 0; i < 9; i++) {
+      cluster.request(0, "PUT", "k" + i, "x".repeat(900_000));
+      cluster.tick(5);
+    }
+    assertThat(state(cluster).length()).isBetween(900_000, MAX_PACKET_BYTES);
+  }
+
+  @Test
+  void shrinkableStoreThatProposesLateIsStoppedWithAdvice() throws Exception {
+    newStore = LateShrinkableStore::new;
+    OneThreadCluster cluster = start();
+    assertThatThrownBy(() -> append(cluster, 0, "a", "")).hasMessageContaining("only in request");
+  }
+
+  private OneThreadCluster start() throws Exception {
+    Program program = new Program(5, true);
+    Implementation raft = Implementation.of(program.implementation().raft());
+    return new OneThreadCluster(program, raft.withStore(outside -> newStore.apply(outside)));
+  }
+
+  private static String state(OneThreadCluster cluster) {
+    LabServer leader = cluster.server(cluster.leader());
+    leader.compact();
+    return leader.disk().snapshot().state();
+  }
+
+  /** Our store without the methods of {@link ShrinkableStore}. */
+  private static class KeepingStore implements Store {
+    final PlainStore store;
+
+    KeepingStore(StoreOutside outside) {
+      store = new PlainStore(outside);
+    }
+
+    @Override
+    public void request(Request request) {
+      store.request(request);
+    }
+
+    @Override
+    public void apply(String command) {
+      store.apply(command);
+    }
+
+    @Override
+    public String snapshot() {
+      return store.snapshot();
+    }
+
+    @Override
+    public void restore(String snapshot) {
+      store.restore(snapshot);
+    }
+  }
+
+  /** Proposes a write only after a read has confirmed that its server leads. */
+  private static class LateStore extends KeepingStore {
+    private final StoreOutside outside;
+    private final List<Request> waiting = new ArrayList<>();
+
+    LateStore(StoreOutside outside) {
+      super(outside);
+      this.outside = outside;
+    }
+
+    @Override
+    public void request(Request request) {
+      waiting.add(request);
+      outside.read(1);
+    }
+
+    @Override
+    public void readable(int id) {
+      waiting.forEach(store::request);
+      waiting.clear();
+    }
+  }
+
+  private static final class LateShrinkableStore extends LateStore implements ShrinkableStore {
+    LateShrinkableStore(StoreOutside outside) {
+      super(outside);
+    }
+
+    @Override
+    public void removeSession(int client) {
+      store.removeSession(client);
+    }
+
+    @Override
+    public void removeKey(String key) {
+      store.removeKey(key);
+    }
+  }
+}
