@@ -3,6 +3,7 @@ package io.raftlessons.course;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -20,6 +21,7 @@ public final class GeneratedFile {
     }
     assertThat(file)
         .as("%s is missing or outdated. Run .ci/regenerate pages", file)
+        .usingCharset(StandardCharsets.UTF_8)
         .hasContent(content);
   }
 }

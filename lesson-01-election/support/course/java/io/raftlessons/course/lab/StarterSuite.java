@@ -16,6 +16,7 @@ import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
 import io.raftlessons.course.testrun.TestRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -74,7 +75,9 @@ public abstract class StarterSuite {
               .toList();
       assertThat(starters).isNotEmpty();
       for (Path starter : starters) {
-        assertThat(directory.resolve(starter.toString())).hasContent(Files.readString(starter));
+        assertThat(directory.resolve(starter.toString()))
+            .usingCharset(StandardCharsets.UTF_8)
+            .hasContent(Files.readString(starter));
       }
     }
   }

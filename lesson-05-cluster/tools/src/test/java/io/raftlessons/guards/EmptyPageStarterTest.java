@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Lesson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ class EmptyPageStarterTest {
     Path root = Repository.root();
     try (FileSystem released = FileSystems.newFileSystem(root.resolve(RELEASED))) {
       assertThat(root.resolve(UNSOLVED))
+          .usingCharset(StandardCharsets.UTF_8)
           .hasContent(Files.readString(released.getPath("io/raftlessons/emptypage/MyRaft.java")));
     }
   }
