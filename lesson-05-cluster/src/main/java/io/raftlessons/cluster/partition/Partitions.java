@@ -91,6 +91,9 @@ public final class Partitions implements Partition.Siblings {
   /** The number of recent requests to hand over or to stop; for the loop {@code log}. */
   private long departures;
 
+  /** Whether {@link #stopAttempts} was called. */
+  private volatile boolean isStopping;
+
   /** Whether something has changed since the last publication, so that the next one comes soon. */
   private final AtomicBoolean isActive = new AtomicBoolean();
 
@@ -467,7 +470,8 @@ public final class Partitions implements Partition.Siblings {
    * @return a future that completes when the running attempts have ended or have had their time
    */
   public CompletableFuture<Void> stopAttempts() {
-    return depart(Handover::stop);
+    isStopping = true;
+    return acceptLeadershipAfter(depart(Handover::stop));
   }
 
   /**
@@ -477,10 +481,12 @@ public final class Partitions implements Partition.Siblings {
    *     over. In that case this node goes on, unless {@link #stopAttempts} was called
    */
   public CompletableFuture<Void> handOver() {
-    return depart(Handover::request);
+    CompletableFuture<Void> done = depart(Handover::request);
+    // A stop may wait long for its last upload. A partition that returned would run no handlers.
+    return isStopping ? done : acceptLeadershipAfter(done);
   }
 
-  /** Starts a task in all partitions. Other leaders do not hand over to this node meanwhile. */
+  /** Starts a task in all partitions, and keeps other leaders from handing over to this node. */
   private CompletableFuture<Void> depart(Function<Handover, CompletableFuture<Void>> task) {
     EventLoop loop = host.loop("log");
     loop.execute(
@@ -488,11 +494,15 @@ public final class Partitions implements Partition.Siblings {
           departures++;
           decline(true);
         });
-    CompletableFuture<Void> done =
-        CompletableFuture.allOf(
-            partitions.stream()
-                .map(partition -> task.apply(partition.handover()))
-                .toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(
+        partitions.stream()
+            .map(partition -> task.apply(partition.handover()))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Ends a departure when its task has been done for {@link #DECLINE_TIME}. */
+  private CompletableFuture<Void> acceptLeadershipAfter(CompletableFuture<Void> done) {
+    EventLoop loop = host.loop("log");
     done.thenRun(
         () -> loop.schedule(timeLimitNanos(DECLINE_TIME), () -> decline(--departures > 0)));
     return done;

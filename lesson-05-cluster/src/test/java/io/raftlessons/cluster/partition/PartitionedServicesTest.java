@@ -262,6 +262,14 @@ class PartitionedServicesTest {
   }
 
   @Test
+  void partitionDoesNotReturnToANodeWhoseStopTakesLong() {
+    nodes.get("n2").partitions().stopAttempts();
+    finish(nodes.get("n2").partitions().handOver());
+    world.runUntil(world.now() + 35 * SECOND);
+    assertThat(leaders()).doesNotContain("n2");
+  }
+
+  @Test
   void partitionReturnsToItsHomeNodeOnlyAfterItsLongAttempt() {
     finish(nodes.get("n2").partitions().handOver());
     call("n1", 1, "last");
