@@ -266,7 +266,7 @@ final class MemberCommands extends BaseCommand {
       // With too few voters, no partition can begin the segment for which this command would wait.
       out()
           .printf(
-              "%s was not stopped, and its data was not deleted. Keep the data until the cluster accepts writes again%n",
+              "%s was not stopped, and its data was not deleted. Repeat this command when the cluster accepts writes again, unless you add the same node%n",
               name);
       return;
     }

@@ -77,8 +77,7 @@ final class QuorumRule {
   /** Returns why no majority would be left; empty if one would be left. */
   Optional<String> missingVoters(Set<String> reachable) {
     long left = count(voters, reachable);
-    int majority = voters.size() / 2 + 1;
-    if (effect == Effect.NONE || left >= majority) {
+    if (effect == Effect.NONE || left >= majority()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -88,7 +87,11 @@ final class QuorumRule {
                 "%d of the voters %s would be reachable, but a majority is %d",
                 left,
                 String.join(", ", voters),
-                majority));
+                majority()));
+  }
+
+  private int majority() {
+    return voters.size() / 2 + 1;
   }
 
   /**
@@ -96,7 +99,8 @@ final class QuorumRule {
    * because the majority can still add a voter.
    */
   Optional<String> warning(Set<String> reachable) {
-    long left = count(voters, reachable);
+    // The change waits until a majority answers, even if some of these voters are down now.
+    long left = Math.max(count(voters, reachable), majority());
     if (effect == Effect.NONE || effect == Effect.PROMOTION || left >= minCopies) {
       return Optional.empty();
     }

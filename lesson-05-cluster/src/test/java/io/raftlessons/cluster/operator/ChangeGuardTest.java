@@ -138,6 +138,18 @@ class ChangeGuardTest {
   }
 
   @Test
+  void removalThatHasWaitedForARestartingVoterDoesNotWarn() throws IOException {
+    start(3, 2);
+    dead.add("node-2");
+    run(3_000);
+    Reply reply = remove(3);
+    run(500);
+    dead.clear();
+    assertMade(reply);
+    assertThat(await(reply).getChanged().getWarning()).isEmpty();
+  }
+
+  @Test
   void demotionWarnsIfADeadVoterLeavesTooFewReplicas() throws IOException {
     start(4, 3);
     dead.add("node-4");
