@@ -57,7 +57,7 @@ final class LastUpload {
       return isUpToDate
           ? Optional.empty()
           : Optional.of(
-              "may be incomplete, because no quorum has confirmed that this node has all writes");
+              "may be incomplete, because no quorum has confirmed that this node has all writes. The bucket has every write that this node knows, so nothing is missing if the other nodes have stopped cleanly and without a warning");
     } catch (ExecutionException e) {
       reason = "failed: " + cause(e).getMessage();
     } catch (TimeoutException e) {
