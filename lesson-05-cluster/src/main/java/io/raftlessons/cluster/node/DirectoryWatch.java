@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * Notices that the data directory of a running process was deleted, moved or replaced. The process
  * would not notice by itself, because writes and fsyncs of open files still succeed.
  *
- * <p>Only an answer of the file system proves a loss. A disk that hangs blocks the thread of this
- * watch and nothing else, and an I/O error counts as no answer. Thread-safe.
+ * <p>Only an answer of the file system proves a loss. A disk that hangs only blocks the check, and
+ * an I/O error counts as no answer. Thread-safe.
  */
 public final class DirectoryWatch implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -32,6 +33,9 @@ public final class DirectoryWatch implements AutoCloseable {
   private final Map<Path, Optional<Object>> identities = new LinkedHashMap<>();
 
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** The loss that a check has found; null if none has. */
+  private volatile @Nullable String found;
 
   /**
    * @param directories directories below the root, each of which the process needs
@@ -60,7 +64,20 @@ public final class DirectoryWatch implements AutoCloseable {
         "directory-watch");
   }
 
+  /** Checks the directory. A loss is final, because a sync may already have failed for it. */
   Optional<String> findLoss() {
+    if (found == null) {
+      askFileSystem().ifPresent(loss -> found = loss);
+    }
+    return Optional.ofNullable(found);
+  }
+
+  /** Returns whether a check has found a loss. Does not use the disk, which may hang. */
+  boolean hasFoundLoss() {
+    return found != null;
+  }
+
+  private Optional<String> askFileSystem() {
     for (Map.Entry<Path, Optional<Object>> watched : identities.entrySet()) {
       Path directory = watched.getKey();
       try {

@@ -28,6 +28,7 @@ import io.raftlessons.cluster.services.invoker.JettyServiceClient;
 import io.raftlessons.cluster.services.machine.WarmUp;
 import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.runtime.DataDirectory;
+import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
 import io.raftlessons.snapshots.Raft;
@@ -43,6 +44,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +75,9 @@ final class NodeProcess implements AutoCloseable {
   private final JettyServiceClient serviceClient;
   private final Node node;
   private final DirectoryWatch watch;
+
+  /** Asks the {@link #watch}. Finds no loss until the stores have created their directories. */
+  private volatile Supplier<Optional<String>> directoryCheck = Optional::empty;
 
   /** The number of resources that were opened before the HTTP ports. */
   private final int resourcesBeforePorts;
@@ -127,7 +132,8 @@ final class NodeProcess implements AutoCloseable {
     tls = ClusterTls.of(config, cluster.name());
     NodeOptions options = new NodeOptions(config, cluster.fingerprint(), tls);
     try {
-      RealDisk disk = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
+      Disk files = new RealDisk(directory, config.get(Settings.LOG_FSYNC));
+      Disk disk = new GuardedDisk(files, () -> directoryCheck.get());
       DataDirectory data = open.add(DataDirectory.open(disk, "", cluster.fingerprint(), name));
       progress.begin("starting its threads");
       network = new NodeNetwork(config, cluster, tls, together, open);
@@ -154,6 +160,7 @@ final class NodeProcess implements AutoCloseable {
                   directory,
                   List.of(Node.LOG, NodeBuilder.PARTITIONS + "/" + Node.LOG),
                   List.of("lock", "identity")));
+      directoryCheck = watch::findLoss;
       resourcesBeforePorts = open.size();
       progress.begin("opening its HTTP ports");
       progress.awaitCluster(openHttpPorts(options, movedFrom)::notReady);
@@ -172,7 +179,7 @@ final class NodeProcess implements AutoCloseable {
     return identity;
   }
 
-  private RealHost startThreads(RealDisk disk) {
+  private RealHost startThreads(Disk disk) {
     RealHost threads = open.add(new RealHost(name, network.grpc, disk));
     if (RealHost.hasFewProcessors()) {
       List.of("log", "group", "router").forEach(loop -> threads.runOnThreadOf(network.grpc, loop));
@@ -396,7 +403,8 @@ final class NodeProcess implements AutoCloseable {
         config.advertised(number, Listener.ADMIN),
         config.advertised(number, Listener.NODE));
     while (!stop.await(FAULT_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (loss == null && failure().isPresent()) {
+      // The stores also fail if the directory is gone, but then the watch stops the node.
+      if (failure().isPresent() && !watch.hasFoundLoss()) {
         log.error("fault", failure().get());
         // Log this after the stack trace, because the launcher shows the last lines of the output.
         log.error("{}", fault(failure().get()));

@@ -53,6 +53,14 @@ class DirectoryWatchTest {
   }
 
   @Test
+  void lossStaysIfTheDirectoryIsMovedBack() throws IOException {
+    Files.move(root, temporary.resolve("old"));
+    assertThat(watch.findLoss()).isPresent();
+    Files.move(temporary.resolve("old"), root);
+    assertThat(watch.findLoss()).isPresent();
+  }
+
+  @Test
   void errorOfTheFileSystemIsNoLoss() throws IOException {
     Files.move(root.getParent(), temporary.resolve("old"));
     Files.createSymbolicLink(root.getParent(), root.getParent()); // Each access fails with ELOOP.

@@ -2,6 +2,7 @@ package io.raftlessons.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ClusterIdentity;
@@ -26,6 +27,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
@@ -149,6 +154,29 @@ class NodeProcessTest {
       state.truncate(50);
     }
     assertThat(latestConfiguration(false).path("index").asLong()).isEqualTo(1);
+  }
+
+  /** This test does not start the thread that watches the directory. */
+  @Test
+  void firstWriteAfterTheLossOfTheDirectoryIsNotConfirmed() throws Exception {
+    HttpClient client = LocalHttp.http11Client();
+    HttpRequest write =
+        LocalHttp.json("POST", cluster.port(2, Listener.INGRESS), "/Counter/x/add", "1").build();
+    CompletableFuture<Boolean> isConfirmed;
+    try (NodeProcess node = new NodeProcess(config(), List.of(2), false, List.of())) {
+      await()
+          .forever()
+          .until(() -> client.send(write, BodyHandlers.discarding()).statusCode() == 200);
+
+      Files.move(temporary.resolve("node-2"), temporary.resolve("trash"));
+      isConfirmed =
+          client
+              .sendAsync(write, BodyHandlers.discarding())
+              .handle((answer, failure) -> failure == null && answer.statusCode() == 200);
+      await().forever().until(() -> isConfirmed.isDone() || node.failure().isPresent());
+    }
+    assertThat(isConfirmed.join()).isFalse();
+    assertThat(temporary.resolve("node-2")).doesNotExist();
   }
 
   @Test
