@@ -16,6 +16,7 @@ import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.sim.SimDisk.CrashMode;
 import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -207,7 +208,7 @@ class StorageTest {
         .inEachOperation(
             disk -> {
               save(disk, OLD);
-              Storage storage = create(MapDbVolume.open(disk, FILE));
+              Storage storage = create(withoutCache(MapDbVolume.open(disk, FILE), disk.open(FILE)));
               return () -> assertThat(storage.load()).contains(OLD);
             });
   }
@@ -251,13 +252,44 @@ class StorageTest {
   /** Returns a view of a database that copies each record which a map writes. */
   @SuppressWarnings("unchecked")
   private static DB copyingWrites(DB db, DataOutput2 copy) {
-    InvocationHandler spy =
-        (proxy, method, arguments) -> {
-          if (method.getName().matches("put|update|compareAndSwap")) {
+    return viewOf(
+        db,
+        (method, arguments) -> {
+          if (method.matches("put|update|compareAndSwap")) {
             Object value = arguments[arguments.length - 2];
             if (value != null) {
               ((Serializer<Object>) arguments[arguments.length - 1]).serialize(copy, value);
             }
+          }
+        });
+  }
+
+  /**
+   * Returns a view of a database that reads from its file for each record, as a large database
+   * does. A small one is in the cache after it has been opened, so it would meet no disk error.
+   */
+  private static DB withoutCache(DB db, Disk.File file) {
+    return viewOf(
+        db,
+        (method, arguments) -> {
+          if (method.equals("get")) {
+            file.read(0, ByteBuffer.allocate(1));
+          }
+        });
+  }
+
+  private interface StoreListener {
+    void beforeCall(String method, Object[] arguments) throws IOException;
+  }
+
+  /** Returns a view of a database that reports each call of its store of records. */
+  private static DB viewOf(DB db, StoreListener listener) {
+    InvocationHandler spy =
+        (proxy, method, arguments) -> {
+          try {
+            listener.beforeCall(method.getName(), arguments);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
           }
           return method.invoke(db.getStore(), arguments);
         };
