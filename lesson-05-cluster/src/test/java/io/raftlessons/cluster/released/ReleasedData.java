@@ -28,6 +28,10 @@ record ReleasedData(String name) {
   private static final Path DIRECTORY = Path.of("src/test/resources/released-data");
   private static final byte[] ZEROS = new byte[1 << 16];
 
+  /** The releases that upload no snapshot when they stop. */
+  private static final List<String> WITHOUT_LAST_UPLOAD =
+      List.of("2b3c005", "ebec35fe", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0");
+
   /** A request and the answer to it. The idempotency key is empty if there was none. */
   record Exchange(String method, String path, String idempotencyKey, String body, String answer) {
     /** Returns whether the request can be sent again without changing anything. */
@@ -70,12 +74,17 @@ record ReleasedData(String name) {
     return Instant.parse(Files.readString(file("written.txt")).strip());
   }
 
-  /** Returns the requests and answers up to the last snapshot, and the state at that time. */
+  /** Returns whether the bucket has the final state of the built-in services. */
+  boolean hasLastUpload() {
+    return !WITHOUT_LAST_UPLOAD.contains(name);
+  }
+
+  /** Returns the requests and answers up to the snapshot by hand, and the state at that time. */
   List<Exchange> answersAtTheSnapshot() throws IOException {
     return answers("answers-at-the-snapshot.txt");
   }
 
-  /** Returns the requests and answers after the last snapshot, and the final state. */
+  /** Returns the requests and answers after the snapshot by hand, and the final state. */
   List<Exchange> answersAtTheEnd() throws IOException {
     return answers("answers-at-the-end.txt");
   }

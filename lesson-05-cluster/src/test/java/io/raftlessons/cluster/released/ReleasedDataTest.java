@@ -34,31 +34,41 @@ class ReleasedDataTest {
       if (data.equals(IN_THE_RAFT_GROUP)) {
         assertSessionsRemember(cluster);
       }
-      assertSameAnswers(
-          cluster,
-          data.answersAtTheSnapshot().stream()
-              .filter(exchange -> !exchange.idempotencyKey().isEmpty())
-              .toList());
-      assertSameAnswers(cluster, data.answersAtTheEnd());
+      assertFinalState(cluster, data);
     }
   }
 
   @ParameterizedTest
   @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
   void releasedBackupRestoresToTheRecordedAnswers(ReleasedData data) throws Exception {
-    assertRestored(data, new RestoredCluster(data, temporary).fromBackup());
+    Path restored = new RestoredCluster(data, temporary).fromBackup();
+    try (ReopenedCluster cluster = new ReopenedCluster(restored, data.written())) {
+      assertSameAnswers(cluster, data.answersAtTheSnapshot());
+    }
   }
 
   @ParameterizedTest
   @MethodSource("io.raftlessons.cluster.released.ReleasedData#builtIn")
   void releasedBucketRestoresToTheRecordedAnswers(ReleasedData data) throws Exception {
-    assertRestored(data, new RestoredCluster(data, temporary).fromBucket());
+    Path restored = new RestoredCluster(data, temporary).fromBucket();
+    try (ReopenedCluster cluster = new ReopenedCluster(restored, data.written())) {
+      if (data.hasLastUpload()) {
+        assertFinalState(cluster, data);
+      } else {
+        assertSameAnswers(cluster, data.answersAtTheSnapshot());
+      }
+    }
   }
 
-  private static void assertRestored(ReleasedData data, Path restored) throws Exception {
-    try (ReopenedCluster cluster = new ReopenedCluster(restored, data.written())) {
-      assertSameAnswers(cluster, data.answersAtTheSnapshot());
-    }
+  /** Checks the final state, and that the cluster remembers the idempotency keys of both phases. */
+  private static void assertFinalState(ReopenedCluster cluster, ReleasedData data)
+      throws Exception {
+    assertSameAnswers(
+        cluster,
+        data.answersAtTheSnapshot().stream()
+            .filter(exchange -> !exchange.idempotencyKey().isEmpty())
+            .toList());
+    assertSameAnswers(cluster, data.answersAtTheEnd());
   }
 
   /**
