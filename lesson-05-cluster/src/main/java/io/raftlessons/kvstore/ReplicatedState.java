@@ -127,7 +127,7 @@ final class ReplicatedState {
   }
 
   private void removeKey(String key) {
-    uncounted.dropCopy();
+    uncounted.remove(key);
     if (store instanceof ShrinkableStore shrinkable) {
       shrinkable.removeKey(key);
     }

@@ -29,11 +29,14 @@ final class UncountedValues {
 
   void setExist(boolean exist) {
     this.exist = exist;
-    dropCopy();
+    copy = null;
   }
 
-  void dropCopy() {
-    copy = null;
+  /** Deletes a key in the copy too. A new copy for each deletion would keep Raft's thread busy. */
+  void remove(String key) {
+    if (copy != null && lengthOf(key) > 0) {
+      copy.execute("PUT", key);
+    }
   }
 
   int lengthOf(String key) {
@@ -43,7 +46,7 @@ final class UncountedValues {
     if (copy == null) {
       copy = new Copy();
     }
-    return copy.get(key).length();
+    return copy.execute("GET", key).length();
   }
 
   /** Runs a store without Raft: each command is committed at once. */
@@ -60,8 +63,9 @@ final class UncountedValues {
       copiedStore.restore(store.snapshot());
     }
 
-    String get(String key) {
-      copiedStore.request(new Request(UNUSED_CLIENT, ++lastNumber, "GET", key, ""));
+    /** Executes a request without a value, and returns the answer. */
+    String execute(String method, String key) {
+      copiedStore.request(new Request(UNUSED_CLIENT, ++lastNumber, method, key, ""));
       while (!laterCalls.isEmpty()) {
         laterCalls.remove().run();
       }

@@ -5,19 +5,23 @@ import static io.raftlessons.emptypage.run.LaterLessonsTest.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lesson5.PlainStore;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ShrinkableStore;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
 import io.raftlessons.kvstore.LabNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the key-value store with stores that cannot forget, or that propose late. */
+/** Runs the key-value store with stores that cannot forget, propose late, or have old data. */
 class UnusualStoresTest {
   private static final int UNTIL_EXPIRY = 7_500; // in ticks
 
@@ -65,6 +69,31 @@ class UnusualStoresTest {
     newStore = LateShrinkableStore::new;
     OneThreadCluster cluster = start();
     assertThatThrownBy(() -> append(cluster, 0, "a", "")).hasMessageContaining("only in request");
+  }
+
+  @Test
+  void deletionsInDataOfVersion010ShareOneCopyOfTheStore() throws Exception {
+    AtomicInteger createdStores = new AtomicInteger();
+    newStore =
+        outside -> {
+          createdStores.incrementAndGet();
+          return new PlainStore(outside);
+        };
+    OneThreadCluster cluster = start();
+    String values = "a 1;b 2;k " + "x".repeat(2_000_000) + ";";
+    Snapshot old = new Snapshot(3, 9, Set.of(0, 1, 2), values);
+    for (int server = 0; server < 3; server++) {
+      cluster.server(server).disk().save(new Saved(9, 0, List.of()), old);
+      cluster.start(server);
+    }
+    cluster.tick(200);
+
+    createdStores.set(0);
+    for (String key : List.of("a", "b", "k")) {
+      assertThat(cluster.request(0, "PUT", key, "")).isCompletedWithValue(Answer.OK);
+    }
+    assertThat(append(cluster, 0, "new", "").text()).as("the old length is gone").isEqualTo("new");
+    assertThat(createdStores).hasValue(1);
   }
 
   private OneThreadCluster start() throws Exception {
