@@ -43,12 +43,16 @@ final class Forwarder implements IngressOutside {
    * A call without an outcome.
    *
    * @param keyForIngress the idempotency key that the ingress has seen
-   * @param clients the store's client id for each session that the call has used. The id never
-   *     changes during the call, or the store would not recognize a retry
+   * @param deadlineMillis the time after which the call sends nothing. Its idempotency key may
+   *     have expired by then, and the store would execute the call a second time
+   * @param clients the store's client id for each session that the call has used. Our ingress uses
+   *     one session, but another one may switch after refusals. An id never changes during the
+   *     call, or the store would not recognize a retry
    */
   private record OpenCall(
       Call call,
       String keyForIngress,
+      long deadlineMillis,
       CompletableFuture<Outcome> caller,
       Map<String, Integer> clients) {}
 
@@ -86,12 +90,14 @@ final class Forwarder implements IngressOutside {
 
   /** Starts a call. A caller that stops waiting completes the future itself. */
   void call(Call call, CompletableFuture<Outcome> caller) {
+    // The deadline comes first, so that a pause right after the check counts against it.
+    long deadline = millis.getAsLong() + Sessions.LONGEST_CALL_MILLIS;
     if (pauses.wasJustPaused()) {
       replica.answer(caller, Outcome.NOT_DONE);
       return;
     }
     String key = keyForIngress(call.idempotencyKey());
-    calls.put(call.id(), new OpenCall(call, key, caller, new TreeMap<>()));
+    calls.put(call.id(), new OpenCall(call, key, deadline, caller, new TreeMap<>()));
     ingress.call(new Call(call.id(), key, call.method(), call.key(), call.value(), call.timeout()));
   }
 
@@ -105,9 +111,7 @@ final class Forwarder implements IngressOutside {
   }
 
   void tick() {
-    if (pauses.wasJustPaused()) {
-      List.copyOf(calls.keySet()).forEach(this::unknown);
-    }
+    pauses.tick();
     long now = millis.getAsLong();
     recentSessions.values().removeIf(session -> now - session.openedAtMillis() > RENEW_MILLIS);
     calls.values().removeIf(open -> open.caller().isDone());
@@ -142,8 +146,13 @@ final class Forwarder implements IngressOutside {
       // must refuse.
       delay(() -> giveUp(attempt));
     } else {
-      delay(() -> ingress.refused(attempt, replica.leader()));
+      refuse(attempt);
     }
+  }
+
+  /** Refuses an attempt whose request has not left this node. */
+  private void refuse(Attempt attempt) {
+    delay(() -> ingress.refused(attempt, replica.leader()));
   }
 
   /** Returns whether a server is worth an attempt. The ingress also tries unused server numbers. */
@@ -155,6 +164,10 @@ final class Forwarder implements IngressOutside {
 
   /** Sends the request of an attempt, or first asks for the client id of its session. */
   private void forward(Attempt attempt, OpenCall open) {
+    if (millis.getAsLong() > open.deadlineMillis()) {
+      refuse(attempt);
+      return;
+    }
     String session = sessionOf(attempt, open);
     RecentSession recent = recentSessions.get(session);
     if (recent != null) {

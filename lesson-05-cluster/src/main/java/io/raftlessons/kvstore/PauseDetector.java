@@ -5,7 +5,8 @@ import java.util.function.LongSupplier;
 /**
  * Notices that this process was frozen for longer than a call may take. Its callers may have
  * retried at another node, and their idempotency keys may have expired. The calls that have waited
- * here would then be executed a second time.
+ * in its sockets would then be executed a second time. A deadline cannot stop those calls, because
+ * their time of arrival is unknown.
  */
 final class PauseDetector {
   /** The time in which the HTTP server reads the calls that have waited in its sockets. */
@@ -20,13 +21,17 @@ final class PauseDetector {
     lastCheckMillis = millis.getAsLong();
   }
 
-  /** Returns whether a long pause has just ended. The caller must ask in every tick. */
-  boolean wasJustPaused() {
+  void tick() {
     long now = millis.getAsLong();
     if (now - lastCheckMillis > Sessions.LONGEST_CALL_MILLIS) {
       recoveredAtMillis = now + RECOVERY_MILLIS;
     }
     lastCheckMillis = now;
-    return now < recoveredAtMillis;
+  }
+
+  /** Returns whether a long pause has just ended. */
+  boolean wasJustPaused() {
+    tick(); // after a pause, the main loop runs the waiting calls before its first tick
+    return lastCheckMillis < recoveredAtMillis;
   }
 }

@@ -122,16 +122,21 @@ final class OneThreadCluster {
         server.tickService();
         server.flush();
       }
-      while (!network.isEmpty()) {
-        int to = network.element().getKey();
-        Packet next = network.remove().getValue();
-        if (servers.containsKey(to) && to != isolated && next.getFrom() != isolated) {
-          observer.accept(next);
-          server(to).receive(next);
-          server(to).flush();
-        } else {
-          lostBytes += next.getSerializedSize();
-        }
+      deliverPackets();
+    }
+  }
+
+  /** Delivers the packets in the network, and those that they cause. No time passes. */
+  void deliverPackets() {
+    while (!network.isEmpty()) {
+      int to = network.element().getKey();
+      Packet next = network.remove().getValue();
+      if (servers.containsKey(to) && to != isolated && next.getFrom() != isolated) {
+        observer.accept(next);
+        server(to).receive(next);
+        server(to).flush();
+      } else {
+        lostBytes += next.getSerializedSize();
       }
     }
   }

@@ -86,6 +86,20 @@ class NodeLimitsTest {
   }
 
   @Test
+  void callIsNotExecutedIfItsSessionOpensBetweenALongPauseAndTheNextTick() {
+    call("PUT", "k", "a", ""); // the follower's ingress learns which server leads
+    Request order = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "cart", "book");
+    CallOptions key = new CallOptions("order-17", OptionalInt.empty());
+    cluster.request(leader, order, key);
+    cluster.server(follower).submit(order, key, new CompletableFuture<>());
+    cluster.pause(follower, UNTIL_EXPIRY);
+    cluster.server(follower).flush();
+    cluster.deliverPackets();
+    cluster.tick(300);
+    assertThat(call("GET", "cart", "", "").text()).isEqualTo("book");
+  }
+
+  @Test
   void manyReadsOfALongValueAreAnsweredAFewAtATime() {
     call("PUT", "k", LONG, "");
     List<CompletableFuture<Answer>> answers =
