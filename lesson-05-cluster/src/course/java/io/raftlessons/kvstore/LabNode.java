@@ -19,6 +19,7 @@ import io.raftlessons.kvstore.wire.NodeMessage;
 import io.raftlessons.kvstore.wire.OpenSession;
 import io.raftlessons.kvstore.wire.Reply;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -42,9 +43,6 @@ public final class LabNode implements Service {
   /** Takes the place of the store's answer. No store answers with such characters. */
   private static final String KEY_IN_USE = "key in use";
 
-  /** The least timeout of a call in ticks. With longer ticks, a call gets fewer of them. */
-  private static final int SHORTEST_TIMEOUT = 100;
-
   private final LabServer lab;
   private final Replica<?> replica;
   private final Sessions sessions = new Sessions();
@@ -67,7 +65,7 @@ public final class LabNode implements Service {
         new Node(
             new Forwarder(replica, ingress, random, lab::millis),
             new StoreServer(replica, sessions, newStore, lab::millis),
-            new Membership(replica, lab::millis));
+            new Membership(replica, random));
   }
 
   /** Returns the command of an entry in a form that people can read. */
@@ -79,10 +77,8 @@ public final class LabNode implements Service {
   public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
     String key = Escaping.escapeKey(request.key());
     String value = Escaping.escapeValue(request.value());
-    int timeout =
-        options.lostAnswers().isPresent()
-            ? SHORTEST_TIMEOUT
-            : Math.max(SHORTEST_TIMEOUT, Forwarder.TIMEOUT_TICKS / lab.slowdown());
+    Timeouts timeouts = new Timeouts(Duration.ofMillis(10L * lab.slowdown()));
+    int timeout = options.lostAnswers().isPresent() ? Timeouts.MIN_TICKS : timeouts.ticks();
     LabCall open = new LabCall(answer, timeout, options.lostAnswers().orElse(0));
     Future<?> unused =
         open.outcome.thenAccept(outcome -> answer.complete(answerOf(request, outcome)));

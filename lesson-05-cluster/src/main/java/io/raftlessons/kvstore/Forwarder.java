@@ -25,8 +25,6 @@ import java.util.stream.Collectors;
 
 /** Gives calls to the ingress, and carries its attempts to the {@link StoreServer} of any node. */
 final class Forwarder implements IngressOutside {
-  static final int TIMEOUT_TICKS = 500;
-
   /** The number of attempts that are remembered. The reply to an older one is lost. */
   private static final int MAX_ATTEMPTS = 10_000;
 

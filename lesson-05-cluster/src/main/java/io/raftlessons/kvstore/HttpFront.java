@@ -42,11 +42,13 @@ final class HttpFront implements LocalHttpServer.Handler {
 
   private final MainLoop<Replica<Node>> loop;
   private final Ports ports;
+  private final Timeouts timeouts;
   private final AtomicInteger lastCall = new AtomicInteger();
 
-  HttpFront(MainLoop<Replica<Node>> loop, Ports ports) {
+  HttpFront(MainLoop<Replica<Node>> loop, Ports ports, Timeouts timeouts) {
     this.loop = loop;
     this.ports = ports;
+    this.timeouts = timeouts;
   }
 
   @Override
@@ -101,7 +103,7 @@ final class HttpFront implements LocalHttpServer.Handler {
             method,
             Escaping.escapeKey(key),
             Escaping.escapeValue(value),
-            Forwarder.TIMEOUT_TICKS);
+            timeouts.ticks());
 
     CompletableFuture<Outcome> caller = new CompletableFuture<>();
     loop.offer(replica -> replica.machine().forwarder().call(call, caller));
@@ -148,7 +150,8 @@ final class HttpFront implements LocalHttpServer.Handler {
 
   private Response changeVoter(Action action, int server, HttpExchange exchange) {
     CompletableFuture<Result> caller = new CompletableFuture<>();
-    loop.offer(replica -> replica.machine().membership().change(action, server, caller));
+    int timeout = timeouts.ticks();
+    loop.offer(replica -> replica.machine().membership().change(action, server, timeout, caller));
     return switch (await(caller, Result.UNKNOWN)) {
       case DONE -> status();
       case NOT_LEADER -> redirectToLeader(exchange);
@@ -175,9 +178,8 @@ final class HttpFront implements LocalHttpServer.Handler {
     return new Response(307, "s" + leader + " leads. Call " + url + ", or use curl -L");
   }
 
-  private static <T> T await(CompletableFuture<T> result, T afterTimeout) {
-    return result
-        .completeOnTimeout(afterTimeout, Sessions.LONGEST_CALL_MILLIS, TimeUnit.MILLISECONDS)
-        .join();
+  private <T> T await(CompletableFuture<T> result, T afterTimeout) {
+    long millis = timeouts.longestWait().toMillis();
+    return result.completeOnTimeout(afterTimeout, millis, TimeUnit.MILLISECONDS).join();
   }
 }

@@ -7,7 +7,7 @@ import io.raftlessons.kvstore.wire.NodeMessage;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,61 +30,62 @@ final class Membership {
   }
 
   private static final int RETRY_TICKS = 10;
-  private static final int TIMEOUT_MILLIS = 5_000;
 
   /** A change that has no result yet. */
   private static final class Change {
+    final long id; // marks the barrier and the pings of this change
     final Action action;
     final int server;
+    final long deadlineTick;
     final CompletableFuture<Result> caller;
-    final long startMillis; // also the number of its barrier and its pings
     final Set<Integer> running = new TreeSet<>(); // the servers that have answered a ping
     boolean isBarrierApplied;
     boolean isProposed;
 
-    Change(Action action, int server, CompletableFuture<Result> caller, long startMillis) {
+    Change(long id, Action action, int server, long deadlineTick, CompletableFuture<Result> caller) {
+      this.id = id;
       this.action = action;
       this.server = server;
+      this.deadlineTick = deadlineTick;
       this.caller = caller;
-      this.startMillis = startMillis;
     }
   }
 
   private final Replica<?> replica;
-  private final LongSupplier millis;
+  private final RandomGenerator random;
   private @Nullable Change open; // null if no change is open
   private long ticks;
 
-  Membership(Replica<?> replica, LongSupplier millis) {
+  Membership(Replica<?> replica, RandomGenerator random) {
     this.replica = replica;
-    this.millis = millis;
+    this.random = random;
   }
 
-  void change(Action action, int server, CompletableFuture<Result> caller) {
+  void change(Action action, int server, int timeoutTicks, CompletableFuture<Result> caller) {
     if (!replica.isLeader()) {
       replica.answer(caller, Result.NOT_LEADER);
     } else if (open != null) {
       replica.answer(caller, Result.BUSY);
     } else {
-      open = new Change(action, server, caller, millis.getAsLong());
+      open = new Change(random.nextLong(), action, server, ticks + timeoutTicks, caller);
       // Until a new entry is applied, this server's voters may be stale. Raft also accepts a change
       // only after it has committed an entry of this term.
-      replica.propose(Encoding.encode(Command.newBuilder().setBarrier(open.startMillis).build()));
+      replica.propose(Encoding.encode(Command.newBuilder().setBarrier(open.id).build()));
     }
   }
 
-  void onBarrier(long number) {
-    if (open != null && open.startMillis == number) {
+  void onBarrier(long id) {
+    if (open != null && open.id == id) {
       open.isBarrierApplied = true;
     }
   }
 
-  void onPing(int from, long number) {
-    replica.send(from, NodeMessage.newBuilder().setPong(number).build().toByteString());
+  void onPing(int from, long id) {
+    replica.send(from, NodeMessage.newBuilder().setPong(id).build().toByteString());
   }
 
-  void onPong(int from, long number) {
-    if (open != null && open.startMillis == number) {
+  void onPong(int from, long id) {
+    if (open != null && open.id == id) {
       open.running.add(from);
     }
   }
@@ -94,7 +95,7 @@ final class Membership {
     if (open == null || ticks % RETRY_TICKS != 0) {
       return;
     }
-    if (millis.getAsLong() - open.startMillis > TIMEOUT_MILLIS) {
+    if (ticks > open.deadlineTick) {
       finish(open, open.isProposed ? Result.UNKNOWN : Result.SERVERS_DO_NOT_RUN);
     } else if (!replica.isLeader() && !open.isProposed) {
       finish(open, Result.NOT_LEADER);
@@ -112,7 +113,7 @@ final class Membership {
     } else if (enoughServersRun(change, wanted)) {
       propose(change); // again and again, because Raft ignores a change that comes too early
     } else {
-      ByteString ping = NodeMessage.newBuilder().setPing(change.startMillis).build().toByteString();
+      ByteString ping = NodeMessage.newBuilder().setPing(change.id).build().toByteString();
       wanted.forEach(server -> replica.send(server, ping));
     }
   }

@@ -25,6 +25,7 @@ final class Server {
   private final Uploader uploader;
   private final Ports ports;
   private final Classes classes;
+  private final Timeouts timeouts;
   private final MainLoop<Replica<Node>> loop;
   private final Random random = new Random();
 
@@ -40,6 +41,7 @@ final class Server {
     this.uploader = uploader;
     ports = options.ports();
     classes = options.classes();
+    timeouts = new Timeouts(options.tick());
     loop = new MainLoop<>(options.tick());
     cluster = clusterId + PROTOCOL;
   }
@@ -61,7 +63,7 @@ final class Server {
     return new Node(
         new Forwarder(replica, classes::ingress, random, millis),
         new StoreServer(replica, new Sessions(), classes::store, millis),
-        new Membership(replica, millis));
+        new Membership(replica, random));
   }
 
   private void tick(Replica<Node> replica) {
@@ -81,7 +83,7 @@ final class Server {
    */
   private Network listen() throws IOException {
     try {
-      LocalHttpServer.start(ports.http(me), new HttpFront(loop, ports));
+      LocalHttpServer.start(ports.http(me), new HttpFront(loop, ports, timeouts));
       return classes.network(me, ports.grpcAddresses(), this::receive);
     } catch (BindException | UncheckedIOException e) {
       String both = ports.http(me) + " and " + ports.grpcAddresses().get(me).getPort();

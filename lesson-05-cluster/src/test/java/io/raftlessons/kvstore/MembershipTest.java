@@ -2,91 +2,49 @@ package io.raftlessons.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.emptypage.lesson5.PlainIngress;
-import io.raftlessons.emptypage.lesson5.PlainRaft;
-import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.replica.Replica;
-import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
-import io.raftlessons.emptypage.storage.PlainStorage;
-import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.kvstore.Membership.Action;
 import io.raftlessons.kvstore.Membership.Result;
-import io.raftlessons.sim.TestDisk;
-import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Random;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.mapdb.DBMaker;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MembershipTest {
-  private final List<Replica<Node>> servers = new ArrayList<>();
-  private final Random random = new Random(1);
-  private long millis;
-
-  MembershipTest() throws IOException {
-    for (int me = 0; me < 3; me++) {
-      SavedState disk =
-          new SavedState(
-              new PlainStorage(DBMaker.heapDB().make()),
-              new PlainSnapshotFile(new TestDisk(me).disk));
-      servers.add(new Replica<>(me, disk, this::deliver, random, PlainRaft::new, this::newNode));
-    }
-    tick(100);
-  }
+  private Duration tickLength = Duration.ofMillis(10);
+  private TestCluster cluster;
 
   @Test
-  void replacedLeaderDoesNotConfirmAVoterThatItsSuccessorHasRemoved() {
-    Replica<Node> old = leader();
-    servers.remove(old); // pauses the server
-    tick(100);
-    assertThat(change(leader(), Action.REMOVE, old.me())).isCompletedWithValue(Result.DONE);
+  void replacedLeaderDoesNotConfirmAVoterThatItsSuccessorHasRemoved() throws IOException {
+    cluster = new TestCluster(tickLength);
+    Replica<Node> old = cluster.leader();
+    cluster.servers.remove(old);
+    cluster.tick(100);
+    assertThat(change(Action.REMOVE, old.me())).isCompletedWithValue(Result.DONE);
 
-    servers.clear();
-    servers.add(old);
-    assertThat(change(old, Action.ADD, old.me())).isCompletedWithValue(Result.NOT_LEADER);
+    cluster.servers.clear();
+    cluster.servers.add(old);
+    assertThat(change(Action.ADD, old.me())).isCompletedWithValue(Result.NOT_LEADER);
   }
 
-  @Test
-  void leaderConfirmsItsOwnRemovalAndItsSuccessorConfirmsARetry() {
-    int first = leader().me();
-    assertThat(change(leader(), Action.REMOVE, first)).isCompletedWithValue(Result.DONE);
-    assertThat(change(leader(), Action.REMOVE, first)).isCompletedWithValue(Result.DONE);
-    assertThat(leader().voters()).hasSize(2).doesNotContain(first);
+  @ParameterizedTest(name = "a tick takes {0} ms")
+  @ValueSource(ints = {10, 50, 500})
+  void leaderConfirmsItsOwnRemovalAndItsSuccessorConfirmsARetry(int tickMillis) throws IOException {
+    tickLength = Duration.ofMillis(tickMillis);
+    cluster = new TestCluster(tickLength);
+    int first = cluster.leader().me();
+    assertThat(change(Action.REMOVE, first)).isCompletedWithValue(Result.DONE);
+    assertThat(change(Action.REMOVE, first)).isCompletedWithValue(Result.DONE);
+    assertThat(cluster.leader().voters()).hasSize(2).doesNotContain(first);
   }
 
-  private CompletableFuture<Result> change(Replica<Node> at, Action action, int server) {
+  private CompletableFuture<Result> change(Action action, int server) {
     CompletableFuture<Result> result = new CompletableFuture<>();
-    at.machine().membership().change(action, server, result);
-    tick(200);
+    int timeout = new Timeouts(tickLength).ticks();
+    cluster.leader().machine().membership().change(action, server, timeout, result);
+    cluster.tick(200);
     return result;
-  }
-
-  private Node newNode(Replica<?> replica) {
-    return new Node(
-        new Forwarder(replica, PlainIngress::new, random, () -> millis),
-        new StoreServer(replica, new Sessions(), PlainStore::new, () -> millis),
-        new Membership(replica, () -> millis));
-  }
-
-  private Replica<Node> leader() {
-    return servers.stream().filter(Replica::isLeader).findFirst().orElseThrow();
-  }
-
-  private void deliver(int to, Packet packet) {
-    servers.stream().filter(server -> server.me() == to).forEach(server -> server.receive(packet));
-  }
-
-  private void tick(int ticks) {
-    for (int i = 0; i < ticks; i++) {
-      millis += 10;
-      for (Replica<Node> server : servers) {
-        server.tick();
-        server.machine().tick();
-        server.flush();
-      }
-    }
   }
 }
