@@ -20,6 +20,8 @@ import io.raftlessons.kvstore.wire.OpenSession;
 import io.raftlessons.kvstore.wire.Reply;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -46,6 +48,10 @@ public final class LabNode implements Service {
   private final LabServer lab;
   private final Replica<?> replica;
   private final Sessions sessions = new Sessions();
+
+  /** The name of the latest session of each idempotency key. That session may have ended. */
+  private final Map<String, String> sessionsByKey = new HashMap<>();
+
   private final IngressWatch ingress;
   private final NamedClients namedClients;
   private final Node node;
@@ -146,18 +152,39 @@ public final class LabNode implements Service {
     Command command = Encoding.decodeCommand(text);
     if (command.hasExecute()) {
       namedClients.withSession(command.getExecute().getClient(), () -> node.apply(text));
-    } else if (!isKeyInUse(
-        command.hasOldSession() ? command.getOldSession() : command.getOpenSession())) {
+    } else if (command.hasOpenSession()) {
+      applyIfKeyIsFree(command.getOpenSession(), text);
+    } else if (command.hasOldSession()) {
+      applyIfKeyIsFree(command.getOldSession(), text);
+    } else {
       node.apply(text);
+    }
+    if (command.hasClock()) {
+      sessionsByKey.values().retainAll(sessions.names());
     }
   }
 
-  /** Returns whether another session has the same idempotency key. */
+  private void applyIfKeyIsFree(String session, String text) {
+    if (!isKeyInUse(session)) {
+      node.apply(text);
+      noteKey(session);
+    }
+  }
+
+  /** Returns whether another open session has the same idempotency key. */
   private boolean isKeyInUse(String session) {
-    String key = session.substring(0, session.lastIndexOf('/') + 1);
-    return !key.isEmpty()
-        && sessions.byName().subMap(key, key + Character.MAX_VALUE).keySet().stream()
-            .anyMatch(other -> other.length() == session.length() && !other.equals(session));
+    String owner = sessionsByKey.getOrDefault(keyOf(session), session);
+    return !owner.equals(session) && sessions.names().contains(owner);
+  }
+
+  private void noteKey(String session) {
+    sessionsByKey.put(keyOf(session), session);
+  }
+
+  /** Returns the name of a session without its digest, or the whole name if it has no digest. */
+  private static String keyOf(String session) {
+    int slash = session.lastIndexOf('/');
+    return slash < 0 ? session : session.substring(0, slash + 1);
   }
 
   @Override
@@ -173,5 +200,7 @@ public final class LabNode implements Service {
   @Override
   public void restore(String snapshot) {
     node.restore(snapshot);
+    sessionsByKey.clear();
+    sessions.names().forEach(this::noteKey);
   }
 }

@@ -48,8 +48,8 @@ final class OldFormat {
    * last number, so each of its requests counts as a retry, which a full store does not reject.
    */
   static void addSession(Sessions sessions, String name) {
-    if (!sessions.byName().containsKey(name)) {
-      int client = FIRST_CLIENT + sessions.byName().size();
+    if (!sessions.names().contains(name)) {
+      int client = FIRST_CLIENT + sessions.names().size();
       sessions.put(
           Session.newBuilder()
               .setName(name)

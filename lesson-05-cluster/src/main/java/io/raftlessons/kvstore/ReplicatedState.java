@@ -48,7 +48,7 @@ final class ReplicatedState {
   /** Opens or renews a session. Returns its client id; empty if a new session does not fit. */
   OptionalInt openSession(String name) {
     sizeIsStale = true;
-    if (sessions.byName().containsKey(name) || quota.admitSession(name)) {
+    if (sessions.names().contains(name) || quota.admitSession(name)) {
       return OptionalInt.of(sessions.open(name));
     }
     return OptionalInt.empty();
@@ -116,7 +116,7 @@ final class ReplicatedState {
 
   /** Returns whether a clock entry has work: a session to expire, or a size to correct. */
   boolean needsClock() {
-    return (canForget() && sessions.anyWillExpire()) || sizeIsStale;
+    return (canForget() && !sessions.names().isEmpty()) || sizeIsStale;
   }
 
   /**

@@ -5,8 +5,8 @@ import io.raftlessons.kvstore.wire.SnapshotHeader;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -23,10 +23,10 @@ final class Sessions {
   /** The most time that one clock entry lets pass. */
   static final int STEP_MILLIS = 1_000;
 
-  /** The first id that the log hands out. Callers of lab may choose the lower ids themselves. */
+  /** The first id that the log hands out. The data of version 0.10 may contain lower ones. */
   static final int FIRST_CLIENT = 1_000_000_000;
 
-  private final NavigableMap<String, Session> byName = new TreeMap<>();
+  private final Map<String, Session> byName = new TreeMap<>();
   private final Map<Integer, Session> byClient = new TreeMap<>();
   private int nextClient = FIRST_CLIENT;
 
@@ -37,8 +37,8 @@ final class Sessions {
     return now;
   }
 
-  NavigableMap<String, Session> byName() {
-    return Collections.unmodifiableNavigableMap(byName);
+  Set<String> names() {
+    return Collections.unmodifiableSet(byName.keySet());
   }
 
   Optional<Session> find(int client) {
@@ -76,11 +76,6 @@ final class Sessions {
   void remove(Session session) {
     byName.remove(session.getName());
     byClient.remove(session.getClient());
-  }
-
-  /** Returns whether a session is aging. A session with a last use in the future is permanent. */
-  boolean anyWillExpire() {
-    return byClient.values().stream().anyMatch(session -> session.getLastUseMillis() <= now);
   }
 
   void advanceTo(long millis) {
