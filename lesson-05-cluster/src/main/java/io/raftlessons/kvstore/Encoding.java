@@ -12,8 +12,14 @@ import java.util.Base64;
 
 /** Converts protobuf messages to the texts that Raft takes as commands and snapshots, and back. */
 final class Encoding {
-  // Version 0.10 would skip an entry that does not begin with "store". Its store fails at this one.
+  /**
+   * The start of each command, which makes version 0.10 stop instead of losing writes. That version
+   * passes the text after "store" to its store, which cannot parse it. Without the word "store",
+   * that version would skip the entry.
+   */
   private static final String COMMAND_PREFIX = "store needs-version-0.11 ";
+
+  /** The start of each snapshot, which tells it from a snapshot of version 0.10. */
   private static final String SNAPSHOT_PREFIX = "\0needs-version-0.11 ";
 
   /** The two parts of a snapshot. */

@@ -15,6 +15,7 @@ import io.raftlessons.kvstore.wire.Rejection;
 import io.raftlessons.kvstore.wire.Reply;
 import io.raftlessons.kvstore.wire.StoreRequest;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +24,9 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/** Gives calls to the ingress, and carries its attempts to the {@link StoreServer} of any node. */
+/**
+ * Gives calls to the ingress, and carries its attempts to the {@link StoreServer} of any server.
+ */
 final class Forwarder implements IngressOutside {
   /** The number of attempts that are remembered. The reply to an older one is lost. */
   private static final int MAX_ATTEMPTS = 10_000;
@@ -41,8 +44,8 @@ final class Forwarder implements IngressOutside {
    * A call without an outcome.
    *
    * @param keyForIngress the idempotency key that the ingress has seen
-   * @param deadlineMillis the time after which the call sends nothing. Its idempotency key may
-   *     have expired by then, and the store would execute the call a second time
+   * @param deadlineMillis the time after which the call sends nothing. Its idempotency key may have
+   *     expired by then, and the store would execute the call a second time
    * @param clients the store's client id for each session that the call has used. Our ingress uses
    *     one session, but another one may switch after refusals. An id never changes during the
    *     call, or the store would not recognize a retry
@@ -63,8 +66,8 @@ final class Forwarder implements IngressOutside {
   private final Ingress ingress;
   private final Map<Integer, OpenCall> calls = new TreeMap<>();
 
-  /** The attempts without a reply, by the ids of their messages. */
-  private final Map<Long, Attempt> attempts = new TreeMap<>();
+  /** The attempts without a reply, by the ids of their messages. The oldest comes first. */
+  private final Map<Long, Attempt> attempts = new LinkedHashMap<>();
 
   /** The sessions that further calls can use without asking the leader, by name. */
   private final Map<String, RecentSession> recentSessions = new TreeMap<>();
@@ -100,7 +103,9 @@ final class Forwarder implements IngressOutside {
   }
 
   /**
-   * Renames the keys after each GIVE_UP, or an ingress that caches answers would repeat that one.
+   * Returns the idempotency key that the ingress gets. An ingress may cache the answer for a key,
+   * and would then repeat a GIVE_UP for good. So every key looks new to the ingress after each
+   * GIVE_UP. The name of the session still comes from the caller's key.
    */
   private String keyForIngress(String idempotencyKey) {
     return idempotencyKey.isEmpty() || giveUps == 0
@@ -137,18 +142,26 @@ final class Forwarder implements IngressOutside {
   @Override
   public void send(Attempt attempt) {
     OpenCall open = calls.get(attempt.call());
-    if (open != null && mayLead(attempt.server())) {
+    if (open == null) {
+      replyWithoutCall(attempt);
+    } else if (mayLead(attempt.server())) {
       forward(attempt, open);
-    } else if (open == null && attempt.server() == replica.leader()) {
-      // No caller waits. The ingress takes a server that answers for the leader, so all others
-      // must refuse.
+    } else {
+      refuse(attempt);
+    }
+  }
+
+  /** Stops the retries of an attempt for which no caller waits. */
+  private void replyWithoutCall(Attempt attempt) {
+    // The ingress takes the server that answers for the leader, so all other servers must refuse.
+    if (attempt.server() == replica.leader()) {
       delay(() -> giveUp(attempt));
     } else {
       refuse(attempt);
     }
   }
 
-  /** Refuses an attempt whose request has not left this node. */
+  /** Refuses an attempt whose request has not left this server. */
   private void refuse(Attempt attempt) {
     delay(() -> ingress.refused(attempt, replica.leader()));
   }
@@ -171,16 +184,23 @@ final class Forwarder implements IngressOutside {
     if (recent != null) {
       open.clients().putIfAbsent(session, recent.client());
     }
-    long id = ++lastId;
-    attempts.put(id, attempt);
-    attempts.remove(id - MAX_ATTEMPTS);
-
+    long id = remember(attempt);
     Integer client = open.clients().get(session);
     NodeMessage message =
         client == null
             ? openSessionMessage(id, session)
             : requestMessage(id, client, attempt.request());
     replica.send(attempt.server(), message.toByteString());
+  }
+
+  /** Keeps an attempt until its reply arrives, and returns the id for its message. */
+  private long remember(Attempt attempt) {
+    if (attempts.size() == MAX_ATTEMPTS) {
+      Long oldest = attempts.keySet().iterator().next();
+      attempts.remove(oldest);
+    }
+    attempts.put(++lastId, attempt);
+    return lastId;
   }
 
   private static NodeMessage openSessionMessage(long id, String session) {
@@ -244,11 +264,18 @@ final class Forwarder implements IngressOutside {
       return;
     }
     recentSessions.remove(sessionOf(attempt, open));
-    // Without a client id, no request of this call has left this node.
-    boolean wasNeverSent = open.clients().isEmpty();
-    boolean hasNoEffect = rejection == Rejection.STORE_FULL || wasNeverSent;
-    finish(attempt.call(), hasNoEffect ? Outcome.FULL : Outcome.UNKNOWN);
+    finish(attempt.call(), outcomeOf(rejection, open));
     giveUp(attempt);
+  }
+
+  private static Outcome outcomeOf(Rejection rejection, OpenCall open) {
+    // A request needs a client id. If the call has none, the store has seen none of its requests.
+    boolean mayHaveRun = !open.clients().isEmpty();
+    return switch (rejection) {
+      case STORE_FULL -> Outcome.FULL;
+      case TOO_MANY_SESSIONS -> mayHaveRun ? Outcome.UNKNOWN : Outcome.FULL;
+      case SESSION_EXPIRED, UNRECOGNIZED -> Outcome.UNKNOWN;
+    };
   }
 
   private void giveUp(Attempt attempt) {

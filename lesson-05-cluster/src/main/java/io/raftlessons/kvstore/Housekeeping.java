@@ -61,7 +61,8 @@ final class Housekeeping {
   }
 
   private void proposeClock(long now) {
-    // A longer step, as after a quiet hour, would expire a session that was opened just before it.
+    // The log's time stands still while no session is open. The first session after a quiet hour
+    // gets that old time, and would expire at once if the next step covered the whole hour.
     long step = Math.min(now - clockAppliedAt, Sessions.STEP_MILLIS);
     if (step > 0) {
       replica.propose(Encoding.encode(Command.newBuilder().setClock(state.measure(step)).build()));

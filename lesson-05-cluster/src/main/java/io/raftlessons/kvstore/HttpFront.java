@@ -120,7 +120,10 @@ final class HttpFront implements LocalHttpServer.Handler {
     };
   }
 
-  /** Joins an idempotency key to its request, because equal keys must mean equal requests. */
+  /**
+   * Returns a hash of an idempotency key and its request, which the ingress gets in place of the
+   * key. An ingress may assume that equal keys mean equal requests, but a caller could reuse a key.
+   */
   static String digest(String idempotencyKey, String method, String key, String value) {
     String request =
         String.join(" ", method, URLEncoder.encode(key, UTF_8), URLEncoder.encode(value, UTF_8));

@@ -42,7 +42,8 @@ final class Membership {
     boolean isBarrierApplied;
     boolean isProposed;
 
-    Change(long id, Action action, int server, long deadlineTick, CompletableFuture<Result> caller) {
+    Change(
+        long id, Action action, int server, long deadlineTick, CompletableFuture<Result> caller) {
       this.id = id;
       this.action = action;
       this.server = server;

@@ -4,9 +4,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Notices that this process was frozen for longer than a call may take. Its callers may have
- * retried at another node, and their idempotency keys may have expired. The calls that have waited
- * in its sockets would then be executed a second time. A deadline cannot stop those calls, because
- * their time of arrival is unknown.
+ * retried at another server, and their idempotency keys may have expired. The calls that have
+ * waited in its sockets would then be executed a second time. A deadline cannot stop those calls,
+ * because their time of arrival is unknown.
  */
 final class PauseDetector {
   /** The time in which the HTTP server reads the calls that have waited in its sockets. */

@@ -48,8 +48,12 @@ final class Quota {
   boolean admitRequest(Execute request) {
     String key = request.getKey();
     int oldLength = valueLengths.getOrDefault(key, request.getUncountedLength());
-    int keptLength = request.getMethod().equals("PUT") ? 0 : oldLength;
-    int newLength = keptLength + request.getValueLength();
+    int newLength =
+        switch (request.getMethod()) {
+          case "PUT" -> request.getValueLength();
+          case "APPEND" -> oldLength + request.getValueLength();
+          default -> oldLength; // a GET, which some stores send through the log
+        };
 
     // A new key appears twice in a snapshot: in the store, and in valueLengths.
     int keyBytes = knows(key) ? 0 : OVERHEAD_BYTES + 2 * key.length();

@@ -33,7 +33,7 @@ final class ReplicatedState {
   }
 
   /** Returns the parts of a request that {@link #execute} needs. Only the leader calls this. */
-  Execute describe(Request request) {
+  Execute toExecute(Request request) {
     String key = request.key();
     return Execute.newBuilder()
         .setClient(request.client())
@@ -75,7 +75,8 @@ final class ReplicatedState {
     }
     sessions.renew(session, request.getNumber());
     store.apply(request.getStoreCommand());
-    if (request.getMethod().equals("PUT") && request.getValueLength() == 0) {
+    boolean isDeletion = request.getMethod().equals("PUT") && request.getValueLength() == 0;
+    if (isDeletion) {
       removeKey(request.getKey());
     }
     return Optional.empty();
@@ -120,7 +121,8 @@ final class ReplicatedState {
   }
 
   /**
-   * Returns whether expiry frees memory. Otherwise it would only make clients open new sessions.
+   * Returns whether the store can remove a session. If it cannot, sessions never expire, because
+   * the store would keep both the expired session and the one that replaces it.
    */
   boolean canForget() {
     return store instanceof ShrinkableStore;

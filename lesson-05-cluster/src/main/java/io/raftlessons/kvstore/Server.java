@@ -70,8 +70,11 @@ final class Server {
     replica.tick();
     replica.machine().tick();
     replica.compactIfDue();
-    // Only the leader uploads. An empty snapshot also ends the retries of a former leader.
-    uploader.offer(replica.isLeader() ? disk.snapshot() : SavedState.NO_SNAPSHOT);
+    if (replica.isLeader()) {
+      uploader.offer(disk.snapshot());
+    } else {
+      uploader.withdraw(); // only the leader uploads
+    }
     if (replica.isLeader() && replica.term() != lastLedTerm) {
       lastLedTerm = replica.term();
       System.out.println("s" + me + " is the leader of term " + lastLedTerm);

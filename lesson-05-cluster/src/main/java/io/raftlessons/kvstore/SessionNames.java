@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Turns the client ids of one ingress into names of sessions, which all nodes understand. The
+ * Turns the client ids of one ingress into names of sessions, which all servers understand. The
  * ingress needs an id at once, but only the log can choose the id that the store sees.
  */
 final class SessionNames {
@@ -41,7 +41,7 @@ final class SessionNames {
   /** Returns the name of the session that the ingress has chosen for a call. */
   String nameOf(int id, Call call) {
     if (id >= FIRST_KEY_ID) {
-      return "k" + call.idempotencyKey(); // from clientOf: all nodes share this session
+      return "k" + call.idempotencyKey(); // from clientOf: all servers share this session
     }
     return "n" + process + "." + id; // from newClient: only this process uses the session
   }

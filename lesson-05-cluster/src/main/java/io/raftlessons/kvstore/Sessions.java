@@ -17,11 +17,18 @@ final class Sessions {
   /** The time for which an unused session, and so an idempotency key, counts at least. */
   static final int LIFETIME_MILLIS = 60_000;
 
-  /** The time that a call may need from its arrival to the leader's log. Sessions wait for it. */
+  /** The time after its arrival in which a call may still open its session and send requests. */
   static final int LONGEST_CALL_MILLIS = 10_000;
 
   /** The most time that one clock entry lets pass. */
   static final int STEP_MILLIS = 1_000;
+
+  /**
+   * The time after its last use at which a session expires. A retry at the end of the lifetime
+   * needs time to reach the log. A use also gets the time of the last clock entry, and so may look
+   * one step older than it is.
+   */
+  private static final int EXPIRY_MILLIS = LIFETIME_MILLIS + LONGEST_CALL_MILLIS + STEP_MILLIS;
 
   /** The first id that the log hands out. The data of version 0.10 may contain lower ones. */
   static final int FIRST_CLIENT = 1_000_000_000;
@@ -83,8 +90,7 @@ final class Sessions {
   }
 
   List<Session> expired() {
-    // A use gets the time of the last clock entry, and so may look one step older than it is.
-    long oldestUse = now - LIFETIME_MILLIS - LONGEST_CALL_MILLIS - STEP_MILLIS;
+    long oldestUse = now - EXPIRY_MILLIS;
     return byClient.values().stream().filter(each -> each.getLastUseMillis() < oldestUse).toList();
   }
 

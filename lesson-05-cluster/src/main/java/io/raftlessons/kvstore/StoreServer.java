@@ -20,7 +20,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the attempts of all forwarders to the leader's store and the log, and sends the replies.
+ * Serves the {@link Forwarder}s of all servers. On the leader, this class opens sessions, gives
+ * requests to the store, and sends the replies. A follower refuses each attempt. On every server,
+ * this class passes the committed commands to the {@link ReplicatedState}.
  */
 final class StoreServer implements StoreOutside {
   private record RequestId(int client, int number) {}
@@ -34,7 +36,7 @@ final class StoreServer implements StoreOutside {
   private final WaitingList<RequestId> waitingRequests = new WaitingList<>();
 
   /** The request that the store is handling; null outside of {@code store.request}. */
-  private @Nullable Execute current;
+  private @Nullable Execute requestInStore;
 
   /**
    * The bytes of answers that this tick may still send. Without a limit, many reads of a long value
@@ -86,9 +88,9 @@ final class StoreServer implements StoreOutside {
     // A repeated write waits for the entry of its first attempt. A repeated read goes to the store
     // again, because Raft does not repeat a lost probe.
     if (isFirst || request.method().equals("GET")) {
-      current = state.describe(request);
+      requestInStore = state.toExecute(request);
       store.request(request);
-      current = null;
+      requestInStore = null;
     }
   }
 
@@ -113,15 +115,25 @@ final class StoreServer implements StoreOutside {
   /** Proposes the command together with its request, so every server can check session and size. */
   @Override
   public void propose(String command) {
-    if (current != null) {
-      proposeEntry(Command.newBuilder().setExecute(current.toBuilder().setStoreCommand(command)));
-    } else if (state.canForget()) {
+    if (requestInStore != null) {
+      Execute.Builder execute = requestInStore.toBuilder().setStoreCommand(command);
+      proposeEntry(Command.newBuilder().setExecute(execute));
+    } else {
+      proposeWithoutRequest(command);
+    }
+  }
+
+  /**
+   * Proposes the command of a store that has first waited, for example for a read. The session of
+   * such a command is unknown, so this is safe only if sessions never expire.
+   */
+  private void proposeWithoutRequest(String command) {
+    if (state.canForget()) {
       throw new IllegalStateException(
           "a ShrinkableStore may call propose only in request, or a retry could outlive its session."
               + " Move that call, or implement Store instead");
-    } else {
-      proposeEntry(Command.newBuilder().setStoreCommand(command));
     }
+    proposeEntry(Command.newBuilder().setStoreCommand(command));
   }
 
   @Override

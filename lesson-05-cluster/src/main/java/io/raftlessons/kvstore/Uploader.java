@@ -35,6 +35,11 @@ final class Uploader {
     newest = snapshot;
   }
 
+  /** Takes back the offered snapshot, so that a failed upload is not repeated. */
+  void withdraw() {
+    newest = SavedState.NO_SNAPSHOT;
+  }
+
   private void publishNewest() {
     Snapshot snapshot = newest;
     if (snapshot.index() <= publishedIndex) {

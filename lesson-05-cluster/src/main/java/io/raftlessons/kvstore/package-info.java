@@ -2,7 +2,7 @@
  * A replicated key-value store, built from the seven classes of the course. They are in [brackets].
  *
  * <pre>{@code
- *    any node           |           the leader
+ *    any server         |           the leader
  *                       |
  * curl -> HttpFront     |                                     +-- Sessions
  *            |          |                                     |
@@ -17,14 +17,14 @@
  *                       |                      Uploader -- [Archive] -- S3
  * }</pre>
  *
- * <p>Every node has all parts. {@code Server} creates them, and {@code Node} passes each message of
- * {@code kvstore.proto} to its part. Only HTTP, the network and the uploader have threads of their
- * own. All other code runs on the {@code MainLoop}.
+ * <p>Every server has all parts. The class {@code Server} creates them, and {@code Node}, the state
+ * machine, passes each message of {@code kvstore.proto} to its part. Only HTTP, the network and the
+ * uploader have threads of their own. All other code runs on the {@code MainLoop}.
  *
  * <p>A <i>call</i> is one HTTP request. The ingress turns it into a numbered <i>request</i> of a
  * <i>session</i>, and each sending of that request is an <i>attempt</i>. A session has a name,
- * which is the same on all nodes, and gets a <i>client id</i> through the log. The store sees only
- * that id.
+ * which is the same on all servers, and gets a <i>client id</i> through the log. The store sees
+ * only that id.
  *
  * <h2>One write</h2>
  *
@@ -36,17 +36,17 @@
  *   <li>The leader's {@code StoreServer} gives the request to the store, which proposes a command.
  *   <li>Raft appends the command. {@code Batch} saves it together with all other new entries, and
  *       then sends it. The followers save and confirm in the same way, and Raft commits.
- *   <li>On every node, {@code ReplicatedState} checks that the session has not expired and that the
- *       write fits. Then the store applies the command.
+ *   <li>On every server, {@code ReplicatedState} checks that the session has not expired and that
+ *       the write fits. Then the store applies the command.
  *   <li>The answer of the leader's store travels back through the steps 4 to 1.
  *   <li>A few seconds later the write is in a snapshot, which {@code Uploader} copies to S3.
  * </ol>
  *
  * <h2>Time and size</h2>
  *
- * <p>All nodes must agree when a session expires and when the store is full, so only the leader
+ * <p>All servers must agree when a session expires and when the store is full, so only the leader
  * measures. About once a second, its {@code Housekeeping} proposes a <i>clock entry</i> with the
- * time that has passed and the size of the state. Every node takes both from that entry.
+ * time that has passed and the size of the state. Every server takes both from that entry.
  */
 @NullMarked
 package io.raftlessons.kvstore;
