@@ -18,8 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -39,9 +42,13 @@ class ByHandTest {
    */
   private static final Path VERSION_0_10 = Path.of("src/test/resources/emptypage/by-hand-0.10");
 
+  private static final Path OUR_INGRESS =
+      Path.of("src/main/java/io/raftlessons/emptypage/lesson5/PlainIngress.java");
+
   private static final String OLD_MAIN = "io.raftlessons.emptypage.node.Main";
 
   private String mainClass = Main.class.getName();
+  private String mine = ""; // the value of -Dmine
   private final Path data;
   private final int port =
       IntStream.generate(FreePorts::next)
@@ -69,6 +76,7 @@ class ByHandTest {
             "-Ddata=" + data,
             "-Dport=" + port,
             "-Dtick=30",
+            "-Dmine=" + mine,
             mainClass);
     builder.command().addAll(List.of(arguments));
     builder
@@ -88,9 +96,13 @@ class ByHandTest {
     return Files.readString(data.resolve("output"), Charset.defaultCharset());
   }
 
+  private String url(int server, String path) {
+    return "http://127.0.0.1:" + (port + (server < 3 ? server : server + 4)) + path;
+  }
+
   private Answer call(int server, String method, String path, String value, String key)
       throws Exception {
-    String url = "http://127.0.0.1:" + (port + (server < 3 ? server : server + 4)) + path;
+    String url = url(server, path);
     CallOptions options = new CallOptions(key, OptionalInt.empty());
     return Workloads.untilAnswered(() -> HttpCalls.attempt(method, url, value, options), () -> {});
   }
@@ -111,21 +123,30 @@ class ByHandTest {
       java("run", "0");
       mainClass = Main.class.getName();
       Process second = java("run", "1");
+      Process third = java("run", "2");
       assertThat(order(0, "book", "order-17")).isEqualTo("book");
       assertThat(order(1, "lamp", "order-19")).isEqualTo("bookpenlamp");
       assertThat(call(1, "GET", "/kv/Zebra")).isEqualTo("Z41z9");
       assertThat(call(1, "DELETE", "/kv/Zebra")).isEqualTo("ok");
-      assertThat(call(1, "PUT", "/kv/cart", "x".repeat(1_025), "").status()).isEqualTo(400);
+      assertThat(call(2, "GET", "/status")).contains("\"server\": 2", "\"voters\": [0, 1, 2]");
+      badInputIsRefusedAndChangesNothing();
 
-      lose("s2");
-      assertThat(call(0, "DELETE", "/voters/1")).contains("first remove a server that is lost");
-      assertThat(call(0, "DELETE", "/voters/2")).contains("\"voters\": [0, 1]");
-      assertThat(call(1, "DELETE", "/voters/1")).contains("two voters must remain");
-      assertThat(java("join", "3").waitFor()).isZero();
-      java("run", "3");
-      assertThat(call(3, "GET", "/kv/Zebra")).isEqualTo("no value");
-      assertThat(call(1, "PUT", "/voters/3")).contains("\"voters\": [0, 1, 3]");
-      second.destroyForcibly().onExit().join();
+      AtomicBoolean isReplaced = new AtomicBoolean();
+      FutureTask<Integer> client = new FutureTask<>(() -> appendUntil(isReplaced));
+      new Thread(client).start();
+      try {
+        third.destroyForcibly().onExit().join();
+        lose("s2");
+        replaceServer2ByAServerWithAStudentsClasses();
+        second.destroyForcibly().onExit().join();
+      } finally {
+        isReplaced.set(true);
+      }
+      int lastKey = client.get();
+      assertThat(lastKey).isPositive();
+      for (int key = 1; key <= lastKey; key += 1 + lastKey / 50) { // a sample, to save time
+        assertThat(call(3, "GET", "/kv/new" + key)).isEqualTo("x");
+      }
       assertThat(order(3, " & tea", "order-21")).isEqualTo("bookpenlampmug & tea");
       call(3, "PUT", "/kv/my-key", "lastWrite", "");
 
@@ -142,13 +163,56 @@ class ByHandTest {
     }
   }
 
+  private void badInputIsRefusedAndChangesNothing() throws Exception {
+    byte[] noUtf8 = {(byte) 0xff};
+    assertThat(HttpCalls.call("PUT", url(1, "/kv/cart"), noUtf8, Map.of()).status()).isEqualTo(400);
+    assertThat(call(1, "PUT", "/kv/cart", "x".repeat(1_025), "").status()).isEqualTo(400);
+    assertThat(call(1, "DELETE", "/kv/cart", "x", "").status()).isEqualTo(400);
+    for (String key : List.of("", "cart%FF", "cart?color=blue", "k".repeat(257))) {
+      assertThat(call(1, "PUT", "/kv/" + key, "x", "").status()).as(key).isEqualTo(400);
+    }
+    assertThat(call(1, "GET", "/kv/cart")).isEqualTo("bookpenlampmug");
+    assertThat(call(1, "GET", "/kv/" + "k".repeat(256))).isEqualTo("no value");
+  }
+
+  /** Appends to new keys through server 0, and returns the number of the last key. */
+  private int appendUntil(AtomicBoolean stop) throws Exception {
+    int last = 0;
+    while (!stop.get()) {
+      last++;
+      assertThat(call(0, "POST", "/kv/new" + last, "x", "append-" + last).text()).isEqualTo("x");
+    }
+    return last;
+  }
+
+  private void replaceServer2ByAServerWithAStudentsClasses() throws Exception {
+    assertThat(call(0, "DELETE", "/voters/1")).contains("first remove a server that is lost");
+    assertThat(call(0, "DELETE", "/voters/2")).contains("\"voters\": [0, 1]");
+    assertThat(call(1, "DELETE", "/voters/1")).contains("two voters must remain");
+    assertThat(java("join", "3").waitFor()).isZero();
+
+    String ours = Files.readString(OUR_INGRESS);
+    compile(
+        Files.writeString(
+            data.resolve("MyIngress.java"), ours.replace("PlainIngress", "MyIngress")));
+    mine = "Ingress";
+    java("run", "3");
+    mine = "";
+    assertThat(call(3, "GET", "/kv/Zebra")).isEqualTo("no value");
+    assertThat(output()).contains("PlainStore, MyIngress");
+    assertThat(call(1, "PUT", "/voters/3")).contains("\"voters\": [0, 1, 3]");
+  }
+
+  private void compile(Path source) {
+    String[] arguments = {"-proc:none", "-d", data.resolve("own").toString(), source.toString()};
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+  }
+
   @Test
   void copyOfTheMainOfVersion010RestoresTheBucketOfThatVersion() throws Exception {
     EmbeddedS3 s3 = startWithOldData();
     try (s3) {
-      Path copy = Files.copy(VERSION_0_10.resolve("Main.java.txt"), data.resolve("Main.java"));
-      String[] arguments = {"-proc:none", "-d", data.resolve("own").toString(), copy.toString()};
-      assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+      compile(Files.copy(VERSION_0_10.resolve("Main.java.txt"), data.resolve("Main.java")));
       mainClass = OLD_MAIN;
       lose("s0", "s1", "s2");
       initAndRunAMajority();
