@@ -266,7 +266,7 @@ final class MemberCommands extends BaseCommand {
       // With too few voters, no partition can begin the segment for which this command would wait.
       out()
           .printf(
-              "%s was not stopped, and its data was not deleted. Repeat this command when the cluster accepts writes again, unless you add the same node%n",
+              "%s was not stopped, and its data was not deleted. To replace the node under its name, stop it, move its data directory away, and add it again. Otherwise repeat this command when the cluster accepts writes again%n",
               name);
       return;
     }

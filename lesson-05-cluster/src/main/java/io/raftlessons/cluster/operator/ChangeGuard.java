@@ -92,13 +92,30 @@ public final class ChangeGuard {
                     : failedFuture(failure));
   }
 
-  /** Returns the {@link QuorumRule#warning} for the members that have answered lately. */
-  CompletableFuture<Optional<String>> warning(Change change) {
+  /**
+   * A change that Raft has made, or has found to be made already.
+   *
+   * @param warning see {@link QuorumRule#warning}
+   */
+  record Outcome(ChangeResult result, Optional<String> warning) {}
+
+  /** Makes a change, and finds out whether the resulting configuration can accept writes. */
+  CompletableFuture<Outcome> withWarning(
+      Change change, Supplier<CompletableFuture<ChangeResult>> make) {
     QuorumRule rule = new QuorumRule(raft.getConfiguration().latest(), change, minCopies);
+    // The list comes first, because a leader that has removed itself cannot list the members.
     return raft.members()
-        .thenApply(
-            members ->
-                rule.warning(names(members, one -> one.lastContactNanos() < downAfterNanos)));
+        .thenApply(members -> names(members, this::isSilentVoter))
+        .thenCompose(
+            silent ->
+                make.get()
+                    .thenApply(
+                        result ->
+                            new Outcome(result, rule.warning(result.configuration(), silent))));
+  }
+
+  private boolean isSilentVoter(MemberStatus member) {
+    return QuorumRule.votes(member.server()) && member.lastContactNanos() >= downAfterNanos;
   }
 
   /** Returns a positive duration, because Raft would wait forever with a timeout of 0. */

@@ -292,19 +292,11 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
       Duration timeout,
       boolean force,
       ChangeGuard.Submission submission) {
-    if (force) {
-      return submission
-          .submit(prevIndex, timeout)
-          .thenApply(result -> changed(change.id(), result, ""));
-    }
-    // The warning comes first, because a leader that has removed itself cannot list the members.
-    return guard()
-        .warning(change)
-        .thenCompose(
-            warning ->
-                guard()
-                    .make(change, prevIndex, timeout, submission)
-                    .thenApply(result -> changed(change.id(), result, warning.orElse(""))));
+    Supplier<CompletableFuture<ChangeResult>> make =
+        force
+            ? () -> submission.submit(prevIndex, timeout)
+            : () -> guard().make(change, prevIndex, timeout, submission);
+    return guard().withWarning(change, make).thenApply(outcome -> changed(change.id(), outcome));
   }
 
   @Override
@@ -333,12 +325,13 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
     return Duration.ofMillis(Math.max(1, Math.min(LONGEST_MILLIS, millis)));
   }
 
-  private static Answer changed(String id, ChangeResult result, String warning) {
+  private static Answer changed(String id, ChangeGuard.Outcome outcome) {
+    ChangeResult result = outcome.result();
     Changed changed =
         Changed.newBuilder()
             .setIndex(result.index())
             .setLogged(result.logged())
-            .setWarning(warning)
+            .setWarning(outcome.warning().orElse(""))
             .setStanding(standing(Configurations.find(result.configuration(), id)))
             .build();
     return Answer.newBuilder().setChanged(changed).build();

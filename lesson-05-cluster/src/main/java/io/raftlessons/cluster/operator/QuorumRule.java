@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.operator;
 
+import com.google.common.collect.Sets;
 import io.raftlessons.cluster.partition.PartitionStatus;
 import io.raftlessons.cluster.partition.PartitionStatus.SegmentStatus;
 import io.raftlessons.membership.Change;
@@ -66,7 +67,7 @@ final class QuorumRule {
         .toList();
   }
 
-  private static boolean votes(Server server) {
+  static boolean votes(Server server) {
     return server.getSuffrage() == Server.Suffrage.VOTER;
   }
 
@@ -77,7 +78,7 @@ final class QuorumRule {
   /** Returns why no majority would be left; empty if one would be left. */
   Optional<String> missingVoters(Set<String> reachable) {
     long left = count(voters, reachable);
-    if (effect == Effect.NONE || left >= majority()) {
+    if (effect == Effect.NONE || left >= majority(voters)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -87,21 +88,26 @@ final class QuorumRule {
                 "%d of the voters %s would be reachable, but a majority is %d",
                 left,
                 String.join(", ", voters),
-                majority()));
+                majority(voters)));
   }
 
-  private int majority() {
+  private static int majority(List<String> voters) {
     return voters.size() / 2 + 1;
   }
 
   /**
-   * Returns a warning if too few voters are left to commit a record. Such a change is allowed,
-   * because the majority can still add a voter.
+   * Returns a warning if the cluster has too few voters to commit a record. A change that causes
+   * this is allowed, because the majority can still add a voter.
+   *
+   * @param result the configuration after the change
+   * @param silent the voters that did not answer before the change. A new voter has just caught up
    */
-  Optional<String> warning(Set<String> reachable) {
-    // The change waits until a majority answers, even if some of these voters are down now.
-    long left = Math.max(count(voters, reachable), majority());
-    if (effect == Effect.NONE || effect == Effect.PROMOTION || left >= minCopies) {
+  Optional<String> warning(Configuration result, Set<String> silent) {
+    List<String> all = voters(result);
+    long answering = count(all, Sets.difference(Set.copyOf(all), silent));
+    // A majority has committed the change, even if some of its voters were silent at first.
+    long left = Math.max(answering, majority(all));
+    if (left >= minCopies) {
       return Optional.empty();
     }
     return Optional.of(

@@ -12,6 +12,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import io.raftlessons.cluster.operator.wire.AddServerRequest;
+import io.raftlessons.cluster.operator.wire.Answer;
 import io.raftlessons.cluster.operator.wire.ChangeServerRequest;
 import io.raftlessons.cluster.operator.wire.Changed.Standing;
 import java.io.IOException;
@@ -193,6 +194,18 @@ class ChangeCommandsTest {
     cluster.thenSays(changed(12, true, Standing.NO_MEMBER));
     assertDone(commands.run("remove", "4", "--if-index=9"), "node-4 is removed (configuration 12)");
     assertThat(cluster.launched).containsExactly("remove 4");
+  }
+
+  /** The command reads the field {@code warning} of the admin port's answer. */
+  @Test
+  void removalWithAWarningPrintsItAndKeepsTheNodeAndItsData() {
+    Answer.Builder answer = changed(12, true, Standing.NO_MEMBER);
+    answer.getChangedBuilder().setWarning("too few voters");
+    cluster.thenSays(answer);
+    Result result = commands.run("remove", "4");
+    assertDone(result, "node-4 is removed");
+    assertThat(result.out()).contains("warning: too few voters", "its data was not deleted");
+    assertThat(cluster.launched).isEmpty();
   }
 
   /** A node that is cut off, or that has too many requests, answers 503. */

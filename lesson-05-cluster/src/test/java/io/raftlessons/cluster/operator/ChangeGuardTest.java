@@ -138,6 +138,29 @@ class ChangeGuardTest {
   }
 
   @Test
+  void repeatedAndForcedRemovalsWarnAboutTooFewReplicas() throws IOException {
+    start(3, 3);
+    Reply forced = new Reply();
+    service.removeServer(departure(3).setForce(true).build(), forced);
+    assertThat(List.of(await(forced), await(remove(3))))
+        .allSatisfy(answer -> assertThat(answer.getChanged().getWarning()).contains("only 2"));
+  }
+
+  @Test
+  void additionWarnsUntilEnoughVotersCanStoreTheWrites() throws IOException {
+    start(3, 3);
+    assertMade(demote(2));
+    assertMade(demote(3));
+    assertThat(await(add(2, "node-2:1")).getChanged().getWarning()).contains("only 2");
+    dead.add("node-3");
+    run(3_000);
+    Reply last = add(3, "node-3:1");
+    dead.clear();
+    assertMade(last);
+    assertThat(await(last).getChanged().getWarning()).isEmpty();
+  }
+
+  @Test
   void removalThatHasWaitedForARestartingVoterDoesNotWarn() throws IOException {
     start(3, 2);
     dead.add("node-2");
