@@ -118,6 +118,7 @@ final class Launcher implements AutoCloseable {
   /** The nodes that run here, by number. Each has a directory here. */
   private final Map<Integer, LocalNode> nodes = new ConcurrentSkipListMap<>();
 
+  private final MemoryShares shares;
   private final Drills drills;
   private final StudentParts parts;
   private final ClassArchive classes;
@@ -168,6 +169,7 @@ final class Launcher implements AutoCloseable {
     this.console = console;
     directory = new ClusterDirectory(config.dataDirectory());
     http = new AdminHttp(config);
+    shares = new MemoryShares(config, HeapOptions.machineMemory(), nodes.keySet());
     drills = new Drills(config, nodes.values(), chaos);
     directory.create();
     lock = directory.lock();
@@ -285,17 +287,7 @@ final class Launcher implements AutoCloseable {
         console.event(parts.describe());
       }
       startS3();
-      nodes
-          .values()
-          .forEach(
-              node ->
-                  node.start(
-                      nodes.size(),
-                      !identity.bootstrapped(),
-                      parts,
-                      classes,
-                      this::ended,
-                      console::waiting));
+      nodes.values().forEach(node -> spawn(node, !identity.bootstrapped(), console::waiting));
       Map<String, ClusterView> settled =
           await(
               this::views,
@@ -667,7 +659,7 @@ final class Launcher implements AutoCloseable {
       node.stop(NodeMain.STOP, config.get(Settings.STOP_TIMEOUT));
     }
     forget(node);
-    return event(node.name() + " was stopped and its data was deleted");
+    return event(node.name() + " was stopped and its data was deleted") + shares.advice();
   }
 
   private String end(LocalNode node, boolean kill) {
@@ -694,10 +686,14 @@ final class Launcher implements AutoCloseable {
     return QuorumWarning.of(voters, unreachable, config.get(Settings.DEFAULT_REPLICATION));
   }
 
+  private void spawn(LocalNode node, boolean bootstrap, Consumer<String> waiting) {
+    shares.start(
+        node.number(),
+        divisor -> node.start(divisor, bootstrap, parts, classes, this::ended, waiting));
+  }
+
   private String startNode(LocalNode node, Consumer<String> waiting) {
-    // A dead node that this one replaces needs no memory.
-    int running = (int) nodes.values().stream().filter(LocalNode::running).count();
-    node.start(running + 1, false, parts, classes, this::ended, waiting.andThen(console::waiting));
+    spawn(node, false, waiting.andThen(console::waiting));
     await(
         () -> ask(node).join(),
         Optional::isPresent,

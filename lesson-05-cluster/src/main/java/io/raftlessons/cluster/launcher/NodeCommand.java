@@ -69,8 +69,7 @@ final class NodeCommand {
     } else {
       options.addAll(classes.jvmOptions()); // The archive fits only the program's own class path.
     }
-    // A smaller cluster may grow to three nodes while this one runs.
-    options.addAll(jvmOptions(config, Math.max(Settings.FIRST_NODES, nodes)));
+    options.addAll(jvmOptions(config, nodes));
     if (RealHost.hasFewProcessors()) {
       // The optimizing compilers of three nodes would slow down all requests in the first minutes.
       // The JVM uses the last value of an option, so the user's options must follow this one.
