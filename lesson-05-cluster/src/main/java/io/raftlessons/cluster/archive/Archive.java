@@ -62,9 +62,11 @@ public final class Archive {
    * @param newest the snapshot that a restore would use; empty if none is known to be intact
    * @param oldestIndex the index from which nodes keep their logs. The older snapshots of the
    *     history do not count
+   * @param highestIndex the index that the next upload must exceed, even if the snapshot with that
+   *     index is damaged; 0 if the destination lists no snapshot
    */
-  public record Contents(Optional<Stored> newest, long oldestIndex) {
-    public static final Contents NONE = new Contents(Optional.empty(), 0);
+  public record Contents(Optional<Stored> newest, long oldestIndex, long highestIndex) {
+    public static final Contents NONE = new Contents(Optional.empty(), 0, 0);
   }
 
   /** The store that receives the snapshots. Its methods block. Logs show its {@code toString}. */
@@ -306,6 +308,16 @@ public final class Archive {
   }
 
   /**
+   * Has the leader upload a snapshot, even if the archive has all writes that this node knows. May
+   * be called by any thread.
+   *
+   * @return a future that completes when the archive has all confirmed writes
+   */
+  public CompletableFuture<?> askLeader() {
+    return leaderUpload.get();
+  }
+
+  /**
    * Has the leader upload a snapshot if the archive lacks a write that this node has applied. May
    * be called by any thread.
    *
@@ -315,7 +327,7 @@ public final class Archive {
     if (!backlog.hasWrites()) {
       return CompletableFuture.completedFuture(null);
     }
-    return ifWritesAreMissing(() -> awaitUpload(leaderUpload.get()));
+    return ifWritesAreMissing(() -> awaitUpload(askLeader()));
   }
 
   /**

@@ -5,7 +5,6 @@ import io.raftlessons.snapshots.SnapshotSource;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Optional;
 
 /**
  * Uploads a state that exists only in a node's memory, without a leader or a quorum.
@@ -23,8 +22,8 @@ record RescueUpload(Archive.Destination destination, Backlog backlog) {
     Coverage own = backlog.coverage(state.meta().getIndex(), lsns, state.meta().getTime());
 
     for (int attempt = 1; ; attempt++) {
-      Optional<Archive.Stored> newest = destination.inspect().newest();
-      Coverage archived = newest.map(Archive.Stored::coverage).orElse(Coverage.NONE);
+      Archive.Contents contents = destination.inspect();
+      Coverage archived = contents.newest().map(Archive.Stored::coverage).orElse(Coverage.NONE);
       if (backlog.isCoveredBy(archived)) {
         return;
       }
@@ -33,7 +32,8 @@ record RescueUpload(Archive.Destination destination, Backlog backlog) {
             "the newest snapshot has records that this node lacks, so it stays the newest");
       }
       // Of two nodes that have seen the same snapshot, only one may succeed.
-      long index = newest.map(Archive.Stored::meta).orElse(state.meta()).getIndex() + 1;
+      long highest = contents.highestIndex();
+      long index = (highest > 0 ? highest : state.meta().getIndex()) + 1;
       try {
         destination.upload(new Renumbered(state, index), own);
         return;

@@ -1,5 +1,6 @@
 package io.raftlessons.cluster.node;
 
+import io.raftlessons.cluster.archive.Archive;
 import io.raftlessons.cluster.group.CallException;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,25 +37,30 @@ final class LastUpload {
   }
 
   /**
-   * Uploads the writes that this node has applied, even if the node cannot catch up.
+   * Uploads all confirmed writes. Without a quorum, uploads those that this node has applied.
    *
    * @param catchUp completes when this node has applied all confirmed writes
    * @param flush see {@link Archive#flush}
+   * @param leaderUpload see {@link Archive#askLeader}
    * @param lag returns which writes the archive lacks, as a sentence
    * @return what went wrong, as the rest of a sentence about the upload; empty if nothing did
    */
   Optional<String> run(
       CompletableFuture<?> catchUp,
       Supplier<CompletableFuture<?>> flush,
+      Supplier<CompletableFuture<?>> leaderUpload,
       Supplier<String> lag,
       Duration limit) {
     long begin = System.nanoTime();
+    long deadline = begin + limit.toNanos();
     String reason;
     try {
-      // The other half of the time remains for the writes that this node has.
+      // The other half of the time remains for the upload.
       boolean isUpToDate = succeeds(catchUp, begin + limit.toNanos() / 2);
-      upload(flush, begin + limit.toNanos());
-      return isUpToDate
+      // A node that is behind cannot tell which writes the archive lacks, but the leader can.
+      boolean asksLeader = !isUpToDate && mayRetry(deadline);
+      upload(asksLeader ? leaderUpload : flush, deadline);
+      return isUpToDate || asksLeader
           ? Optional.empty()
           : Optional.of(
               "may be incomplete, because no quorum has confirmed that this node has all writes. The bucket has every write that this node knows, so nothing is missing if the other nodes have stopped cleanly and without a warning");
@@ -77,11 +83,11 @@ final class LastUpload {
     return catchUp.isDone() && !catchUp.isCompletedExceptionally();
   }
 
-  private void upload(Supplier<CompletableFuture<?>> flush, long deadline)
+  private void upload(Supplier<CompletableFuture<?>> request, long deadline)
       throws ExecutionException, TimeoutException, InterruptedException {
     while (true) {
       try {
-        flush.get().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        request.get().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         return;
       } catch (ExecutionException e) {
         // An IOException comes from the store, whose client has already retried.

@@ -93,7 +93,12 @@ final class NodeShutdown {
     // A transfer may fail, and an election then follows.
     Duration electionLimit = limits.transfer().multipliedBy(2);
     return new LastUpload(() -> !node.raft().status().leader().isEmpty(), electionLimit)
-        .run(catchUp, archive::flush, () -> archive.status().describeLag().orElseThrow(), limit)
+        .run(
+            catchUp,
+            archive::flush,
+            archive::askLeader,
+            () -> archive.status().describeLag().orElseThrow(),
+            limit)
         .map(
             problem ->
                 "the last upload "

@@ -345,9 +345,8 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
       throw new SnapshotsLostException(e); // The list is damaged, or names another cluster.
     }
     Optional<Archive.Stored> newest = audit.newestIntact(list.snapshots());
-    return newest.isEmpty()
-        ? Archive.Contents.NONE
-        : new Archive.Contents(newest, list.oldestIndex(options.retention().newest()));
+    long oldestIndex = newest.isEmpty() ? 0 : list.oldestIndex(options.retention().newest());
+    return new Archive.Contents(newest, oldestIndex, list.newestIndex());
   }
 
   @Override

@@ -102,7 +102,8 @@ class ArchiveTest {
               .toList();
       return new Archive.Contents(
           intact.stream().findFirst(),
-          intact.stream().mapToLong(one -> one.meta().getIndex()).min().orElse(0));
+          intact.stream().mapToLong(one -> one.meta().getIndex()).min().orElse(0),
+          store.list().stream().mapToLong(SnapshotMeta::getIndex).max().orElse(0));
     }
 
     @Override
@@ -728,6 +729,16 @@ class ArchiveTest {
     assertThat(rescue(nextLsn)).isCompleted();
     assertThat(rescue(nextLsn)).isCompleted();
     assertThat(remote.store.list()).extracting(SnapshotMeta::getIndex).containsExactly(2L, 1L);
+  }
+
+  @Test
+  void rescuedStateFollowsADamagedSnapshot() throws IOException {
+    startWithArchivedWrite();
+    snapshot(remote.store, 9);
+    remote.damagedUpTo = 9;
+    apply(true);
+    assertThat(rescue(nextLsn)).isCompleted();
+    assertThat(remote.store.list().get(0).getIndex()).isEqualTo(10);
   }
 
   @Test

@@ -8,19 +8,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class LastUploadTest {
   private static final CompletableFuture<?> DONE = completedFuture(true);
   private static final CompletableFuture<?> NEW_LEADER =
       failedFuture(new IllegalStateException("leadership lost"));
+  private static final CompletableFuture<?> BEHIND = failedFuture(new TimeoutException());
 
-  private static String run(
+  private CompletableFuture<?> leaderUpload = failedFuture(new IOException("bucket is full"));
+
+  private String run(
       boolean hasQuorum, CompletableFuture<?> catchUp, CompletableFuture<?>... flushes) {
     return new LastUpload(() -> hasQuorum, Duration.ofNanos(1))
         .run(
             catchUp,
             List.of(flushes).iterator()::next,
+            () -> leaderUpload,
             () -> "it lacks a write",
             Duration.ofMinutes(1))
         .orElse("");
@@ -40,6 +45,17 @@ class LastUploadTest {
   @Test
   void requestIsNotRepeatedWithoutAQuorum() {
     assertThat(run(false, DONE, NEW_LEADER, DONE)).contains("failed: leadership lost");
+  }
+
+  @Test
+  void nodeThatIsBehindDoesNotWarnIfTheLeaderUploads() {
+    leaderUpload = DONE;
+    assertThat(run(true, BEHIND, DONE)).isEmpty();
+  }
+
+  @Test
+  void nodeThatIsBehindReportsWhyTheLeadersUploadHasFailed() {
+    assertThat(run(true, BEHIND, DONE)).contains("failed: bucket is full").doesNotContain("quorum");
   }
 
   @Test

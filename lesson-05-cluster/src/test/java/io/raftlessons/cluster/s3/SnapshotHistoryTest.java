@@ -84,6 +84,27 @@ class SnapshotHistoryTest {
     assertThat(requestsOfAnUploadAndACheck()).isEqualTo(withTwo);
   }
 
+  /** Returns the requests of a last upload, which reads the bucket before and after it writes. */
+  private int requestsOfAStop() throws IOException {
+    requests = 0;
+    store().inspect();
+    upload(1);
+    store().inspect();
+    store().prune();
+    return requests;
+  }
+
+  @Test
+  void stopNeedsNoMoreRequestsWithAHundredRetainedSnapshotsThanWithTwo() throws IOException {
+    settings = Map.of("worker.snapshots.num-retained", "2");
+    upload(2);
+    int withTwo = requestsOfAStop();
+    settings = Map.of("worker.snapshots.num-retained", "100");
+    upload(98);
+    assertThat(requestsOfAStop()).isEqualTo(withTwo);
+    assertThat(store().ids()).hasSize(100);
+  }
+
   @Test
   void lossOfTheNewestSnapshotIsNoticedByTheNextCheckAndTheListing() throws IOException {
     String second = upload(5);
@@ -91,6 +112,7 @@ class SnapshotHistoryTest {
     StoredSnapshot newest = store().ofOwner().get(0);
     objects.delete(newest.directory() + "state.bin");
     assertThat(store().inspect().newest().orElseThrow().meta().getId()).isEqualTo(second);
+    assertThat(store().inspect().highestIndex()).isEqualTo(newest.index());
     assertThat(store().lastWrite(newest)).isEmpty();
   }
 
