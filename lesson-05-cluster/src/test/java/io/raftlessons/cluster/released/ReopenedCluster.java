@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.Reads;
-import io.raftlessons.cluster.group.Group;
 import io.raftlessons.cluster.group.Place;
 import io.raftlessons.cluster.http.HttpSecurity;
 import io.raftlessons.cluster.http.LocalHttp;
@@ -33,6 +32,7 @@ import io.raftlessons.runtime.InmemTransport;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.runtime.RealHost;
 import io.raftlessons.runtime.Transport;
+import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.snapshots.Raft;
 import io.raftlessons.snapshots.SnapshotConfig;
 import io.raftlessons.wire.Configuration;
@@ -48,8 +48,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -102,7 +104,7 @@ final class ReopenedCluster implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<InmemTransport> transports = new ArrayList<>();
   private final List<Entry> log = new ArrayList<>();
-  private final List<Group> groups = new ArrayList<>();
+  private final Map<String, Node> nodes = new ConcurrentHashMap<>();
   private final List<Ingress> ingresses = new ArrayList<>();
 
   private final Resources open = new Resources();
@@ -182,13 +184,13 @@ final class ReopenedCluster implements AutoCloseable {
     Node node =
         builder.build(
             (other, progress) ->
-                CompletableFuture.failedFuture(new IOException("no snapshot is needed")),
+                SimulatedPartitions.snapshotOf(nodes.get(other), new ReachCounters()),
             service,
             failure -> {
               throw new AssertionError(failure);
             });
     node.version().raiseUnless(Optional::empty);
-    groups.add(node.group());
+    nodes.put(name, node);
     ingresses.add(
         open.add(
             new Ingress(
@@ -228,8 +230,9 @@ final class ReopenedCluster implements AutoCloseable {
         .ignoreException(ExecutionException.class)
         .until(
             () ->
-                groups
-                    .get(0)
+                nodes
+                    .get("node-1")
+                    .group()
                     .append(command, TIMEOUT.toNanos())
                     .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
             reply -> true);
