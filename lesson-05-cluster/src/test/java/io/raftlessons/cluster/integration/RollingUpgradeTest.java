@@ -3,19 +3,25 @@ package io.raftlessons.cluster.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.integration.StandaloneNodes.Program;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.log.RuleLevel;
 import io.raftlessons.cluster.released.UpgradeOrigins;
+import io.raftlessons.cluster.s3.EmbeddedS3;
+import io.raftlessons.runtime.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -26,10 +32,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces the program of a running cluster under load, one node at a time: a released program by
- * this one.
+ * this one. The cluster of the last release also has a bucket.
  */
 @Tag("slow")
 class RollingUpgradeTest {
+  private static final String UPLOAD_WARNING = "the last upload";
+
   @TempDir Path temporary;
 
   static List<ReleasedProgram> releases() {
@@ -45,9 +53,16 @@ class RollingUpgradeTest {
     // Each restart takes seconds, so only the last two levels return in the middle of the upgrade.
     boolean goesBack = level.ordinal() >= RuleLevel.LATEST.ordinal() - 1;
     boolean rulesChange = level != RuleLevel.LATEST;
+    boolean hasBucket = release.equals(Iterables.getLast(ReleasedProgram.ALL));
     Program released = release.prepare(temporary.resolve("release"));
     try (SdkServices services = new SdkServices(temporary.resolve("services"));
+        EmbeddedS3 store =
+            EmbeddedS3.start(
+                temporary.resolve("s3"), FreePorts.next(), Optional.empty(), List.of("raft"));
         StandaloneNodes nodes = new StandaloneNodes(temporary)) {
+      if (hasBucket) {
+        nodes.uploadTo(store);
+      }
       for (int node = 1; node <= 3; node++) {
         nodes.start(released, node);
       }
@@ -83,7 +98,9 @@ class RollingUpgradeTest {
         assertThat(addOnce(nodes, "x-idempotency-retention", "999d")).isEqualTo("1");
         assertThat(nodes.done("snapshot")).startsWith("snapshot ");
 
+        int printed = nodes.outputOf(3).length();
         stop(nodes, 3);
+        assertThat(nodes.outputOf(3).substring(printed)).doesNotContain(UPLOAD_WARNING);
         nodes.start(released, 3);
         if (rulesChange) {
           // The released program would apply the log in another way, so it must refuse the data.
@@ -94,6 +111,41 @@ class RollingUpgradeTest {
         awaitReady(nodes, 3);
         check.run();
       }
+      if (hasBucket) {
+        assertReleasedNodeUsesTheHistory(nodes);
+        assertLeaderHandsOverBeforeItWaitsForTheStore(nodes, store);
+      }
+    }
+  }
+
+  /** Checks that node 3, which runs the release, reads a list with a history and adds to it. */
+  private static void assertReleasedNodeUsesTheHistory(StandaloneNodes nodes) {
+    lead(nodes, 1);
+    for (int i = 0; i < 3; i++) {
+      nodes.done("snapshot");
+    }
+    assertThat(nodes.done("snapshots")).contains("manual");
+    lead(nodes, 3);
+    String id = nodes.done("snapshot").split("[ ,]")[1];
+    assertThat(nodes.done("snapshots")).contains(id);
+  }
+
+  /** Stops the leader while the store's port accepts connections but never answers. */
+  private static void assertLeaderHandsOverBeforeItWaitsForTheStore(
+      StandaloneNodes nodes, EmbeddedS3 store) throws IOException {
+    lead(nodes, 1);
+    int port = store.endpoint().getPort();
+    store.close();
+    ServerSocket hanging = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+    try (hanging) {
+      int printed = nodes.outputOf(1).length();
+      nodes.process(1).destroy();
+      await()
+          .atMost(ThreeNodes.TIMEOUT)
+          .until(() -> !nodes.done("members").contains("leader node-1"));
+      // The node logs this warning when it gives up the upload.
+      assertThat(nodes.outputOf(1).substring(printed)).doesNotContain(UPLOAD_WARNING);
+      assertThat(nodes.process(1).isAlive()).as("the node still waits for the store").isTrue();
     }
   }
 

@@ -12,6 +12,7 @@ import io.raftlessons.cluster.http.AdminHttp;
 import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.launcher.NodeArchive;
 import io.raftlessons.cluster.launcher.ThreeNodes;
+import io.raftlessons.cluster.s3.EmbeddedS3;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -78,6 +79,16 @@ final class StandaloneNodes implements AutoCloseable {
     commands.environment.put("RAFT_TLS__CA_FILE", files.resolve("ca.pem").toString());
     commands.environment.put("RAFT_ADMIN_TOKEN_FILE", files.resolve("admin-token").toString());
     commands.environment.put("RAFT_INGRESS_TOKEN_FILE", files.resolve("ingress-token").toString());
+  }
+
+  /** Lets the nodes that start from now on upload their snapshots to the bucket "raft". */
+  void uploadTo(EmbeddedS3 store) {
+    String prefix = "RAFT_WORKER__SNAPSHOTS__";
+    commands.environment.put(prefix + "DESTINATION", "s3://raft/snapshots");
+    commands.environment.put(prefix + "AWS_ENDPOINT_URL", store.endpoint().toString());
+    commands.environment.put(prefix + "AWS_ACCESS_KEY_ID", store.credentials().accessKeyId());
+    commands.environment.put(
+        prefix + "AWS_SECRET_ACCESS_KEY", store.credentials().secretAccessKey());
   }
 
   private ClusterConfig config() {
@@ -210,7 +221,12 @@ final class StandaloneNodes implements AutoCloseable {
   void awaitOutput(int node, String text) {
     await()
         .atMost(ThreeNodes.TIMEOUT)
-        .untilAsserted(() -> assertThat(Files.readString(output(node))).contains(text));
+        .untilAsserted(() -> assertThat(outputOf(node)).contains(text));
+  }
+
+  /** Returns what a node has printed in all its runs. */
+  String outputOf(int node) throws IOException {
+    return Files.readString(output(node));
   }
 
   /** Returns what the nodes printed, for the message of a failed test. */
@@ -218,7 +234,7 @@ final class StandaloneNodes implements AutoCloseable {
     StringBuilder all = new StringBuilder();
     for (int node : processes.keySet()) {
       try {
-        all.append(Files.readString(output(node)));
+        all.append(outputOf(node));
       } catch (IOException e) {
         all.append(e);
       }
