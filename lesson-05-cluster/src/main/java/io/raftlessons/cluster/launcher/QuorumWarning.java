@@ -18,6 +18,13 @@ final class QuorumWarning {
     if (voters.isEmpty()) {
       return ". No node answers, so the cluster accepts no writes";
     }
+    if (voters.size() < minCopies) {
+      return String.format(
+          Locale.ROOT,
+          ". The cluster accepts no writes, because default-replication is %d and the number of voters is %d. Use 'cluster add N'",
+          minCopies,
+          voters.size());
+    }
     List<String> missing = voters.stream().filter(unreachable::contains).sorted().toList();
     int needed = Math.max(voters.size() / 2 + 1, minCopies);
     return voters.size() - missing.size() >= needed

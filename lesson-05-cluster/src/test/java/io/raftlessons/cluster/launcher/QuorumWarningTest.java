@@ -19,4 +19,11 @@ class QuorumWarningTest {
         .contains("until 2 of its 3 voters", "node-2, node-3");
     assertThat(QuorumWarning.of(VOTERS, Set.of("node-3"), 3)).contains("until 3 of its 3 voters");
   }
+
+  @Test
+  void clusterWithFewerVotersThanReplicasIsToldToAddOne() {
+    assertThat(QuorumWarning.of(Set.of("node-1", "node-3"), Set.of("node-2"), 3))
+        .contains("default-replication is 3", "'cluster add N'")
+        .doesNotContain("Unreachable");
+  }
 }
