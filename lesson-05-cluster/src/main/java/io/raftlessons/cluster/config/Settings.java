@@ -334,7 +334,7 @@ public final class Settings {
           "tls.ca-file",
           "",
           PATH,
-          "The certificates of the authorities that signed the nodes' certificates, in PEM format.");
+          "The certificates of the CAs that signed the nodes' certificates, in PEM format.");
 
   public static final Setting<String> CERTIFICATE_FILE =
       add(
