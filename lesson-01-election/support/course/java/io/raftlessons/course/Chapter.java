@@ -57,6 +57,15 @@ public enum Chapter {
     return Integer.parseInt(fileName.substring(0, 2));
   }
 
+  /** Returns the subject as in the chapter's title, such as "the log". */
+  public String subject() {
+    String words = fileName.substring("01-".length()).replace('-', ' ');
+    return switch (this) {
+      case LOG, SNAPSHOT_FILE, LIBRARY, STORE, INGRESS, ARCHIVE -> "the " + words;
+      default -> words;
+    };
+  }
+
   public int lesson() {
     return lesson;
   }

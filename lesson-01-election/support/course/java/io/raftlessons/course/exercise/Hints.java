@@ -63,7 +63,11 @@ public final class Hints {
 
   /** Returns the next hint of the file {@code src/hints/NAME.txt}, below a heading. */
   public String next(Lesson lesson, String name, String heading) throws IOException {
-    List<String> hints = of(lesson, name);
+    return next(name, heading, of(lesson, name));
+  }
+
+  /** Returns the next of some hints below a heading, and counts it under a name. */
+  public String next(String name, String heading, List<String> hints) throws IOException {
     int all = hints.size();
     Path file = directory.resolve(name);
     int number = Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;

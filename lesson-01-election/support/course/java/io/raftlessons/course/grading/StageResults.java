@@ -25,10 +25,16 @@ public final class StageResults {
    * The result of a stage.
    *
    * @param fingerprint identifies the text of the files that were graded
+   * @param nextStep the first step that an unfinished stage lacks, in words; "" for other stages
    */
-  public record Result(boolean passed, int points, int max, String fingerprint) {}
+  public record Result(boolean passed, int points, int max, String fingerprint, String nextStep) {
+    public Result(boolean passed, int points, int max, String fingerprint) {
+      this(passed, points, max, fingerprint, "");
+    }
+  }
 
-  private static final Pattern LINE = Pattern.compile("(true|false) (\\d{1,3}) (\\d{1,3}) (\\w+)");
+  private static final Pattern LINE =
+      Pattern.compile("(true|false) (\\d{1,3}) (\\d{1,3}) (\\w+) ?(.*)");
 
   /** The lessons whose files may be graded. The first of them keeps the results. */
   private final List<Lesson> lessons;
@@ -58,12 +64,14 @@ public final class StageResults {
               + " "
               + result.max()
               + " "
-              + result.fingerprint());
+              + result.fingerprint()
+              + " "
+              + result.nextStep());
     }
   }
 
   /** Returns the last result of a stage; empty if its file is missing or damaged. */
-  Optional<Result> last(int stage) throws IOException {
+  public Optional<Result> last(int stage) throws IOException {
     Matcher line = LINE.matcher(Files.exists(file(stage)) ? TextFile.readString(file(stage)) : "");
     if (!line.matches()) {
       return Optional.empty();
@@ -73,7 +81,8 @@ public final class StageResults {
             Boolean.parseBoolean(line.group(1)),
             Integer.parseInt(line.group(2)),
             Integer.parseInt(line.group(3)),
-            line.group(4)));
+            line.group(4),
+            line.group(5)));
   }
 
   /** Returns a hash of the class that a stage grades, and of the helpers of that class. */

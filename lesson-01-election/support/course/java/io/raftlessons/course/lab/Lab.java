@@ -128,7 +128,7 @@ public final class Lab {
   }
 
   /** Returns the next hint of an exercise, an {@link OwnClass} or a {@link LessonCommand}. */
-  static String hint(String name, List<String> args) throws IOException {
+  static String hint(String name, List<String> args) throws IOException, InterruptedException {
     Hints hints = Hints.in(Lesson.current().directory().resolve("target/hints"));
     Optional<OwnClass> own = OwnClass.ofCommand(name);
     if (own.isPresent()) {

@@ -34,7 +34,7 @@ public interface LessonCommand {
    *
    * @param args the words after the name
    */
-  default String hint(List<String> args, Hints hints) throws IOException {
+  default String hint(List<String> args, Hints hints) throws IOException, InterruptedException {
     throw new UsageException(name() + " has no hints");
   }
 

@@ -67,7 +67,7 @@ public abstract class ProfileAliases {
     }
   }
 
-  private void hint(String exercise) throws IOException {
+  private void hint(String exercise) throws IOException, InterruptedException {
     ExerciseId id = Assignment.knownId(exercise);
     if (id.isOf(lesson)) {
       System.out.print(Lab.hint(exercise, List.of()));

@@ -8,7 +8,6 @@ import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
-import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.play.PlayServer;
 import java.io.ByteArrayOutputStream;
@@ -285,23 +284,6 @@ class RaftCommandTest {
         .message()
         .hasLineCount(1)
         .contains("MyRaft.java:", "Java 17 has no patterns in switch; use instanceof");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"1", "2", "3"})
-  void eachStageHasThreeHints(String stage) throws IOException {
-    for (int number = 1; number <= 3; number++) {
-      assertThat(new RaftCommand().hint(List.of(stage), Hints.in(root)))
-          .startsWith("Stage " + stage)
-          .contains("Hint " + number + " of 3");
-    }
-  }
-
-  @Test
-  void hintWithoutAStageIsRefused() {
-    assertThatThrownBy(() -> new RaftCommand().hint(List.of(), Hints.in(root)))
-        .isInstanceOf(UsageException.class)
-        .hasMessageContaining("./lab hint raft 1");
   }
 
   @Test

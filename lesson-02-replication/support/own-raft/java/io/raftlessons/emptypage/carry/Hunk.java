@@ -1,6 +1,6 @@
 package io.raftlessons.emptypage.carry;
 
-import io.raftlessons.emptypage.lab.LineDiff;
+import io.raftlessons.course.steps.LineDiff;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

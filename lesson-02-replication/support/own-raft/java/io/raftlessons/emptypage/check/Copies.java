@@ -15,7 +15,7 @@ import java.util.List;
  * Copies messages and saved states down to their strings, as a network and a disk do. Without the
  * copies, a server that compares entries with {@code ==} would work only in the checker.
  */
-final class Copies {
+public final class Copies {
   private Copies() {}
 
   static Saved of(Saved state) {
@@ -39,7 +39,7 @@ final class Copies {
     return new String(text.toCharArray());
   }
 
-  static Message of(Message message) {
+  public static Message of(Message message) {
     if (message instanceof RequestVote request) {
       return new RequestVote(request.term(), request.lastLogIndex(), request.lastLogTerm());
     } else if (message instanceof RequestVoteReply reply) {

@@ -111,7 +111,12 @@ public final class Words {
   }
 
   public static String disk(Disk disk) {
-    return termAndVote(disk.whole()) + " log=" + log(disk);
+    return disk(disk.afterSnapshot(), disk.snapshot());
+  }
+
+  /** Describes a saved state whose log begins after a snapshot. */
+  public static String disk(Saved state, Snapshot snapshot) {
+    return termAndVote(state) + " log=" + log(state, snapshot);
   }
 
   private static String termAndVote(Saved state) {
@@ -121,8 +126,11 @@ public final class Words {
 
   /** Describes the saved log, after the snapshot if there is one. */
   static String log(Disk disk) {
-    Snapshot snapshot = disk.snapshot();
-    String entries = entries(snapshot.index(), disk.afterSnapshot().log());
+    return log(disk.afterSnapshot(), disk.snapshot());
+  }
+
+  private static String log(Saved state, Snapshot snapshot) {
+    String entries = entries(snapshot.index(), state.log());
     return snapshot.index() == 0 ? entries : "snapshot " + snapshot(snapshot) + " + " + entries;
   }
 

@@ -1,11 +1,15 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.Chapter;
+import io.raftlessons.course.steps.StepList;
+import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.HarmStory;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
+import io.raftlessons.emptypage.steps.StepProgress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +32,11 @@ public final class Grading {
     /** Checks the solution in one stage, and hides what it prints. */
     Verdict check(Goal goal) throws InterruptedException;
 
+    /** Checks the steps of a graded stage, and hides what the solution prints. */
+    default List<StepResult> checkSteps(Verdict verdict) throws InterruptedException {
+      return List.of();
+    }
+
     /** Measures the costs of a solution that has passed a stage, and hides what it prints. */
     default Costs measure(Goal passed) throws InterruptedException {
       return Costs.NONE;
@@ -48,6 +57,11 @@ public final class Grading {
   private Map<String, String> staticFields = Map.of();
 
   private Costs costs = Costs.NONE;
+
+  /** The steps of this lesson's own stages; empty without {@link #showSteps}. */
+  private final StepProgress steps = new StepProgress();
+
+  private boolean showsSteps;
 
   /** Why the instructor's grader does not run the solution; "" if that grader runs it. */
   private String refusal = "";
@@ -71,6 +85,11 @@ public final class Grading {
   /** Sets the score to 0, as the instructor's grader does. {@link #grade} still tells a story. */
   void refuse(String why) {
     refusal = why;
+  }
+
+  /** Makes the report show the next step of an unfinished stage in place of its story. */
+  public void showSteps() {
+    showsSteps = true;
   }
 
   /** Grades every stage, and tells one story. */
@@ -100,7 +119,14 @@ public final class Grading {
       verdict = new Verdict(goal, Optional.of(Story.ofStaticFields(changed)));
     }
     verdicts.add(verdict);
-    printRow(goal, verdict.passed() ? "passed" : "FAILED", points(verdict));
+    if (showsSteps && RaftLesson.of(goal) == lesson) {
+      steps.add(verdict, solution.checkSteps(verdict));
+    }
+    if (!steps.isUnfinished(goal)) {
+      printRow(goal, verdict.passed() ? "passed" : "FAILED", points(verdict));
+    } else if (points(verdict) > 0) {
+      printRow(goal, "so far", points(verdict));
+    }
     if (isComplete()) {
       completeReport(solution);
     }
@@ -112,9 +138,13 @@ public final class Grading {
       costs = solution.measure(Collections.max(goals));
       new CostTable(costs).lines().forEach(out);
     }
-    if (verdicts.stream().filter(verdict -> !verdict.passed()).toList().size() > 1) {
+    if (finished().stream().filter(verdict -> !verdict.passed()).toList().size() > 1) {
       out.accept(
           "  The story below is that of stage " + told().orElseThrow().goal().number() + ".");
+    }
+    if (!steps.results().isEmpty()) {
+      out.accept("");
+      StepList.lines(steps.results()).forEach(out);
     }
     told().flatMap(Verdict::story).ifPresent(story -> printStory(story, out));
     if (solution.hasPrinted()) {
@@ -138,7 +168,40 @@ public final class Grading {
     if (!refusal.isEmpty()) {
       out.accept(refusal + ". Remove it to get the points of your stages.");
     }
+    whenPointsCome().ifPresent(out);
     out.accept(score());
+  }
+
+  /** Returns the sentences that explain the score while the student works on a step. */
+  public Optional<String> whenPointsCome() {
+    return unfinishedStage()
+        .map(
+            goal ->
+                String.format(
+                    Locale.ROOT,
+                    "Steps earn no points. Stage %d gives its %d points at the end of chapter %d.",
+                    goal.number(),
+                    lesson.points(goal),
+                    Chapter.ofStage(goal.number()).number()));
+  }
+
+  /** Returns the stage of the next step; empty if no step is next. */
+  public Optional<Goal> unfinishedStage() {
+    return StepResult.first(StepResult.State.NEXT, steps.results())
+        .flatMap(next -> goals.stream().filter(steps::isUnfinished).findFirst());
+  }
+
+  public RaftLesson lesson() {
+    return lesson;
+  }
+
+  public StepProgress steps() {
+    return steps;
+  }
+
+  /** Returns the verdicts without those of unfinished stages. */
+  List<Verdict> finished() {
+    return verdicts.stream().filter(verdict -> !steps.isUnfinished(verdict.goal())).toList();
   }
 
   public List<Verdict> verdicts() {
@@ -193,7 +256,12 @@ public final class Grading {
    * Returns the verdict whose story the report tells: the first failure, or else the first flaw.
    */
   public Optional<Verdict> told() {
-    return told(verdicts);
+    return told(finished());
+  }
+
+  /** Returns the {@link #told} verdict, or else the one whose story the next step replaces. */
+  public Optional<Verdict> toldOnRequest() {
+    return told().isPresent() ? told() : told(verdicts);
   }
 
   static Optional<Verdict> told(List<Verdict> verdicts) {
@@ -214,7 +282,7 @@ public final class Grading {
           "The earlier stages count as soon as stage " + goals.get(0).number() + " earns a point.");
     }
     List<String> notes = new ArrayList<>();
-    for (Verdict verdict : verdicts) {
+    for (Verdict verdict : finished()) {
       Goal goal = verdict.goal();
       if (!verdict.passed() && points(verdict) > 0) {
         notes.add("Stage " + goal.number() + ": " + verdict.credit().inWords());

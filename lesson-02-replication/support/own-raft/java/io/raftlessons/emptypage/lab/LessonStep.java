@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.steps.LineDiff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

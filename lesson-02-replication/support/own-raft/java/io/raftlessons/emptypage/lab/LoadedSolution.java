@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.UsageException;
+import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.HarmSearch;
@@ -9,6 +10,8 @@ import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.cost.Costs;
+import io.raftlessons.emptypage.steps.StepCheck;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -59,6 +62,12 @@ final class LoadedSolution implements Grading.Solution {
         goal,
         () ->
             Checker.check(implementation, goal, firstSeed, walks -> progress.accept(goal, walks)));
+  }
+
+  /** Returns no steps if the solution blocks, because the stage's story names that line. */
+  @Override
+  public List<StepResult> checkSteps(Verdict verdict) throws InterruptedException {
+    return withHiddenPrints(() -> StepCheck.runAll(implementation, verdict), place -> List.of());
   }
 
   private Verdict verdict(Goal goal, Supplier<Verdict> check) throws InterruptedException {

@@ -17,6 +17,17 @@ public final class NextStep {
   private NextStep() {}
 
   /** Returns the lines that follow the score. */
+  public static List<String> after(Grading grading) {
+    if (grading.unfinishedStage().isEmpty()) {
+      return after(grading.lesson(), grading.finished());
+    }
+    int stage = grading.unfinishedStage().get().number();
+    return List.of(
+        "For a hint about this step: ./lab hint raft " + stage,
+        "For a counterexample from the whole stage: ./lab raft story " + stage);
+  }
+
+  /** Returns the lines that follow the verdicts of finished stages. */
   public static List<String> after(RaftLesson lesson, List<Verdict> verdicts) {
     List<String> lines = new ArrayList<>();
     Grading.told(verdicts).ifPresent(verdict -> lines.addAll(hints(verdict, verdicts)));

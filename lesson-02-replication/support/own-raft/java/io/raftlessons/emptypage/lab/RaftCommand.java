@@ -3,7 +3,6 @@ package io.raftlessons.emptypage.lab;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
-import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
@@ -36,15 +35,16 @@ public final class RaftCommand implements LessonCommand {
           "io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store|Ingress|Archive)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
-      Usage: ./lab raft [1|2|3|start|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
+      Usage: ./lab raft [1|2|3|start|story|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
-        ./lab raft         grades MyRaft in three stages, and tells the first failure
+        ./lab raft         grades MyRaft in three stages, and shows your next step
         ./lab raft 1       grades one stage: 1 elections (chapter 2), 2 replication, 3 crashes
         ./lab raft start   copies your Raft from lesson 1 to lesson 2. Lesson 1's MyRaft counts until
                            you do that, or change lesson 2's MyRaft yourself
         ./lab raft start --reference
                            copies our solution of lesson 1 instead
-        ./lab hint raft 1  prints the next of three hints for a stage
+        ./lab hint raft 1  prints the next of three hints for the open step, or else for the stage
+        ./lab raft story   grades too, but tells the story of a stage even while a step is open
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
                            stays. ./lab raft 2 --deep 60 searches one stage for about 60 seconds
@@ -61,15 +61,16 @@ public final class RaftCommand implements LessonCommand {
       """;
   private static final String USAGE =
       """
-      Usage: ./lab raft [STAGE|start|diff|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
+      Usage: ./lab raft [STAGE|start|diff|story|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft start   copies your Raft from lesson %2$d. It never overwrites a file
         ./lab raft start --reference
                            copies our solution of lesson %2$d instead
-        ./lab raft         grades stage %1$d and then the earlier stages, and tells the first failure
+        ./lab raft         grades stage %1$d and then the earlier stages, and shows your next step
         ./lab raft %1$d       grades one stage:
       %3$s
-        ./lab hint raft %1$d  prints the next of three hints for a stage
+        ./lab hint raft %1$d  prints the next of three hints for the open step, or else for the stage
+        ./lab raft story   grades too, but tells the story of a stage even while a step is open
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
                            stays. ./lab raft %1$d --deep 60 searches one stage for about 60 seconds
@@ -100,6 +101,12 @@ public final class RaftCommand implements LessonCommand {
 
   /** Seconds for compiling and searching. The rest of the promised 10 s is for starting the JVM. */
   private static final int HARM_SECONDS = 8;
+
+  /** What a report shows of a stage whose steps are not all written. */
+  private enum View {
+    STEPS,
+    STORY
+  }
 
   private final RaftLesson lesson;
   private final StoryFile lastStory;
@@ -167,7 +174,11 @@ public final class RaftCommand implements LessonCommand {
       }
       return search(goals, seconds, out);
     }
-    return args.isEmpty() && begunParts().size() > 1 ? gradeEachPart(out) : grade(goals(args), out);
+    View view = first.equals("story") ? View.STORY : View.STEPS;
+    List<String> stage = view == View.STORY ? args.subList(1, args.size()) : args;
+    return stage.isEmpty() && begunParts().size() > 1
+        ? gradeEachPart(view, out)
+        : grade(goals(stage), view, out);
   }
 
   private static String notSearched(RaftLesson part) {
@@ -179,12 +190,13 @@ public final class RaftCommand implements LessonCommand {
   }
 
   /** Grades several chapters. An error in the files of one does not hide the other scores. */
-  private boolean gradeEachPart(PrintStream out) throws IOException, InterruptedException {
+  private boolean gradeEachPart(View view, PrintStream out)
+      throws IOException, InterruptedException {
     boolean passed = true;
     for (RaftLesson part : begunParts()) {
       out.println("== " + part.title());
       try {
-        passed &= grade(part.goals(), out);
+        passed &= grade(part.goals(), view, out);
       } catch (CompilerErrors | UsageException notGraded) {
         out.println(notGraded.getMessage());
         passed = false;
@@ -268,7 +280,7 @@ public final class RaftCommand implements LessonCommand {
     };
   }
 
-  private boolean grade(List<Goal> goals, PrintStream out)
+  private boolean grade(List<Goal> goals, View view, PrintStream out)
       throws IOException, InterruptedException {
     RaftLesson part = partOf(goals.get(0));
     Map<String, byte[]> classes = compile(part, out);
@@ -294,6 +306,9 @@ public final class RaftCommand implements LessonCommand {
       lastStory.delete();
     }
     Grading grading = new Grading(part, goals, progress::println);
+    if (view == View.STEPS) {
+      grading.showSteps();
+    }
     Optional<String> refusal = SubmittedParts.refusal(classes);
     refusal.ifPresent(grading::refuse);
     if (refusal.isPresent() && UnrepeatableCalls.startThread(part, classes.values())) {
@@ -302,18 +317,25 @@ public final class RaftCommand implements LessonCommand {
       return false;
     }
     grading.grade(solution);
-    for (Verdict verdict : grading.verdicts()) {
-      boolean passed = verdict.passed() && refusal.isEmpty();
-      results.save(
-          verdict.goal().number(),
-          new StageResults.Result(
-              passed, grading.points(verdict), part.points(verdict.goal()), fingerprint));
+    // Without its steps, an unfinished stage would be recorded as a failed one.
+    if (view == View.STEPS) {
+      for (Verdict verdict : grading.verdicts()) {
+        Goal goal = verdict.goal();
+        boolean passed = verdict.passed() && refusal.isEmpty();
+        String nextStep = grading.steps().lackedBy(goal).map(String::valueOf).orElse("");
+        results.save(
+            goal.number(),
+            new StageResults.Result(
+                passed, grading.points(verdict), part.points(goal), fingerprint, nextStep));
+      }
     }
     if (grading.told().isPresent()) {
       followUp(grading.told().orElseThrow(), progress);
+    } else if (grading.toldOnRequest().isPresent()) {
+      save(grading.toldOnRequest().orElseThrow());
     }
     if (refusal.isEmpty()) {
-      NextStep.after(part, grading.verdicts()).forEach(out::println);
+      NextStep.after(grading).forEach(out::println);
     }
     return grading.passed();
   }
@@ -332,12 +354,16 @@ public final class RaftCommand implements LessonCommand {
   /** Saves the story of a verdict, and looks for its bug in the earlier lessons. */
   private void followUp(Verdict told, ProgressLine progress)
       throws IOException, InterruptedException {
-    Story story = told.story().orElseThrow();
+    save(told);
+    if (told.story().orElseThrow().isPlayable() && !told.passed()) {
+      new EarlierCopies(lesson, progress).report(told);
+    }
+  }
+
+  private void save(Verdict verdict) throws IOException {
+    Story story = verdict.story().orElseThrow();
     if (story.isPlayable()) {
-      lastStory.write(told.goal(), story);
-      if (!told.passed()) {
-        new EarlierCopies(lesson, progress).report(told);
-      }
+      lastStory.write(verdict.goal(), story);
     }
   }
 
@@ -376,7 +402,7 @@ public final class RaftCommand implements LessonCommand {
                     "there is no story of a mistake. Run ./lab raft first, or name a stage, as in ./lab raft harm 2"));
     if (!goal.hasRaft()) {
       out.println("The story of stage " + goal.number() + " already ends in the harm.");
-      return grade(List.of(goal), out);
+      return grade(List.of(goal), View.STORY, out);
     }
     LoadedSolution solution =
         new LoadedSolution(new RaftClass(lesson, compile(lesson, out)), (any, walks) -> {});
@@ -404,10 +430,10 @@ public final class RaftCommand implements LessonCommand {
   }
 
   @Override
-  public String hint(List<String> args, Hints hints) throws IOException {
+  public String hint(List<String> args, Hints hints) throws IOException, InterruptedException {
     String stage = String.join(" ", args);
     Optional<Goal> named = stage(stage);
-    if (named.isEmpty()) {
+    if (named.isEmpty() && !stage.isEmpty()) {
       int stages = lesson.parts().stream().mapToInt(part -> part.goals().size()).sum();
       throw new UsageException(
           String.format(
@@ -416,9 +442,12 @@ public final class RaftCommand implements LessonCommand {
               stages,
               lesson.goals().get(0).number()));
     }
-    Goal goal = named.get();
-    Lesson owner = RaftFiles.module(RaftLesson.numbered(goal.lesson()));
-    return hints.next(owner, hintsName(goal), "Stage " + stage + ": " + goal.title());
+    List<Goal> begun =
+        begunParts().stream()
+            .flatMap(part -> part.goals().stream())
+            .filter(goal -> goal.lesson() == lesson.number())
+            .toList();
+    return new RaftHints(lesson, hints).next(named.map(List::of).orElse(begun));
   }
 
   /** Returns the name of the file in {@code src/hints} for a stage, without its extension. */

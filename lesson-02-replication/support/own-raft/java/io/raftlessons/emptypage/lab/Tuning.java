@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.steps.LineDiff;
 import io.raftlessons.emptypage.cost.Cost;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftlessons.emptypage.why;
 
-import io.raftlessons.emptypage.lab.LineDiff;
+import io.raftlessons.course.steps.LineDiff;
 import io.raftlessons.emptypage.lab.Variant.Edit;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -293,10 +293,10 @@ class LaterLessonsTest {
   }
 
   @Test
-  void lastLessonHasTheHintsOfAllStages() throws IOException {
+  void lastLessonHasTheHintsOfAllStages() throws Exception {
     for (Goal goal : Goal.values()) {
       assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
-          .contains(goal.title(), "Hint 1 of 3");
+          .contains("Hint 1 of 3");
     }
   }
 

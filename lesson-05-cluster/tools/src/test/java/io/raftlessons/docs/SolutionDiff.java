@@ -1,7 +1,7 @@
 package io.raftlessons.docs;
 
 import io.raftlessons.course.TextFile;
-import io.raftlessons.emptypage.lab.LineDiff;
+import io.raftlessons.course.steps.LineDiff;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import java.io.IOException;
 import java.nio.file.Path;

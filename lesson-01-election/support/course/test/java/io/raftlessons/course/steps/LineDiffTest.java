@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.lab;
+package io.raftlessons.course.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

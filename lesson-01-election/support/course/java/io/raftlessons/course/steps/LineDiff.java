@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.lab;
+package io.raftlessons.course.steps;
 
 import java.util.ArrayList;
 import java.util.List;

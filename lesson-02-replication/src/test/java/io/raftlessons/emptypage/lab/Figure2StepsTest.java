@@ -1,0 +1,47 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.ElectionOnlyRaft;
+import io.raftlessons.emptypage.InboxRaft;
+import io.raftlessons.emptypage.TunedRaft;
+import io.raftlessons.emptypage.WholeLogRaft;
+import io.raftlessons.emptypage.check.Implementation;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class Figure2StepsTest extends StepsContract {
+  Figure2StepsTest() throws IOException {
+    super(RaftLesson.FIGURE_2);
+  }
+
+  /** This design leaves out rule 3 of chapter 5, because its leader always sends the whole rest. */
+  @Override
+  protected Set<String> designsWithOtherRules() {
+    return Set.of("commitsWhatLeaderSays");
+  }
+
+  @Test
+  void tunedSolutionLacksNoStep() {
+    assertThat(nextStep(Implementation.of(TunedRaft::new))).isEmpty();
+  }
+
+  @Test
+  void designThatActsOnlyAtATickLacksNoStep() {
+    assertThat(nextStep(Implementation.of(InboxRaft::new))).isEmpty();
+  }
+
+  @Test
+  void designThatSendsItsWholeLogLacksNoStep() {
+    assertThat(nextStep(Implementation.of(WholeLogRaft::new))).isEmpty();
+  }
+
+  @Test
+  void electionThatDoesNotAnswerHeartbeatsCompletesChapter2() {
+    assertThat(nextStep(Implementation.of(ElectionOnlyRaft::new)).orElseThrow().step().id())
+        .isEqualTo("step-4.1");
+  }
+}

@@ -1,0 +1,149 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlessons.course.StudentImplementation;
+import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.emptypage.check.Goal;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what {@code ./lab raft} and {@code ./lab hint raft} tell a student between two stages. */
+@Tag("slow")
+class StepReportTest {
+  private final Path root;
+  private final RaftCommand command;
+  private boolean passed;
+
+  StepReportTest(@TempDir Path root) {
+    this.root = root;
+    command = new RaftCommand(RaftLesson.FIGURE_2, root.resolve("raft.script"));
+  }
+
+  /** Chapter 2 shows the output of this test. */
+  @Test
+  void firstStepOfTheElectionPassesAndTheSecondIsNext() throws IOException {
+    write(after("step-2.1"));
+
+    String report = lab();
+
+    assertThat(report)
+        .containsSubsequence("passed  step 1", "next    step 2", "s0 sends nothing.", "later")
+        .doesNotContain("FAILED", "Broken rule", "Chapter 4");
+    System.out.println(report.substring(report.indexOf("Chapter 2"), report.indexOf("\n\nSteps")));
+  }
+
+  @Test
+  void chapter4EndsWithASuccessButItsStageKeepsItsScoreAndItsStory() throws IOException {
+    write(after("step-4.3"));
+
+    assertThat(lab())
+        .containsSubsequence(
+            "passed  step 3", "Chapter 4 is complete. Next: chapter 5", "30 of 100")
+        .doesNotContain("FAILED", "Broken rule");
+    assertThat(passed).isFalse();
+    assertThat(root.resolve("raft.script")).exists();
+    assertThat(lab("story", "2")).contains("FAILED", "Broken rule", "0 of 40");
+  }
+
+  @Test
+  void exceptionInAStepNamesTheStudentsLine() throws IOException {
+    write(after("step-4.2").replace("prev <= log.size() && ", ""));
+
+    assertThat(lab("2"))
+        .containsSubsequence("next    step 2", "prevLog=4:1", "throws in termAt (MyRaft.java:");
+  }
+
+  @Test
+  void mistakeThatNoStepFindsGetsItsStoryAndNoNextChapter() throws IOException {
+    write(after("step-2.4").replace("|| votedFor == from", "|| me == 2"));
+
+    assertThat(lab())
+        .containsOnlyOnce("FAILED")
+        .containsSubsequence("passed  step 4", "Broken rule: A server votes for at most one")
+        .doesNotContain("is complete", "Chapter 4");
+    assertThat(hint()).startsWith("Stage 1");
+  }
+
+  @Test
+  void staticFieldIsNamedAlthoughAStepIsOpen() throws IOException {
+    write(after("step-2.1").replace("private int currentTerm", "static int currentTerm"));
+
+    assertThat(lab("1")).contains("static fields have changed");
+  }
+
+  @Test
+  void lastHintHasOurLinesForTheOpenStepAlone() throws IOException {
+    write(after("step-4.1"));
+
+    assertThat(hint()).startsWith("Chapter 4, step 2").contains("Hint 1 of 3");
+    assertThat(hint("2")).contains("Hint 2 of 3");
+    assertThat(hint("2"))
+        .contains("+  private void store(")
+        .doesNotContain("+  private int termAt", "matchIndex", "commitUpTo", "save()", "Plain");
+  }
+
+  @Test
+  void classThatDoesNotCompileStillGetsAHint() throws IOException {
+    write("class MyRaft {");
+
+    assertThat(hint()).contains("Hint 1 of 3");
+  }
+
+  @Test
+  void hintForAnUnknownStageIsRefused() {
+    assertThatThrownBy(() -> command.hint(List.of("9"), Hints.in(root)))
+        .hasMessageContaining("./lab hint raft 1");
+  }
+
+  private static String after(String id) throws IOException {
+    ChapterStep step =
+        Goal.named("").stream()
+            .flatMap(goal -> OurSteps.of(goal).stream())
+            .filter(each -> each.id().equals(id))
+            .findAny()
+            .orElseThrow();
+    return OurSteps.filesAfter(step)
+        .get(0)
+        .replaceFirst("\\.lesson\\d;", ";")
+        .replace("PlainRaft", "MyRaft");
+  }
+
+  private void write(String source) throws IOException {
+    Path directory = Files.createDirectories(root.resolve("io/raftlessons/emptypage"));
+    Files.writeString(directory.resolve("MyRaft.java"), source);
+  }
+
+  private String lab(String... args) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    passed = asStudent(() -> command.run(List.of(args), new PrintStream(output, true, UTF_8)));
+    return output.toString(UTF_8);
+  }
+
+  private String hint(String... args) {
+    return asStudent(() -> command.hint(List.of(args), Hints.in(root.resolve("hints"))));
+  }
+
+  private <T> T asStudent(Callable<T> call) {
+    return StudentImplementation.whileTesting(
+        root,
+        () -> {
+          try {
+            return call.call();
+          } catch (Exception e) {
+            throw new AssertionError(e);
+          }
+        });
+  }
+}

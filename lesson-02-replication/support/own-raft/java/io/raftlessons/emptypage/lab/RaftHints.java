@@ -1,0 +1,74 @@
+package io.raftlessons.emptypage.lab;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.CompilerErrors;
+import io.raftlessons.course.exercise.Hints;
+import io.raftlessons.course.grading.StageResults;
+import io.raftlessons.course.grading.SubmittedParts;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.StepResult;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Verdict;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Chooses the subject of {@code ./lab hint raft}: the open step, or else a whole stage. */
+record RaftHints(RaftLesson lesson, Hints hints) {
+  /** How far the student has come in a stage. */
+  private record Position(boolean hasPassed, Optional<ChapterStep> openStep) {}
+
+  /** Returns the next hint for the first of some stages that does not pass, or for the last one. */
+  String next(List<Goal> goals) throws IOException, InterruptedException {
+    Goal goal = goals.get(0);
+    Position position = positionIn(goal);
+    if (position.hasPassed() && goals.size() > 1) {
+      return next(goals.subList(1, goals.size()));
+    }
+    if (position.openStep().isPresent()) {
+      ChapterStep step = position.openStep().get();
+      return hints.next(step.id(), step.toString(), OurSteps.hints(step));
+    }
+    Lesson owner = RaftFiles.module(RaftLesson.of(goal));
+    String heading = "Stage " + goal.number() + ": " + goal.title();
+    return hints.next(owner, RaftCommand.hintsName(goal), heading);
+  }
+
+  private Position positionIn(Goal goal) throws IOException, InterruptedException {
+    if (goal.lesson() != lesson.number()) {
+      return new Position(false, Optional.empty()); // Only a lesson's own stages have steps.
+    }
+    RaftLesson part = RaftLesson.of(goal);
+    try {
+      Map<String, byte[]> classes = RaftFiles.compile(part);
+      if (SubmittedParts.refusal(classes).isPresent()) {
+        return lastPositionIn(goal); // The class may start threads, which nothing would end.
+      }
+      LoadedSolution solution =
+          new LoadedSolution(new RaftClass(part, classes), (any, walks) -> {});
+      Verdict verdict = solution.check(goal, 0);
+      Optional<StepResult> open = StepResult.open(solution.checkSteps(verdict));
+      // A mistake in the stage matters more than an optional step.
+      open =
+          open.filter(step -> step.state() == StepResult.State.NEXT || verdict.story().isEmpty());
+      return new Position(verdict.passed(), open.map(StepResult::step));
+    } catch (CompilerErrors | UsageException cannotRun) {
+      return lastPositionIn(goal); // A student who is stuck often has half a step in the file.
+    }
+  }
+
+  /** Returns the position after the last grading, or the first step if there was none. */
+  private Position lastPositionIn(Goal goal) throws IOException {
+    List<ChapterStep> steps = OurSteps.of(goal);
+    Optional<StageResults.Result> last =
+        new StageResults(RaftFiles.module(lesson)).last(goal.number());
+    if (last.isEmpty()) {
+      return new Position(false, steps.stream().findFirst());
+    }
+    String name = last.get().nextStep();
+    return new Position(
+        last.get().passed(), steps.stream().filter(step -> step.toString().equals(name)).findAny());
+  }
+}

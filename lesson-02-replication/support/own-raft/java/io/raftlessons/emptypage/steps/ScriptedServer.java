@@ -1,0 +1,317 @@
+package io.raftlessons.emptypage.steps;
+
+import static io.raftlessons.emptypage.RaftServer.NOBODY;
+
+import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
+import io.raftlessons.emptypage.RaftServer.Message;
+import io.raftlessons.emptypage.RaftServer.RequestVote;
+import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
+import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.check.CallGuard;
+import io.raftlessons.emptypage.check.Copies;
+import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.snapshots.SnapshotServer;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
+import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
+import io.raftlessons.emptypage.steps.RecordedOutside.Letter;
+import io.raftlessons.emptypage.store.ReadServer;
+import io.raftlessons.emptypage.store.ReadServer.Probe;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object of the student's Raft in a {@link Scene}. The script makes a move, such as {@link
+ * #receive}, and then says what it {@linkplain #expect expects}. Queries such as {@link #sent} see
+ * only the reaction to the last move.
+ */
+public final class ScriptedServer {
+  /** Ticks within which every election timeout ends. The interface allows up to 60. */
+  public static final int LONGEST_TIMEOUT = 100;
+
+  /** Ticks in which even a leader that sends one entry with each heartbeat repairs a short log. */
+  private static final int EXCHANGE_TICKS = 150;
+
+  /** Ticks that follow each call, because a right design may act only at a tick. */
+  private static final int REACTION_TICKS = 2;
+
+  private final Scene scene;
+  private final int me;
+  private final int servers;
+  private final CallGuard guard;
+  private final RecordedOutside outside;
+
+  /** The student's object; null until its constructor has returned. */
+  private @Nullable RaftServer raft;
+
+  private boolean isLeader;
+
+  /** The value of {@link #term} when the last move began. */
+  private int termBeforeMove;
+
+  private ScriptedServer(Scene scene, int me, int servers, Saved saved, Snapshot snapshot) {
+    this.scene = scene;
+    this.me = me;
+    this.servers = servers;
+    guard = new CallGuard(scene.implementation(), Words.server(me));
+    outside = new RecordedOutside(me, guard, saved, snapshot);
+    guard.call(
+        () -> {
+          raft = scene.implementation().raft().start(me, servers, saved, snapshot, outside);
+          isLeader = raft.isLeader();
+        });
+  }
+
+  /** Starts s0 with an empty disk, as one of a number of servers. */
+  public static ScriptedServer start(Scene scene, int servers) {
+    scene.move("s0 starts as one of " + servers + " servers.");
+    return withEmptyDisk(scene, 0, servers);
+  }
+
+  /** Starts another server of the same group with an empty disk. */
+  public ScriptedServer peer(int other) {
+    return withEmptyDisk(scene, other, servers);
+  }
+
+  private static ScriptedServer withEmptyDisk(Scene scene, int me, int servers) {
+    Set<Integer> voters = new TreeSet<>();
+    for (int voter = 0; voter < servers; voter++) {
+      voters.add(voter);
+    }
+    Saved empty = new Saved(0, NOBODY, List.of());
+    return new ScriptedServer(scene, me, servers, empty, new Snapshot(0, 0, voters, ""));
+  }
+
+  /** Returns the object that replaces this one after a crash. */
+  public ScriptedServer restart() {
+    scene.move(this + " crashes and restarts with " + outside.diskInWords());
+    return new ScriptedServer(scene, me, servers, outside.saved(), outside.snapshot());
+  }
+
+  /** Calls a method of the student's object, as a move with this line. */
+  public void call(String line, Consumer<RaftServer> call) {
+    begin(line);
+    run(call);
+    pass(REACTION_TICKS, () -> false);
+  }
+
+  /** Delivers a {@link Message}, an {@link InstallSnapshot} or a {@link Probe}. */
+  public void receive(int from, Object message) {
+    String line = this + " receives from " + Words.server(from) + ": " + Words.message(message);
+    call(line, server -> deliver(server, from, message));
+  }
+
+  /** Delivers a message every 5 ticks, until this server starts an election or that is overdue. */
+  public void keepReceiving(int from, IntFunction<Message> messageOfRound, String inWords) {
+    begin(this + " receives from " + Words.server(from) + " every 5 ticks: " + inWords);
+    for (int round = 1; round <= LONGEST_TIMEOUT / 5 && !startsElection(); round++) {
+      Message message = messageOfRound.apply(round);
+      run(server -> server.receive(from, message));
+      pass(5, this::startsElection);
+    }
+  }
+
+  /** Drops the messages that this server has sent after its last move. */
+  public void loseMessages() {
+    begin("The messages of " + this + " are lost.");
+  }
+
+  public void propose(String command) {
+    expectLeader();
+    call(this + " is given the command " + command + ".", server -> server.propose(command));
+  }
+
+  public void tick(int ticks) {
+    begin(this + " ticks " + ticks + " times, and receives nothing.");
+    pass(ticks, () -> false);
+  }
+
+  /** Ticks until this server asks for votes in a new term, and returns the number of ticks. */
+  public int timeOut() {
+    begin(this + " ticks until its election timeout.");
+    int ticks = pass(LONGEST_TIMEOUT, this::startsElection);
+    expect(startsElection(), this + " sends RequestVote in a new term within 60 ticks.");
+    return ticks;
+  }
+
+  /** Lets this server time out, and gives it the votes that it asks for. */
+  public void winElection() {
+    scene.move(
+        this + " wins an election.",
+        () -> {
+          timeOut();
+          RequestVoteReply vote = new RequestVoteReply(term(), true);
+          Set<Integer> asked = receivers(RequestVote.class);
+          call("", server -> asked.forEach(voter -> server.receive(voter, vote)));
+        });
+    expectLeader();
+  }
+
+  /**
+   * Lets time pass in which this server and some others receive each other's messages. The exchange
+   * continues the last move of each server, so it begins with the messages of that move.
+   */
+  public void exchangeWith(ScriptedServer... others) {
+    List<ScriptedServer> group = new ArrayList<>(List.of(this));
+    group.addAll(List.of(others));
+    List<String> names = group.stream().map(ScriptedServer::toString).toList();
+    scene.move(String.join(" and ", names) + " exchange messages for a while.");
+    for (int tick = 0; tick < EXCHANGE_TICKS; tick++) {
+      for (ScriptedServer receiver : group) {
+        group.forEach(receiver::receiveNewMessagesOf);
+        receiver.run(RaftServer::tick);
+      }
+    }
+  }
+
+  /** Delivers the messages that another server has sent to this one after its last move. */
+  public void receiveFrom(ScriptedServer sender) {
+    begin(this + " receives the last messages of " + sender + ".");
+    receiveNewMessagesOf(sender);
+    pass(REACTION_TICKS, () -> false);
+  }
+
+  /** Ends the script with this server's reaction to the last move, unless that is as expected. */
+  public void expect(boolean isMet, String expected) {
+    scene.expect(isMet, expected, isMet ? "" : outside.reactionInWords());
+  }
+
+  /** Ends the script unless {@code isLeader} returns a value. */
+  public void expectLeader(boolean leads, String expected) {
+    scene.expect(
+        isLeader == leads, expected, "isLeader() of " + this + " returns " + isLeader + ".");
+  }
+
+  /** Ends the script unless this server has started an election in the last move, or has not. */
+  public void expectElection(boolean starts, String expected) {
+    String seen = this + (starts ? " starts no election." : " starts an election.");
+    scene.expect(startsElection() == starts, expected, seen);
+  }
+
+  /** Ends the script unless this server has applied exactly these commands since its start. */
+  public void expectApplied(List<String> commands, String expected) {
+    scene.expect(outside.applied().equals(commands), expected, outside.appliedInWords());
+  }
+
+  /** Describes the last messages between this server and another one. */
+  public String lastExchangeWith(ScriptedServer other) {
+    return lastMessageTo(other) + "\n" + other.lastMessageTo(this);
+  }
+
+  private String lastMessageTo(ScriptedServer other) {
+    List<Object> messages = sentTo(other.me, Object.class);
+    return messages.isEmpty()
+        ? this + " sends nothing to " + other + "."
+        : "In the end, " + this + " sends " + Words.message(messages.get(messages.size() - 1));
+  }
+
+  private void expectLeader() {
+    expectLeader(true, this + " leads, because it has won the last election.");
+  }
+
+  public boolean isLeader() {
+    return isLeader;
+  }
+
+  /** Returns the highest term that this server has started with or sent. */
+  public int term() {
+    return outside.highestTerm();
+  }
+
+  /** Returns the record of all that this server has sent, saved and applied. */
+  public RecordedOutside outside() {
+    return outside;
+  }
+
+  public <T> List<T> sent(Class<T> type) {
+    return outside.letters(type).stream().map(letter -> type.cast(letter.message())).toList();
+  }
+
+  public <T> List<T> sentTo(int to, Class<T> type) {
+    return outside.letters(type).stream()
+        .filter(letter -> letter.to() == to)
+        .map(letter -> type.cast(letter.message()))
+        .toList();
+  }
+
+  /** Returns the other servers to which this server has sent a type of message. */
+  public Set<Integer> receivers(Class<?> type) {
+    return new TreeSet<>(outside.letters(type).stream().map(Letter::to).toList());
+  }
+
+  public boolean grantsVote() {
+    return sent(RequestVoteReply.class).stream().anyMatch(RequestVoteReply::granted);
+  }
+
+  public boolean refusesEntries() {
+    return confirmedIndex() < 0 && !sent(AppendEntriesReply.class).isEmpty();
+  }
+
+  /** Returns the highest index that this server has answered with success, or else -1. */
+  public int confirmedIndex() {
+    int highest = -1;
+    for (AppendEntriesReply reply : sent(AppendEntriesReply.class)) {
+      if (reply.success()) {
+        highest = Math.max(highest, reply.prevLogIndex() + reply.count());
+      }
+    }
+    return highest;
+  }
+
+  @Override
+  public String toString() {
+    return Words.server(me);
+  }
+
+  private void begin(String move) {
+    scene.move(move);
+    outside.forgetReaction();
+    termBeforeMove = term();
+  }
+
+  private boolean startsElection() {
+    return sent(RequestVote.class).stream().anyMatch(request -> request.term() > termBeforeMove);
+  }
+
+  private int pass(int maxTicks, BooleanSupplier isDone) {
+    int ticks = 0;
+    while (ticks < maxTicks && !isDone.getAsBoolean()) {
+      ticks++;
+      run(RaftServer::tick);
+      receiveNewMessagesOf(this); // A right design may ask itself for its vote.
+    }
+    return ticks;
+  }
+
+  private void receiveNewMessagesOf(ScriptedServer sender) {
+    for (Object message : sender.outside.takeMessagesTo(me)) {
+      run(server -> deliver(server, sender.me, message));
+    }
+  }
+
+  private void run(Consumer<RaftServer> call) {
+    RaftServer running = Objects.requireNonNull(raft);
+    guard.call(
+        () -> {
+          call.accept(running);
+          isLeader = running.isLeader();
+        });
+  }
+
+  private static void deliver(RaftServer server, int from, Object message) {
+    if (message instanceof InstallSnapshot request) {
+      ((SnapshotServer) server).receive(from, request);
+    } else if (message instanceof Probe probe) {
+      ((ReadServer) server).receive(from, probe);
+    } else {
+      server.receive(from, Copies.of((Message) message));
+    }
+  }
+}
