@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.steps;
 
 import io.raftlessons.course.steps.StepResult.State;
+import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.Implementation;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,15 @@ public final class Scene {
   public void expect(boolean isMet, String expected, String seen) {
     if (!isMet) {
       throw new Ended(State.NEXT, details(expected, seen));
+    }
+  }
+
+  /** Makes moves in which a class without the step throws, so that the report names the rule. */
+  public void expectNoException(Runnable moves, String expected) {
+    try {
+      moves.run();
+    } catch (BrokenRule broken) {
+      expect(false, expected, String.valueOf(broken.getMessage()));
     }
   }
 

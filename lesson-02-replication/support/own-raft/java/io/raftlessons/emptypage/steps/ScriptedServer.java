@@ -11,6 +11,7 @@ import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.CallGuard;
 import io.raftlessons.emptypage.check.Copies;
 import io.raftlessons.emptypage.check.Words;
+import io.raftlessons.emptypage.members.MemberServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.InstallSnapshot;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
@@ -75,6 +76,13 @@ public final class ScriptedServer {
     return withEmptyDisk(scene, 0, servers);
   }
 
+  /** Starts a server with a disk, in a group that has begun with a number of servers. */
+  public static ScriptedServer start(
+      Scene scene, int me, int servers, Saved saved, Snapshot snapshot) {
+    scene.move(Words.server(me) + " starts with " + Words.disk(saved, snapshot));
+    return new ScriptedServer(scene, me, servers, saved, snapshot);
+  }
+
   /** Starts another server of the same group with an empty disk. */
   public ScriptedServer peer(int other) {
     return withEmptyDisk(scene, other, servers);
@@ -109,11 +117,11 @@ public final class ScriptedServer {
   }
 
   /** Delivers a message every 5 ticks, until this server starts an election or that is overdue. */
-  public void keepReceiving(int from, IntFunction<Message> messageOfRound, String inWords) {
+  public void keepReceiving(int from, IntFunction<?> messageOfRound, String inWords) {
     begin(this + " receives from " + Words.server(from) + " every 5 ticks: " + inWords);
     for (int round = 1; round <= LONGEST_TIMEOUT / 5 && !startsElection(); round++) {
-      Message message = messageOfRound.apply(round);
-      run(server -> server.receive(from, message));
+      Object message = messageOfRound.apply(round);
+      run(server -> deliver(server, from, message));
       pass(5, this::startsElection);
     }
   }
@@ -126,6 +134,23 @@ public final class ScriptedServer {
   public void propose(String command) {
     expectLeader();
     call(this + " is given the command " + command + ".", server -> server.propose(command));
+  }
+
+  public void addVoter(int member) {
+    expectLeader();
+    String line = this + " is asked to add " + Words.server(member) + ".";
+    call(line, server -> ((MemberServer) server).addVoter(member));
+  }
+
+  public void removeServer(int member) {
+    expectLeader();
+    String line = this + " is asked to remove " + Words.server(member) + ".";
+    call(line, server -> ((MemberServer) server).removeServer(member));
+  }
+
+  public void compact(int index, String state) {
+    String line = this + " is asked to compact its log up to index " + index + ".";
+    call(line, server -> ((SnapshotServer) server).compact(index, state));
   }
 
   public void tick(int ticks) {
@@ -198,6 +223,17 @@ public final class ScriptedServer {
   /** Ends the script unless this server has applied exactly these commands since its start. */
   public void expectApplied(List<String> commands, String expected) {
     scene.expect(outside.applied().equals(commands), expected, outside.appliedInWords());
+  }
+
+  /** Ends the script unless this server has applied a command since its start, or has not. */
+  public void expectApplied(String command, boolean isApplied, String expected) {
+    boolean isMet = outside.applied().contains(command) == isApplied;
+    scene.expect(isMet, expected, outside.appliedInWords());
+  }
+
+  /** Ends the script with the contents of this server's disk, unless they are as expected. */
+  public void expectOnDisk(boolean isMet, String expected) {
+    scene.expect(isMet, expected, this + " has saved " + outside.diskInWords());
   }
 
   /** Describes the last messages between this server and another one. */

@@ -1,0 +1,21 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.TickDrivenRaft;
+import io.raftlessons.emptypage.check.Implementation;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class MembersStepsTest extends StepsContract {
+  MembersStepsTest() throws IOException {
+    super(RaftLesson.MEMBERS);
+  }
+
+  @Test
+  void designThatActsOnlyAtATickLacksNoStep() {
+    assertThat(nextStep(Implementation.of(TickDrivenRaft::new))).isEmpty();
+  }
+}
