@@ -25,7 +25,12 @@ record ReleasedProgram(String version, String commit, RuleLevel level) {
           new ReleasedProgram("0.7.0", "824674da", RuleLevel.V0_7),
           new ReleasedProgram("0.8.0", "17441633", RuleLevel.V0_8),
           new ReleasedProgram("0.9.0", "e4bdf0ac", RuleLevel.V0_9),
-          new ReleasedProgram("0.10.0", "ee92a70f", RuleLevel.V0_9));
+          new ReleasedProgram("0.10.0", "ee92a70f", RuleLevel.V0_9),
+          new ReleasedProgram("0.11.0", "0480b8ff", RuleLevel.V0_9));
+
+  /** A region with its own digits, on which the names in a release's data may depend. */
+  private static final List<String> REGION =
+      List.of("-Duser.language.format=ar", "-Duser.country.format=EG");
 
   /** Returns the program. Builds it in a new directory unless the repository has its classes. */
   Program prepare(Path directory) throws IOException, InterruptedException {
@@ -34,7 +39,8 @@ record ReleasedProgram(String version, String commit, RuleLevel level) {
         Files.exists(stored)
             ? stored.toAbsolutePath() + File.pathSeparator + libraries()
             : build(directory).toString();
-    return new Program(classPath, NodeArchive.FAST, Program.CURRENT.command());
+    List<String> options = Stream.concat(NodeArchive.FAST.stream(), REGION.stream()).toList();
+    return new Program(classPath, options, Program.CURRENT.command());
   }
 
   private static String libraries() {

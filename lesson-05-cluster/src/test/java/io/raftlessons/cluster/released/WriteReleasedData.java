@@ -111,6 +111,7 @@ final class WriteReleasedData {
   private void write() throws Exception {
     cutTheLog();
     run("up", "--detach");
+    run("snapshot"); // Only the history in the bucket keeps this snapshot to the end.
     run("add", "4");
     run("demote", "4");
     callsBeforeTheSnapshot();
