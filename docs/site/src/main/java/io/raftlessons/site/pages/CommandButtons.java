@@ -12,6 +12,10 @@ final class CommandButtons {
   private static final Pattern TRACE = Pattern.compile("\\./lab trace [a-z][\\w-]*");
   private static final Pattern SCENARIO = Pattern.compile("\\./lab play (?!raft$)[a-z][\\w-]*");
   private static final String COMMENT = "\\s+# ";
+  private static final String WATCH = "./lab watch raft";
+
+  /** The comment of {@link #WATCH}. The page saves at every key, so it cannot grade at each save. */
+  private static final String CHECKS_ONCE = "checks once. Click again after each step, or use Run below the editor";
 
   /** The label of each button by its command, except for commands that name a scenario. */
   private final Map<String, String> labels = new HashMap<>();
@@ -22,9 +26,10 @@ final class CommandButtons {
       labels.put("./lab play --mine", "Play your servers");
     }
     if (workbench.program().equals(Workbench.EMPTY_PAGE)) {
+      addCommandsOfSteps("");
       for (Task stage : workbench.tasks()) {
         labels.put("./lab raft " + stage.id(), "Run stage " + stage.id());
-        labels.put("./lab hint raft " + stage.id(), "Show a hint");
+        addCommandsOfSteps(" " + stage.id());
         if (stage.details().containsKey("solution")) {
           labels.put("./lab raft diff " + stage.id(), "Show the solution");
         }
@@ -41,6 +46,13 @@ final class CommandButtons {
         labels.put("./lab solution " + exercise.id(), "Show the solution");
       }
     }
+  }
+
+  /** Adds the commands that work with and without the number of a stage. */
+  private void addCommandsOfSteps(String ending) {
+    labels.put(WATCH + ending, "Check your steps");
+    labels.put("./lab hint raft" + ending, "Show a hint");
+    labels.put("./lab raft story" + ending, "Show the story");
   }
 
   private void addCommandsOfRaft(Workbench workbench) {
@@ -85,6 +97,9 @@ final class CommandButtons {
     String[] parts = line.split(COMMENT, 2);
     // A button has no flags, so the end of a comment that explains one is left out.
     String comment = parts.length == 1 ? "" : parts[1].replaceFirst("(^|; )(with )?--.*", "");
+    if (line.startsWith(WATCH)) {
+      comment = CHECKS_ONCE;
+    }
     return "<div>%s<small>%s</small></div>".formatted(html(parts[0]), Html.escape(comment));
   }
 }

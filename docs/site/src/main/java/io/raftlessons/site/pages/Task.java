@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param text the path of the Markdown file that describes the task
  * @param heading the beginning of the task's heading in that file, if the file has such a heading
  * @param given the paths of the source files that the student needs to read
+ * @param steps the steps of a stage; empty for an exercise, and for a stage of an earlier lesson
  * @param details the hints, the methods, and the data that only an exercise or only a stage has
  */
 record Task(
@@ -41,6 +42,7 @@ record Task(
     String text,
     String heading,
     List<String> given,
+    List<StageStep> steps,
     Map<String, Object> details) {
   private static final String STEP = "README, step ";
   private static final String INTERFACES = "/src/main/java/io/raftlessons/emptypage/";
@@ -65,6 +67,7 @@ record Task(
         lesson.name() + "/" + (isStep ? "exercises/README.md" : exercise.place()),
         isStep ? "Step " + exercise.place().substring(STEP.length()) + ":" : name,
         givenFiles(lesson, exercise),
+List.of(),
         Map.of("methods", methods, "hints", Hints.of(exercise), "minutes", exercise.minutes()));
   }
 
@@ -115,6 +118,7 @@ record Task(
         Chapter.ofStage(goal.number()).path(),
         name + ":",
         interfaces(home).stream().map(Task::fileOf).toList(),
+home == graded ? StageStep.of(goal) : List.of(),
         details);
   }
 
@@ -165,6 +169,7 @@ record Task(
     String elsewhere = isIn(page) ? "" : Addresses.up(page) + Addresses.of(text);
     data.put("place", elsewhere + "#" + anchor());
     data.put("given", given.stream().map(path -> addresses.href(page, path, "")).toList());
+    data.put("steps", steps.stream().map(step -> step.data(page)).toList());
     nextChapter()
         .ifPresent(
             next -> {

@@ -72,7 +72,8 @@ record Workbench(
                   "completion.js",
                   "editor.js",
                   "panel.js",
-                  "task-panels.js",
+                  "steps.js",
+"task-panels.js",
                   "results.js",
                   "stages.js",
                   "runner.js",
@@ -177,8 +178,9 @@ record Workbench(
     return program.equals(EMPTY_PAGE) ? StudentApi.ofEmptyPage() : StudentApi.ofLesson(lesson);
   }
 
-  /** Gives each task that a text describes an anchor, and a button that leads to the editor. */
+  /** Gives each step and task of a text an anchor, and each task a button to the editor. */
   void markTasksIn(Markdown text) {
+    tasks.forEach(task -> task.steps().forEach(step -> step.markIn(text)));
     List<Task> described = tasks.stream().filter(task -> task.text().equals(text.path())).toList();
     for (Task task : described) {
       Heading section = text.heading(task.heading()).or(() -> text.heading("Your turn")).get();

@@ -1,5 +1,8 @@
 package io.raftlessons.site.raft;
 
+import io.raftlessons.emptypage.steps.ChapterChecks;
+import io.raftlessons.emptypage.steps.StepCheck;
+import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.StageGrader;
@@ -33,15 +36,18 @@ final class BrowserGrading implements Grading.Solution {
   /** False once a walk has changed a static field. The assistant's results then no longer apply. */
   private boolean areWalksIndependent = true;
 
-  BrowserGrading(InterpretedSolution solution, List<Goal> goals, Prints prints)
+  BrowserGrading(InterpretedSolution solution, GradeRequest request, Prints prints)
       throws InterruptedException {
     this.solution = solution;
-    this.goals = goals;
     this.prints = prints;
+    goals = request.goals();
     implementation = solution.implementation();
     reporting = implementation.guardedBy(new ProgressReports(this::progress));
     stages = goals.stream().map(goal -> StageGrader.of(reporting, goal)).toList();
     grading = new Grading(solution.lesson(), goals, report::add);
+    if (request.showsSteps()) {
+ grading.showSteps();
+}
     grading.begin(this);
   }
 
@@ -93,11 +99,19 @@ final class BrowserGrading implements Grading.Solution {
   }
 
   private Map<String, Object> finalResult() {
-    List<String> nextStep = NextStep.after(solution.lesson(), grading.verdicts());
+    List<String> nextStep = NextStep.after(grading);
     report.addAll(nextStep);
     Map<String, Object> result = result(grading.score(), nextStep);
-    Optional<Verdict> told = grading.told();
-    told.ifPresent(verdict -> result.put("story", story(verdict)));
+    grading.whenPointsCome().ifPresent(sentences -> result.put("whenPointsCome", sentences));
+    if (grading.told().isPresent()) {
+      result.put("story", story(grading.told().orElseThrow()));
+    } else if (solution.lesson().hasRaft()) {
+      boolean hasPrinted = hasPrinted();
+      grading.toldOnRequest().ifPresent(verdict -> result.put("untoldStory", story(verdict)));
+      if (hasPrinted) {
+        grading.unfinishedStage().ifPresent(this::capturePrintsOfNextStep);
+      }
+    }
     if (!grading.costs().figures().isEmpty()) {
       result.put("costs", costs(new CostTable(grading.costs())));
     }
@@ -110,6 +124,19 @@ final class BrowserGrading implements Grading.Solution {
     return result;
   }
 
+  /** Repeats the checks, and keeps only the prints of the script that the result describes. */
+  private void capturePrintsOfNextStep(Goal unfinished) {
+    for (StepCheck check : ChapterChecks.of(unfinished)) {
+      for (StepCheck.Script script : check.scripts()) {
+        prints.take();
+        StepCheck alone = new StepCheck(check.step(), List.of(script));
+        if (alone.run(reporting).state() == StepResult.State.NEXT) {
+          return;
+        }
+      }
+    }
+  }
+
   @Override
   public Map<String, String> staticFields() {
     return solution.staticFields();
@@ -118,6 +145,11 @@ final class BrowserGrading implements Grading.Solution {
   @Override
   public Verdict check(Goal goal) {
     return prints.discardedDuring(() -> stages.get(goals.indexOf(goal)).finish(walks -> {}));
+  }
+
+  @Override
+  public List<StepResult> checkSteps(Verdict verdict) {
+    return prints.discardedDuring(() -> StepCheck.runAll(reporting, verdict));
   }
 
   @Override
@@ -143,9 +175,10 @@ final class BrowserGrading implements Grading.Solution {
 
   /** Returns the result of the finished stages, so that a story need not wait for the others. */
   private Map<String, Object> resultSoFar() {
-    if (grading.passed()) {
-      Goal last = goals.get(grading.verdicts().size() - 1);
-      return result("Stage " + last.number() + " has passed.", List.of());
+    if (grading.told().filter(told -> !told.passed()).isEmpty()) {
+      Verdict last = grading.verdicts().get(grading.verdicts().size() - 1);
+      String outcome = last.passed() ? " has passed." : " is unfinished.";
+      return result("Stage " + last.goal().number() + outcome, List.of());
     }
     Verdict failed = grading.told().orElseThrow();
     Map<String, Object> result =
@@ -178,8 +211,8 @@ final class BrowserGrading implements Grading.Solution {
             grading.maxPoints(),
             "rows",
             rows,
-            "red",
-            List.of(),
+            "steps",
+            grading.steps().results().stream().map(BrowserGrading::step).toList(),
             "printed",
             List.of()));
   }
@@ -190,7 +223,21 @@ final class BrowserGrading implements Grading.Solution {
         "title", goal.title(),
         "points", verdict.map(grading::points).orElse(0),
         "max", solution.lesson().points(goal),
-        "state", verdict.map(found -> found.passed() ? "passed" : "failed").orElse("not run"));
+        "state", verdict.map(this::state).orElse("not run"));
+  }
+
+  private String state(Verdict verdict) {
+    if (grading.steps().isUnfinished(verdict.goal())) {
+      return "unfinished";
+    }
+    return verdict.passed() ? "passed" : "failed";
+  }
+
+  private static Map<String, Object> step(StepResult result) {
+    return Map.of(
+        "id", result.step().id(),
+        "state", result.state().word(),
+        "details", result.details());
   }
 
   private static Map<String, Object> costs(CostTable table) {

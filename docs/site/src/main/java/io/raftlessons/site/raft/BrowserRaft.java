@@ -100,21 +100,17 @@ public final class BrowserRaft {
   /**
    * Begins to grade the loaded files, and answers as {@link #grade} does.
    *
-   * @param stage the number of a stage, or "" for all
+   * @param arguments the text of a {@link GradeRequest}
    */
   @JSExport
-  public static String beginGrading(String stage) throws InterruptedException {
+  public static String beginGrading(String arguments) throws InterruptedException {
     PRINTS.take();
     try {
       if (classes.isEmpty()) {
         throw new UsageException("there is no compiled class");
       }
-      List<Goal> goals = lesson.goals(stage.strip());
-      if (goals.isEmpty()) {
-        throw new UsageException("there is no stage '" + stage + "'");
-      }
       InterpretedSolution solution = new InterpretedSolution(lesson, classes);
-      grading = new BrowserGrading(solution, goals, PRINTS);
+      grading = new BrowserGrading(solution, GradeRequest.parse(lesson, arguments), PRINTS);
       return Json.text(grading.position());
     } catch (UsageException e) {
       return Json.text(Map.of("result", refusal(String.valueOf(e.getMessage()))));
@@ -136,10 +132,11 @@ public final class BrowserRaft {
 
   /** Makes this worker the assistant of a worker whose {@link #beginGrading} has succeeded. */
   @JSExport
-  public static void beginAssisting(String stage) {
+  public static void beginAssisting(String arguments) {
+List<Goal> goals = GradeRequest.parse(lesson, arguments).goals();
     assistant =
         new Assistant(
-            new InterpretedSolution(lesson, classes), lesson.goals(stage.strip()), PRINTS);
+            new InterpretedSolution(lesson, classes), goals, PRINTS);
   }
 
   /** Plays walks for a short time. Returns their lines for {@link #grade}, or "" at the end. */

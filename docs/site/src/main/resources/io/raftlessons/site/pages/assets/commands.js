@@ -11,8 +11,8 @@
 /** Matches a command of ./lab in a sentence. A capital letter distinguishes the name of a test from the next word. */
 const LAB_COMMAND = new RegExp(`(\\./lab(?: (?:${[
   '(?:start|hint|solution|watch) \\d\\.\\d',
-  'hint raft \\d',
-  'raft(?: run| diff(?: \\d)?| harm(?: \\d)?| start(?: --reference)?| \\d)?',
+  '(?:hint|watch) raft(?: \\d)?',
+  'raft(?: run| (?:diff|harm|story)(?: \\d)?| start(?: --reference)?| \\d)?',
   'play(?: raft| \\S+(?= --mine))?(?: --mine)?',
   '(?:bug|trace) [\\w-]+',
   'hunt',
@@ -37,11 +37,13 @@ function offerFor(command, bench) {
   if (first === 'play') return bench.hasServers ? offerToPlay(words.slice(1), bench) : undefined;
   if (bench.program === 'raft') {
     if (first === 'hint' && second === 'raft') return {label: 'Show a hint', action: () => bench.hint(words[2])};
+    if (first === 'watch' && second === 'raft') return {label: 'Check your steps', action: () => bench.run(words[2] ?? '')};
     if (first !== 'raft' || second === 'run') return undefined;
     if (second === 'diff') {
       const [{id, difference, solution}] = bench.tasks;
       return (difference ?? solution) && {label: `Show the ${difference ? 'difference' : 'solution'}`, action: () => bench.solution(id)};
     }
+    if (second === 'story') return {label: 'Show the story', action: () => bench.tellStory(words[2])};
     if (second === 'harm') return {label: 'So what?', action: () => bench.searchHarm(words[2])};
     if (second === 'start') {
       const mine = words[2] !== '--reference';

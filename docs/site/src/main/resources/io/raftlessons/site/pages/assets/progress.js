@@ -1,8 +1,9 @@
-// Remembers the last verdict on each task, and shows it on the links to the tasks.
+// Remembers the last verdict on each task and step, and shows it on their links and marks.
 'use strict';
 
 /**
- * @typedef {'passed' | 'failed' | 'not started'} TaskState
+ * @typedef {'passed' | 'failed' | 'unfinished' | 'not started'} TaskState An unfinished stage lacks a step.
+ * @typedef {'passed' | 'next' | 'optional' | 'later'} StepState
  *
  * @typedef {object} Code identifies the texts that a run has tested
  * @property {string[]} files the names of the files
@@ -10,6 +11,7 @@
  *
  * @typedef {object} Progress Version 0.5 has stored only `tasks` and `score`, so its verdicts count as old.
  * @property {Record<string, TaskState>} tasks the last verdicts, by the ids of their tasks
+ * @property {Record<string, StepState>} [steps] the states in the last run of each step's stage, by the ids of the steps
  * @property {string} [score] the score of the last run of all tasks
  * @property {Record<string, Code>} [tested] the code of each verdict by the id of its task, and of the score under "score"
  */
@@ -17,6 +19,12 @@
 const progress = {
   /** @returns {Progress} */
   of: bench => store.get(`progress:${bench}`, {tasks: {}}),
+
+  /** Returns the last state of a step. Versions up to 0.11 have stored only the verdict on its stage. @returns {StepState | undefined} */
+  ofStep(bench, stage, step) {
+    const {tasks, steps} = this.of(bench);
+    return steps?.[step] ?? (tasks[stage] === 'passed' ? 'passed' : undefined);
+  },
 
   /** Returns the present code of some files. @param {string[]} files @returns {Code} */
   codeOf: files => ({files, checksum: crc32(utf8(JSON.stringify(files.map(name => store.get(`file:${name}`)))))}),
@@ -31,13 +39,16 @@ const progress = {
    * @param {Code} code the code that was graded
    * @param {Record<string, TaskState | undefined>} tasks the new verdicts, by the ids of their tasks. Undefined deletes a verdict.
    * @param {string} [score] the score, if all tasks were graded together
+   * @param {StepResult[]} [stepResults] the steps of the graded stages
    */
-  record(bench, code, tasks, score) {
+  record(bench, code, tasks, score, stepResults = []) {
     const old = this.of(bench);
     const tested = {...old.tested};
     for (const id of Object.keys(tasks)) tested[id] = code;
     if (score) tested.score = code;
-    this.save(bench, {tasks: {...old.tasks, ...tasks}, score: score ?? old.score, tested});
+    const steps = {...old.steps};
+    for (const {id, state} of stepResults) steps[id] = state;
+    this.save(bench, {tasks: {...old.tasks, ...tasks}, steps, score: score ?? old.score, tested});
   },
 
   /** Deletes the verdicts of a workbench. They are invalid after one of its files is replaced. */
@@ -47,9 +58,11 @@ const progress = {
 
   /** Replaces the verdicts of a workbench by uploaded ones. Ignores every verdict or score that is malformed. */
   restore(bench, uploaded) {
-    const tasks = Object.entries(uploaded?.tasks ?? {}).filter(([, state]) => ['passed', 'failed', 'not started'].includes(state));
+    const only = (known, states) => Object.fromEntries(Object.entries(states ?? {}).filter(([, state]) => known.includes(state)));
+    const tasks = only(['passed', 'failed', 'unfinished', 'not started'], uploaded?.tasks);
+    const steps = only(['passed', 'next', 'optional', 'later'], uploaded?.steps);
     const score = typeof uploaded?.score === 'string' ? uploaded.score : undefined;
-    this.save(bench, {tasks: Object.fromEntries(tasks), score, tested: uploaded?.tested});
+    this.save(bench, {tasks, steps, score, tested: uploaded?.tested});
   },
 
   /** @param {string} bench @param {Progress} value */
@@ -68,6 +81,15 @@ const progress = {
       if (element.matches('a')) {
         element.ariaLabel = [element.textContent, element.title, state, old && 'with older code'].filter(Boolean).join(', ');
       }
+    }
+    for (const element of all('.step-state[data-step]')) {
+      const {bench, stage, step} = element.dataset;
+      const state = this.ofStep(bench, stage, step) ?? '';
+      const old = state === 'passed' && !this.isCurrent(this.of(bench).tested?.[stage]);
+      element.dataset.state = state;
+      element.textContent = state;
+      element.title = old ? 'with older code' : '';
+      element.classList.toggle('old', old);
     }
     for (const element of all('[data-score]')) {
       const {tasks, score = '', tested} = this.of(element.dataset.score);

@@ -35,7 +35,10 @@
  * @property {RedTest[]} [red]
  * @property {string[]} [printed]
  * @property {string} [printedIn] the title of the test that the printed lines belong to
+ * @property {StepResult[]} [steps]
+ * @property {string} [whenPointsCome] explains the score while a step is next
  * @property {Story} [story]
+ * @property {Story} [untoldStory] the story that the next step replaces
  * @property {{rows: CostRow[], notes: string[]}} [costs]
  */
 
@@ -81,21 +84,23 @@ class Results {
 
   /** Shows the verdict on the tests that have ended, while others still run. @param {Result} result */
   showFirst(result) {
+    if (this.#showsNextStep(result)) return;
     this.say(result.red?.length || result.story ? 'bad' : '', result.headline,
       this.#failures(result), result.story && this.#story(result.story), this.#rows(result), this.#printed(result));
   }
 
   /** @param {Result} result @param {HTMLElement[]} nextSteps the controls with which the student can go on */
   show(result, nextSteps) {
-    this.lastStory = result.story?.play ?? result.red?.find(test => test.play)?.play;
+    this.lastStory = (result.story ?? result.untoldStory)?.play ?? result.red?.find(test => test.play)?.play;
+    if (this.#showsNextStep(result)) return;
     // `passed` is also true if some exercises are not started, so the points decide.
     const complete = result.passed && result.points === result.max;
     const tone = complete ? 'good' : result.red?.length || result.story ? 'bad' : '';
     // The grader's note on the next exercise or stage would repeat or contradict the buttons.
     const notes = (result.notes ?? []).filter(note => !((nextSteps.length || result.red?.length) && /^Next: (exercise|stage|chapter|\.\/lab raft)|^\.\/lab raft diff/.test(note)));
     // Every other exercise may add a warning. Warnings and hints must not push the first failure out of view.
-    const comesLast = note => note.startsWith('warning:') || note.includes('./lab hint raft');
-    const paragraph = note => el('p', {className: 'lines'}, withCommands(note, this.bench));
+    const comesLast = note => note.startsWith('warning:') || /\.\/lab (hint raft|raft story)/.test(note);
+    const paragraph = note => this.#paragraph(note);
     const [firstFailure, ...otherFailures] = this.#failures(result);
     this.say(tone, result.headline.replace(/\s+[\d.]+ s$/, ''),
       nextSteps.length > 0 && el('p', {}, nextSteps.map(step => [step, ' '])),
@@ -105,12 +110,37 @@ class Results {
       el('div', {id: 'story'}, result.story && this.#story(result.story)),
       el('div', {id: 'harm', tabIndex: -1}),
       otherFailures,
+      this.bench.steps.listOfRun(result.steps ?? []),
       notes.filter(comesLast).map(paragraph),
       this.#rows(result),
       result.rowNotes?.map(paragraph),
       result.costs && this.#costs(result.costs),
-      el('details', {}, el('summary', {}, 'The report as plain text'), el('pre', {}, result.report.join('\n'))));
+      this.#report(result));
     this.storyStage = result.story?.stage;
+  }
+
+  /** Returns whether the class only lacks steps, and if so, shows them in place of a failure. @param {Result} result */
+  #showsNextStep(result) {
+    const summary = !result.story && this.bench.steps.summary(result.steps ?? []);
+    if (!summary) return false;
+    this.say(summary.tone, summary.headline,
+      summary.link && el('p', {}, summary.link),
+      this.bench.steps.listOfRun(result.steps),
+      this.#printed(result),
+      result.notes.map(note => this.#paragraph(note)),
+      result.whenPointsCome && el('p', {className: 'soft'}, result.whenPointsCome),
+      this.#rows({...result, rows: result.rows.filter(row => row.state !== 'unfinished' || row.points > 0)}),
+      result.rowNotes.map(note => this.#paragraph(note)),
+      this.#report(result));
+    return true;
+  }
+
+  #paragraph(note) {
+    return el('p', {className: 'lines'}, withCommands(note, this.bench));
+  }
+
+  #report({report}) {
+    return el('details', {}, el('summary', {}, 'The report as plain text'), el('pre', {}, report.join('\n')));
   }
 
   /** Adds the answer to "So what?" below the story of the mistake. @param {Story} harm has no play if no harm was found */

@@ -6,18 +6,18 @@
  * carries the grader's position and the assistant's walks from one to the other.
  * @param {Program} grader
  * @param {Program | undefined} assistant a second program `raft` with the same classes; undefined for the ingress and the archive
- * @param {string} stage the number of a stage, or "" for all
+ * @param {string} args the arguments of ./lab raft, such as "2" or "story 2", or "" for all stages
  * @param {(progress: object) => void} [onProgress]
  * @returns {Promise<Result>}
  */
-async function gradeStages(grader, assistant, stage, onProgress) {
+async function gradeStages(grader, assistant, args, onProgress) {
   /** @type {{stage?: number, walk?: number, result?: Result}} */
-  let state = JSON.parse(await grader.call('beginGrading', [stage]));
+  let state = JSON.parse(await grader.call('beginGrading', [args]));
   /** The assistant's answers that the grader has not received yet. @type {string[]} */
   const played = [];
 
   async function assist() {
-    await assistant.call('beginAssisting', [stage]);
+    await assistant.call('beginAssisting', [args]);
     while (!state.result) {
       const walks = await assistant.call('assist', [state.stage, state.walk]);
       if (!walks) return;

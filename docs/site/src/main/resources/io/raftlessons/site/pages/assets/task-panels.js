@@ -14,6 +14,7 @@
  * @property {string} article the id of the task's chapter
  * @property {number} [minutes]
  * @property {string[]} hints
+ * @property {Step[]} steps empty for an exercise, and for a stage of an earlier lesson
  * @property {string[]} [difference] the lines that ./lab raft diff prints
  * @property {string} [solution] our class, in a stage that starts from an empty class
  * @property {string[]} given the addresses of the source files that the student needs to read
@@ -37,19 +38,21 @@ class TaskPanels {
     const task = this.bench.selected;
     const missing = this.bench.missingMethods(task).length;
     const solved = progress.of(this.bench.name).tasks[task.id] === 'passed' || this.#revealed.has(task.id);
-    const state = [task.id, missing, solved, this.#hintsSeen(task)].join();
+    const subject = this.bench.steps.subjectOfHints(task);
+    const state = [task.id, missing, solved, subject.id, this.#hintsSeen(subject)].join();
     if (state === this.#shown) return;
     this.#shown = state;
     $('tab-solution').hidden = task.methods.length === 0 && !task.difference && !task.solution;
     fill($('panel-task'), task.methods.length ? this.#exercise(task, missing) : this.#stage(task));
-    fill($('panel-hints'), this.#hints(task));
+    fill($('panel-hints'), this.#hints(subject));
     fill($('panel-solution'), solved ? this.#solution(task) : this.#locked(task));
+    progress.show();
   }
 
   /** Shows the next hint, or the last one again. */
   nextHint() {
-    const task = this.bench.selected;
-    store.set(`hints:${task.id}`, Math.min(task.hints.length, this.#hintsSeen(task) + 1));
+    const subject = this.bench.steps.subjectOfHints(this.bench.selected);
+    store.set(`hints:${subject.id}`, Math.min(subject.hints.length, this.#hintsSeen(subject) + 1));
     this.update();
     panel.show('hints');
     const newest = [...$('panel-hints').querySelectorAll('section')].at(-1);
@@ -57,8 +60,9 @@ class TaskPanels {
     newest.scrollIntoView({block: 'nearest'});
   }
 
-  #hintsSeen(task) {
-    return store.get(`hints:${task.id}`, 0);
+  /** @param {Task | Step} subject */
+  #hintsSeen(subject) {
+    return store.get(`hints:${subject.id}`, 0);
   }
 
   #heading(task) {
@@ -107,9 +111,10 @@ class TaskPanels {
     return [
       this.#heading(task),
       task.place.startsWith('#')
-        ? el('p', {}, el('a', {href: task.place, className: 'to-text'}, 'The chapter'), ` lists the steps of this stage. Write them in ${classes}, then click Run or press Ctrl+Enter.`)
+        ? el('p', {}, `Write these steps in ${classes}. After each step, click Run or press Ctrl+Enter.`)
         : el('p', {}, el('a', {href: task.place}, 'An earlier chapter'), ' describes this stage. Your code of this lesson must still pass it.'),
       this.#given(task),
+      this.bench.steps.listOfStage(task),
     ];
   }
 
@@ -118,16 +123,32 @@ class TaskPanels {
     return task.difference ? differenceBlock(task.difference) : task.methods.map(method => javaBlock(method.solution));
   }
 
-  #hints(task) {
-    const seen = this.#hintsSeen(task);
+  /** @param {Task | Step} subject */
+  #hints(subject) {
+    const {name, title, hints} = subject;
+    const seen = this.#hintsSeen(subject);
+    const isStep = 'chapter' in subject;
+    const introduction = isStep
+      ? 'This step has three hints: a question, the code in words, and our lines.'
+      : `${name} has three hints: a question, what each method does, and pseudocode.`;
     return [
-      seen === 0 && el('p', {}, `${task.name} has three hints: a question, what each method does, and pseudocode.`),
-      task.hints.slice(0, seen).map((hint, index) => el('section', {tabIndex: -1},
-        el('h2', {}, `Hint ${index + 1} of ${task.hints.length}`),
-        // A hint is wrapped for a terminal. A line that begins an item or a method keeps its break.
-        el('p', {className: 'lines'}, hint.replace(/\n(?! *\* |\w+: |See ) */g, ' ').replace(/^( *)\* /gm, '$1• ')))),
-      seen < task.hints.length && el('p', {}, button(seen ? 'Show the next hint' : 'Show the first hint', () => this.nextHint())),
+      isStep && el('p', {}, el('b', {}, `${name}: ${title}.`), ' If you have written this step, click Run to go on.'),
+      seen === 0 && el('p', {}, introduction),
+      hints.slice(0, seen).map((hint, index) => el('section', {tabIndex: -1},
+        el('h2', {}, `Hint ${index + 1} of ${hints.length}`),
+        isStep && index === hints.length - 1 ? this.#ourLines(hint) : this.#hintInWords(hint))),
+      seen < hints.length && el('p', {}, button(seen ? 'Show the next hint' : 'Show the first hint', () => this.nextHint())),
     ];
+  }
+
+  #hintInWords(hint) {
+    // A hint is wrapped for a terminal. A line that begins an item or a method keeps its break.
+    return el('p', {className: 'lines'}, hint.replace(/\n(?! *\* |\w+: |See ) */g, ' ').replace(/^( *)\* /gm, '$1• '));
+  }
+
+  #ourLines(hint) {
+    const [sentence, ...difference] = hint.split('\n');
+    return [el('p', {}, sentence), differenceBlock(difference)];
   }
 
   #locked(task) {

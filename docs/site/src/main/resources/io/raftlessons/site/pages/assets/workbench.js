@@ -8,6 +8,9 @@ class Workbench {
   /** The pause in typing after which the files are checked. */
   static CHECK_DELAY_MILLIS = 500;
 
+  /** The beginning of the arguments that ask for the story of a stage, even if a step is open. */
+  static STORY = 'story ';
+
   /** @type {Task} */
   selected;
 
@@ -31,6 +34,7 @@ class Workbench {
     this.compiler = new Compiler(program);
     this.completion = new Completion(program);
     this.editor = new Editor(this.files, this.completion);
+    this.steps = new Steps(this);
     this.panels = new TaskPanels(this);
     this.results = new Results(this);
     this.runner = new Runner(this);
@@ -38,6 +42,7 @@ class Workbench {
     this.startBar = origin && new StartBar(this, origin);
     new FilesDialog(this.files, sources, new Backup(courseFiles, this.files), file => {
       progress.forget(name);
+      this.panels.update();
       this.editor.show(file);
     });
     this.#listen();
@@ -62,6 +67,16 @@ class Workbench {
 
   /** Does what `./lab ARGS` does. @param {string} args */
   run(args) {
+    return this.#grade('', args);
+  }
+
+  /** Does what `./lab raft story STAGE` does. @param {string} [stage] undefined for all stages */
+  tellStory(stage) {
+    return this.#grade(Workbench.STORY, stage ?? '');
+  }
+
+  /** @param {string} prefix precedes the arguments that the grader receives @param {string} args */
+  #grade(prefix, args) {
     // The grader's "all stages" would include those of lesson 2.
     if (this.isElection) args = this.selected.id;
     // Only a run of all tasks records a score.
@@ -71,7 +86,7 @@ class Workbench {
     this.#showView('code');
     if (this.#remindsToStart()) return undefined;
     this.#beginResult();
-    return this.runner.run(args);
+    return this.runner.run(prefix + args);
   }
 
   /**
@@ -80,7 +95,7 @@ class Workbench {
    */
   async searchHarm(stage) {
     const hasStory = () => !this.runner.busy && this.results.storyStage !== undefined && (stage ?? this.results.storyStage) === this.results.storyStage;
-    if (!hasStory() || !progress.isCurrent(this.#tested)) await this.run(stage ?? '');
+    if (!hasStory() || !progress.isCurrent(this.#tested)) await this.tellStory(stage);
     if (!hasStory()) return;
     this.#open(this.selected.id, 'result');
     await this.runner.searchHarm(this.results.storyStage);
@@ -117,8 +132,9 @@ class Workbench {
     else this.editor.view.focus();
   }
 
+  /** Shows the next hint. @param {string} [id] undefined for the stage of the chapter that the reader sees */
   hint(id) {
-    this.#open(id, 'hints');
+    this.#open(id ?? this.#tasksOf(shownArticle())[0].id, 'hints');
     this.panels.nextHint();
   }
 
@@ -160,13 +176,18 @@ class Workbench {
    * @param {string[]} open the ids of the exercises that are not written
    */
   onVerdict(args, result, open) {
+    if (args.startsWith(Workbench.STORY)) {
+      // Without its steps, an unfinished stage would be recorded as a failed one.
+      this.results.show(result, result.passed ? this.#nextSteps(this.task(args.slice(Workbench.STORY.length))) : []);
+      return;
+    }
     const task = this.task(args);
     const states = {};
     if (args === '' || this.program === 'raft') {
       for (const row of result.rows ?? []) if (this.task(row.id)) states[row.id] = row.state === 'not run' ? undefined : row.state;
     }
     if (task && !(task.id in states)) states[task.id] = result.passed ? 'passed' : open.includes(task.id) ? 'not started' : 'failed';
-    progress.record(this.name, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined);
+    progress.record(this.name, this.#tested, states, args === '' && result.max ? `${result.points} of ${result.max} points` : undefined, result.steps);
     this.panels.update();
     const unwritten = this.task(result.notStarted);
     if (unwritten) {
@@ -211,6 +232,11 @@ class Workbench {
   /** The tasks that the texts of this page describe. @returns {Task[]} */
   get #tasksOfPage() {
     return this.tasks.filter(task => task.place.startsWith('#'));
+  }
+
+  /** Returns the tasks that a chapter describes or has steps for. @param {HTMLElement} article */
+  #tasksOf(article) {
+    return this.#tasksOfPage.filter(task => [task, ...task.steps].some(part => part.article === article.id));
   }
 
   /** Shows a sentence above the editor until the student closes it. */
@@ -301,7 +327,7 @@ class Workbench {
     // After a reload, the address may name a task that the student has left by a button.
     const named = this.selected || cameByLink() ? this.tasks.find(task => `#${task.anchor}` === location.hash) : undefined;
     const article = $(location.hash.slice(1))?.closest('article') ?? shownArticle();
-    const ofChapter = this.#tasksOfPage.filter(task => task.article === article.id);
+    const ofChapter = this.#tasksOf(article);
     const candidates = ofChapter.length ? ofChapter : this.#tasksOfPage;
     const last = store.get('last-task');
     const resumed = this.selected ?? (last?.program === this.name ? this.task(last.id) : undefined);

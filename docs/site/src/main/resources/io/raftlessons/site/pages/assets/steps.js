@@ -1,0 +1,120 @@
+// Shows the steps of the chapters with their states: in the text, in the tab Task and in a result.
+'use strict';
+
+/**
+ * @typedef {object} Step a numbered step of a chapter, which leads to a stage
+ * @property {string} id such as "step-4.2". The id is also the step's anchor
+ * @property {number} number the position in the chapter, from 1
+ * @property {string} name such as "Chapter 4, step 2"
+ * @property {string} title
+ * @property {number} chapter
+ * @property {string} subject the subject of the chapter, such as "the log"
+ * @property {string} article the id of the chapter
+ * @property {string} place the address of the step's text
+ * @property {string[]} hints The last hint has a sentence, and then our lines as a difference.
+ *
+ * @typedef {{id: string, state?: StepState, details?: string[]}} StepResult The details say what the check of an open step did, expected and saw.
+ */
+
+class Steps {
+  /** @param {Workbench} bench */
+  constructor(bench) {
+    this.bench = bench;
+    for (const stage of bench.tasks) {
+      for (const step of stage.steps.filter(({id}) => $(id))) {
+        const heading = $(step.id).nextElementSibling;
+        heading.append(' ', this.#storedMark(stage, step));
+      }
+    }
+    progress.show();
+  }
+
+  /**
+   * Returns the subject of the hints: the step that the last run has left open, or else the whole task.
+   * @param {Task} task
+   * @returns {Step | Task}
+   */
+  subjectOfHints(task) {
+    const verdicts = progress.of(this.bench.name).tasks;
+    const first = state => task.steps.find(step => progress.ofStep(this.bench.name, task.id, step.id) === state);
+    if (first('next')) return first('next');
+    if (verdicts[task.id] === 'passed') return first('optional') ?? task;
+    if (verdicts[task.id] === 'failed') return task;
+    const unsolved = this.bench.tasks.find(({id}) => verdicts[id] !== 'passed');
+    if (first('later') && unsolved !== task) return this.subjectOfHints(unsolved);
+    return task.steps[0] ?? task;
+  }
+
+  /** Returns all steps of a stage, with the states of the last run. @param {Task} stage */
+  listOfStage(stage) {
+    return this.#lists(stage.steps, step => this.#item(step, this.#storedMark(stage, step)));
+  }
+
+  /** Returns the steps of the chapter that a run has reached, and of a chapter that it has just completed. @param {StepResult[]} results */
+  listOfRun(results) {
+    const steps = this.#described(results);
+    const chapters = [this.#justCompleted(steps), steps.findLast(({state}) => state !== 'later')?.chapter];
+    return this.#lists(steps.filter(({chapter}) => chapters.includes(chapter)), step => {
+      const mark = el('span', {className: 'step-state'}, step.state);
+      mark.dataset.state = step.state;
+      return this.#item(step, mark, step.details.length > 0 && this.#details(step.details));
+    });
+  }
+
+  /**
+   * Returns how far the student has come, or nothing if no step is next.
+   * @param {StepResult[]} results
+   * @returns {{tone: 'good' | '', headline: string, link?: HTMLElement} | undefined}
+   */
+  summary(results) {
+    const steps = this.#described(results);
+    const next = steps.find(({state}) => state === 'next');
+    if (!next) return undefined;
+    const completed = this.#justCompleted(steps);
+    if (completed) {
+      const link = el('a', {className: 'button primary to-text', href: `#${next.article}`}, `Next: chapter ${next.chapter}`);
+      return {tone: 'good', headline: `Chapter ${completed} is complete.`, link};
+    }
+    const passed = steps.findLast(({chapter, state}) => chapter === next.chapter && state === 'passed');
+    return passed
+      ? {tone: 'good', headline: `Step ${passed.number} has passed. Step ${next.number} is next.`}
+      : {tone: '', headline: `Step ${next.number} is next.`};
+  }
+
+  /** @param {StepResult[]} results @returns {(Step & StepResult)[]} */
+  #described(results) {
+    const steps = this.bench.tasks.flatMap(task => task.steps);
+    return results.map(result => ({...steps.find(({id}) => id === result.id), ...result}));
+  }
+
+  /** Returns the number of the chapter that the student reads, if the next step begins the chapter after it. */
+  #justCompleted(steps) {
+    const position = steps.findIndex(({state, number}) => state === 'next' && number === 1);
+    const before = steps[position - 1];
+    return before?.place.startsWith('#') && before.article === shownArticle().id ? before.chapter : undefined;
+  }
+
+  /** Returns a mark that `progress.show` fills with the stored state of a step. */
+  #storedMark(stage, step) {
+    const mark = el('span', {className: 'step-state'});
+    Object.assign(mark.dataset, {bench: this.bench.name, stage: stage.id, step: step.id});
+    return mark;
+  }
+
+  /** Returns a heading and a list for each chapter. @param {Step[]} steps @param {(step: Step) => HTMLElement} item */
+  #lists(steps, item) {
+    return steps.filter(({number}) => number === 1).map(({chapter, subject}) => [
+      el('h3', {}, `Chapter ${chapter}: ${subject}`),
+      el('ul', {className: 'step-list'}, steps.filter(step => step.chapter === chapter).map(item)),
+    ]);
+  }
+
+  #item(step, mark, details) {
+    return el('li', {}, mark, el('a', {className: 'to-text', href: step.place}, `Step ${step.number}: ${step.title}`), details);
+  }
+
+  /** Gives each line its own element, so that a long line wraps behind the column of the labels. */
+  #details(lines) {
+    return el('pre', {className: 'step-details'}, lines.map(line => el('span', {}, line)));
+  }
+}
