@@ -1,5 +1,8 @@
 package io.raftlessons.site.agreement;
 
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.OurSteps;
+import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
@@ -34,6 +37,9 @@ public final class Submissions {
   private static final String FEW_SEEDS = "-Dgrade.seeds=5 -Dsim.shrink=false";
 
   private static final String NO_LONG_RUNS = " -Dgrade.short=true";
+
+  /** Asks for the story of a wrong design. An open step would hide the moves of the checker. */
+  private static final String STORY = "story ";
 
   /** A quick comparison grades the whole lesson for one in this many known bugs. */
   private static final int BUGS_PER_LONG_RUN = 13;
@@ -86,7 +92,38 @@ public final class Submissions {
           .map(goal -> Integer.toString(goal.number()))
           .forEach(stage -> chosen.add(new Submission("stage-" + stage, ours, stage, true)));
     }
+    for (Goal goal : lesson.goals()) {
+      if (RaftLesson.of(goal) == lesson) {
+        chosen.addAll(unfinished(goal));
+      }
+    }
     return chosen;
+  }
+
+  /** Returns our solution after the steps of a stage. The sample lacks only the last step. */
+  private List<Submission> unfinished(Goal goal) throws IOException {
+    List<ChapterStep> steps = OurSteps.of(goal);
+    List<Submission> chosen = new ArrayList<>();
+    for (int i = 0; i < steps.size() - 1; i++) {
+      if (all || i == steps.size() - 2) {
+        ChapterStep step = steps.get(i);
+        chosen.add(new Submission(step.id(), after(step), Integer.toString(goal.number()), false));
+      }
+    }
+    return chosen;
+  }
+
+  /** Returns our solution after a step as the student's files, by their paths. */
+  public static Map<String, String> after(ChapterStep step) throws IOException {
+    RaftLesson lesson = RaftLesson.of(OurSteps.goalOf(step));
+    List<String> ours = OurSteps.filesAfter(step);
+    Map<String, String> files = new TreeMap<>();
+    for (int i = 0; i < ours.size(); i++) {
+      String kind = lesson.classes().get(i);
+      String text = ours.get(i).replaceFirst("package .*;", "package " + lesson.packageName() + ";");
+      files.put(lesson.packagePath() + "/My" + kind + ".java", text.replace("Plain" + kind, "My" + kind));
+    }
+    return files;
   }
 
   /** Returns the chapter's variants, and in lesson 5 also the starter and the written classes. */
@@ -97,7 +134,7 @@ public final class Submissions {
     // Equal stories show that both have made the same moves, and a right design takes longer.
     for (Variant variant : all ? variants : List.of(wrong.get(0), wrong.get(wrong.size() / 2))) {
       boolean right = variant.failedStage() == 0;
-      String stage = right ? "" : Integer.toString(variant.failedStage());
+      String stage = right ? "" : STORY + variant.failedStage();
       chosen.add(new Submission(variant.name(), variant.studentFiles(), stage, right));
     }
     if (lesson.number() == 5) {
@@ -159,7 +196,8 @@ public final class Submissions {
       boolean right = design.failedStage() == 0;
       int stage = right ? i / DESIGNS_PER_SAMPLE % 3 + 1 : design.failedStage();
       Map<String, String> files = Map.of(MY_RAFT, design.source("MyRaft"));
-      chosen.add(new Submission(design.name(), files, all ? "" : Integer.toString(stage), right));
+      String stages = all ? "" : Integer.toString(stage);
+      chosen.add(new Submission(design.name(), files, right ? stages : STORY + stages, right));
     }
     return chosen;
   }

@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.OurSteps;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Frame;
 import com.microsoft.playwright.FrameLocator;
@@ -53,6 +55,9 @@ class SiteBrowserTest {
   private static final String LESSON = "lesson-01-election/index.html";
   private static final String ELECTION = Addresses.of(Chapter.ELECTION.path());
   private static final String EMPTY_PAGE = emptyPage(RaftLesson.FIGURE_2);
+
+  /** Selects every element that tells the student about a failure. */
+  private static final String FAILURES = ".verdict.bad, .story, tr.failed, [data-state=failed]";
 
   /** Ten times what the slowest test takes on an idle machine, because .ci/run keeps it busy. */
   private static final double TIMEOUT_MILLIS = 240_000;
@@ -258,7 +263,7 @@ class SiteBrowserTest {
     assertThat(page.locator("#editor textarea")).isFocused();
     click("Hints");
     click("Show the first hint");
-    assertThat(page.locator("#panel-hints")).containsText("Which replies may a candidate count?");
+    assertThat(page.locator("#panel-hints")).containsText("Chapter 2, step 1");
 
     String pattern = "message) { switch (message) { case RequestVote request -> {} } }";
     write(replaced(starter, "message) {}", pattern));
@@ -271,12 +276,15 @@ class SiteBrowserTest {
   void emptyPageTellsAStoryAndPassesAStage() throws IOException {
     String right = plainRaft();
     open(page, EMPTY_PAGE);
-    write(replaced(right, "votedFor == NOBODY || votedFor == from", "true"));
+    write(withMistakeThatNoStepFinds());
     click("Stage 1");
     click("Run Stage 1");
     click("Open it in the diagram");
     assertThat(diagram().locator("#alarm")).not().isEmpty();
     click("Back to the code");
+    assertThat(page.locator(".chip[data-state=failed]")).hasText("Stage 1");
+    page.click("#panel-result button:text-is('Show a hint')");
+    assertThat(page.locator("#panel-hints")).containsText("Which replies may a candidate count?");
 
     write(right);
     page.keyboard().press("Control+Enter");
@@ -285,6 +293,50 @@ class SiteBrowserTest {
         .containsText(new String[] {"messages in 100 idle ticks", "80", "80", "57.2"});
     page.locator(".costs summary").first().click();
     assertThat(page.locator(".costs a[href$='/replication/Followers.java.html']")).isVisible();
+  }
+
+  @Test
+  void rightStepsNeverShowAFailureAndChapter4EndsWithASuccess() throws IOException {
+    open(page, EMPTY_PAGE);
+    // The observer also sees the results that appear while later stages still run.
+    page.evaluate(
+        """
+        failures => new MutationObserver(() => window.sawFailure ||= all(failures).length > 0)
+            .observe(document.body, {subtree: true, childList: true, attributes: true})""",
+        FAILURES);
+    write(afterStepOfChapter4(1));
+    click("Check your steps");
+    assertThat(page.locator(".score")).hasText("30 of 100 points");
+    assertThat(verdict()).hasText("Step 1 has passed. Step 2 is next.");
+    assertThat(stepMarks()).hasText(new String[] {"passed", "next", "later"});
+    click("Show a hint");
+    click("Show the next hint");
+    click("Show the next hint");
+    assertThat(page.locator("#panel-hints .difference")).containsText("+  private void store(");
+    assertThat(page.locator("#panel-hints")).not().containsText("matchIndex");
+
+    write(afterStepOfChapter4(3));
+    click("Run Stage 2");
+    assertThat(verdict()).hasText("Chapter 4 is complete.");
+    assertVerdictLeadsToChapterAfter(Chapter.LOG);
+    assertThat(page.evaluate("window.sawFailure")).isEqualTo(false);
+
+    page.click("#panel-result button:text-is('Show the story')");
+    assertThat(page.locator(".story")).containsText("Broken rule");
+    page.reload();
+    assertThat(stepMarks()).hasText(new String[] {"next", "later", "later"});
+    assertThat(page.locator(FAILURES)).hasCount(0);
+  }
+
+  @Test
+  void openStepNamesTheLineOfAnExceptionAndShowsThePrintsOfItsCheck() throws IOException {
+    String receive = "public void receive(int from, Message message) {";
+    String wrong = replaced(afterStepOfChapter4(2), "prev <= log.size() && ", "");
+    open(page, EMPTY_PAGE);
+    write(replaced(wrong, receive, receive + "System.out.println(message);"));
+    click("Run Stage 2");
+    assertThat(page.locator(".step-details")).containsText("throws in termAt (MyRaft.java:");
+    assertThat(page.locator(".printed")).containsText(Pattern.compile("prevLogIndex=4.*$"));
   }
 
   @ParameterizedTest
@@ -312,7 +364,7 @@ class SiteBrowserTest {
   void soWhatAddsTheHarmOfThePresentCodeToTheStoryOfItsMistake() throws IOException {
     open(page, ELECTION);
     write(replaced(plainRaft(), "votedFor == NOBODY || votedFor == from", "true"));
-    click("Run stage 1");
+    click("Show the story");
     page.click(".story button:text-is('So what?')");
     assertThat(page.locator("#harm")).containsText("The harm");
     assertThat(page.locator(".story")).containsText(Rule.ONE_VOTE_PER_TERM.sentence());
@@ -448,10 +500,10 @@ class SiteBrowserTest {
     String methods = "public void addVoter(int server) {} public void removeServer(int server) {}";
     write(replaced(started, "implements RaftServer {", "implements MemberServer {" + methods));
     click("Run all stages");
-    assertThat(verdict()).hasText("Your own Raft: 0 of 100 points");
+    assertThat(verdict()).containsText("is next");
     assertThat(page.locator("#panel-result table + p")).containsText("earlier stages count");
     assertThat(page.locator("#panel-result tr.passed")).hasCount(3);
-    assertThat(page.locator("#panel-result tr.failed")).containsText("Stage 4");
+    assertThat(page.locator("#panel-result tr.failed")).hasCount(0);
     click("Show the difference");
     assertThat(page.locator(".difference")).hasCount(0);
     click("Show it anyway");
@@ -473,7 +525,7 @@ class SiteBrowserTest {
     click("MyStore.java");
     String store = Submissions.ours(RaftLesson.STORE, "Store");
     write(replaced(store, "outside.read(lastRead)", "readable(lastRead)"));
-    click("Run Stage 6");
+    click("Show the story");
     assertThat(verdict()).hasText(Pattern.compile("^Your own Raft: (1?\\d|2[0-5]) of 50 points"));
     assertThat(page.locator("#panel-result table + p")).containsText("runs without faults pass");
     click("Open it in the diagram");
@@ -488,7 +540,9 @@ class SiteBrowserTest {
     assertThat(editorText()).contains(StartingFiles.emptyMethod(RaftLesson.ARCHIVE));
     assertThat(page.locator(":is(#play, #run-all, #start):visible")).hasCount(0);
     assertThat(page.locator("#given")).hasText("Given code: Archive, Bucket");
-    click("Run stage 8");
+    click("Run Stage 8");
+    assertThat(verdict()).hasText("Step 1 is next.");
+    page.click("#panel-result button:text-is('Show the story')");
     assertThat(verdict()).hasText("Your own archive: 0 of 50 points");
     assertThat(page.locator(".story .moves")).containsText("Broken rule");
     assertThat(page.locator(".story button")).hasCount(0);
@@ -499,7 +553,7 @@ class SiteBrowserTest {
     write(ours);
     click("Run Stage 8");
     assertThat(verdict()).hasText("Your own archive: 50 of 50 points");
-    assertThat(page.locator("#panel-result a")).hasText("Next: chapter 15");
+    assertThat(page.locator("#panel-result a.button")).hasText("Next: chapter 15");
     click("Compare with our solution");
     assertThat(page.locator("#panel-solution")).containsText("class PlainArchive");
 
@@ -548,7 +602,7 @@ class SiteBrowserTest {
     write(
         replaced(
             stalls.source("MyRaft"), receive, receive + "System.out.println(\"got \" + message);"));
-    click("Run stage 2");
+    click("Show the story");
     assertThat(page.locator(".story")).containsText("Then this exchange repeats.");
     assertThat(page.locator(".printed")).containsText("got AppendEntries");
     click("Open it in the diagram");
@@ -562,7 +616,7 @@ class SiteBrowserTest {
     click("Stage 1");
     double height = page.locator("#panel").boundingBox().height;
     write(replaced(plainRaft(), "votedFor == NOBODY || votedFor == from", "true"));
-    click("Run stage 1");
+    click("Show the story");
     assertThat(page.locator(".ending")).isInViewport();
     assertThat(page.locator("#panel").boundingBox().height).isGreaterThan(height);
 
@@ -593,6 +647,7 @@ class SiteBrowserTest {
         progress.record('raft', progress.codeOf([workbench.files[0].name]),
             {1: 'passed', 2: 'passed', 3: 'passed'}, '100 of 100 points')""");
     assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasCount(3);
+    assertThat(stepMarks()).hasText(new String[] {"passed", "passed", "passed"});
     append("// edited");
     assertThat(page.locator(".chip[data-state=passed].old")).hasCount(3);
     open(page, "index.html");
@@ -602,12 +657,11 @@ class SiteBrowserTest {
     open(page, EMPTY_PAGE);
     click("Stage 1");
     click("Run Stage 1");
-    assertThat(page.locator(".chip[data-state=failed]:not(.old)")).hasText("Stage 1");
+    assertThat(page.locator(".chip[data-state=unfinished]")).hasText("Stage 1");
     assertThat(page.locator(".score")).isEmpty();
     click("Run all stages");
     assertThat(page.locator(".score:not(.old)")).hasText("0 of 100 points");
-    assertThat(page.locator("#panel-result tr.failed")).hasCount(3);
-    assertThat(page.locator(".story")).hasCount(1);
+    assertThat(page.locator(FAILURES)).hasCount(0);
     assertThat(page.locator(".chip[data-state=passed]")).hasCount(0);
     assertThat(page.locator("#panel-result.old")).hasCount(0);
     append(" again");
@@ -889,6 +943,14 @@ class SiteBrowserTest {
     return Submissions.ours(RaftLesson.FIGURE_2, "Raft");
   }
 
+  private static String withMistakeThatNoStepFinds() throws IOException {
+    return replaced(plainRaft(), "|| votedFor == from", "|| me == 2");
+  }
+
+  private static String afterStepOfChapter4(int number) throws IOException {
+    return Submissions.after(OurSteps.of(Goal.REPLICATION).get(number - 1)).get(Workbench.MY_RAFT);
+  }
+
   private static String solved() throws IOException {
     return Starter.solved(part(), exercise -> true);
   }
@@ -940,6 +1002,11 @@ class SiteBrowserTest {
 
   private Locator verdict() {
     return page.locator("#panel-result:not(.outdated) .verdict");
+  }
+
+  /** Returns the states in the headings of the chapter that the reader sees. */
+  private Locator stepMarks() {
+    return page.locator("article:visible .step-state");
   }
 
   private FrameLocator diagram() {

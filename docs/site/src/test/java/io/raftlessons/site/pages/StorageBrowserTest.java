@@ -186,6 +186,7 @@ class StorageBrowserTest {
   void zipRestoresFilesAndProgressOfAllLessonsAfterTheStorageIsDeleted() throws IOException {
     storeAsVersion05(SPRING);
     write(SPRING + EMPTY_PAGE, "// Größe 课");
+    page.evaluate("progress.save('raft', {tasks: {2: 'unfinished'}, steps: {'step-4.1': 'next'}})");
     Path download = downloadAll();
     try (ZipFile zip = new ZipFile(download.toFile())) {
       ZipEntry entry =
@@ -204,6 +205,8 @@ class StorageBrowserTest {
     assertThat(page.locator("a[data-task='1.1']")).hasAttribute("data-state", "passed");
     page.navigate(SPRING + EMPTY_PAGE);
     assertThat(text()).isEqualTo("// Größe 课");
+    assertThat(page.locator("a[data-task='2']")).hasAttribute("data-state", "unfinished");
+    assertThat(page.locator("article [data-step='step-4.1']")).hasText("next");
     restore("before the upload");
     assertThat(text()).isEqualTo("// begun again");
   }
