@@ -14,8 +14,11 @@ final class CommandButtons {
   private static final String COMMENT = "\\s+# ";
   private static final String WATCH = "./lab watch raft";
 
-  /** The comment of {@link #WATCH}. The page saves at every key, so it cannot grade at each save. */
-  private static final String CHECKS_ONCE = "checks once. Click again after each step, or use Run below the editor";
+  /**
+   * The comment of {@link #WATCH}. The page saves at every key, so it cannot grade at each save.
+   */
+  private static final String CHECKS_ONCE =
+      "checks once. Click again after each step, or use Run below the editor";
 
   /** The label of each button by its command, except for commands that name a scenario. */
   private final Map<String, String> labels = new HashMap<>();

@@ -27,7 +27,10 @@ record StageStep(ChapterStep step, List<String> hints) {
       String start = "Step " + step.number() + ":";
       Heading heading =
           text.heading(start)
-              .orElseThrow(() -> new IllegalStateException(text.path() + " lacks the heading '" + start + "'"));
+              .orElseThrow(
+                  () ->
+                      new IllegalStateException(
+                          text.path() + " lacks the heading '" + start + "'"));
       text.insertBefore(heading, "<div id=\"%s\"></div>".formatted(step.id()));
     }
   }

@@ -67,7 +67,7 @@ record Task(
         lesson.name() + "/" + (isStep ? "exercises/README.md" : exercise.place()),
         isStep ? "Step " + exercise.place().substring(STEP.length()) + ":" : name,
         givenFiles(lesson, exercise),
-List.of(),
+        List.of(),
         Map.of("methods", methods, "hints", Hints.of(exercise), "minutes", exercise.minutes()));
   }
 
@@ -118,7 +118,7 @@ List.of(),
         Chapter.ofStage(goal.number()).path(),
         name + ":",
         interfaces(home).stream().map(Task::fileOf).toList(),
-home == graded ? StageStep.of(goal) : List.of(),
+        home == graded ? StageStep.of(goal) : List.of(),
         details);
   }
 

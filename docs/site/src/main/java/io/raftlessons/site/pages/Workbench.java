@@ -73,7 +73,7 @@ record Workbench(
                   "editor.js",
                   "panel.js",
                   "steps.js",
-"task-panels.js",
+                  "task-panels.js",
                   "results.js",
                   "stages.js",
                   "runner.js",

@@ -1,7 +1,5 @@
 package io.raftlessons.site.raft;
 
-import io.raftlessons.emptypage.steps.ChapterChecks;
-import io.raftlessons.emptypage.steps.StepCheck;
 import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
@@ -12,6 +10,8 @@ import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
 import io.raftlessons.emptypage.lab.Grading;
 import io.raftlessons.emptypage.lab.NextStep;
+import io.raftlessons.emptypage.steps.ChapterChecks;
+import io.raftlessons.emptypage.steps.StepCheck;
 import io.raftlessons.site.worker.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,8 +46,8 @@ final class BrowserGrading implements Grading.Solution {
     stages = goals.stream().map(goal -> StageGrader.of(reporting, goal)).toList();
     grading = new Grading(solution.lesson(), goals, report::add);
     if (request.showsSteps()) {
- grading.showSteps();
-}
+      grading.showSteps();
+    }
     grading.begin(this);
   }
 

@@ -133,10 +133,8 @@ public final class BrowserRaft {
   /** Makes this worker the assistant of a worker whose {@link #beginGrading} has succeeded. */
   @JSExport
   public static void beginAssisting(String arguments) {
-List<Goal> goals = GradeRequest.parse(lesson, arguments).goals();
-    assistant =
-        new Assistant(
-            new InterpretedSolution(lesson, classes), goals, PRINTS);
+    List<Goal> goals = GradeRequest.parse(lesson, arguments).goals();
+    assistant = new Assistant(new InterpretedSolution(lesson, classes), goals, PRINTS);
   }
 
   /** Plays walks for a short time. Returns their lines for {@link #grade}, or "" at the end. */

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 final class ProgressReports implements Consumer<Runnable> {
   private static final long NANOS_BETWEEN_REPORTS = 200_000_000;
-  private static final int CALLS_BETWEEN_CLOCK_READS = 200;
+  private static final int CALLS_BETWEEN_CLOCK_READS = 10;
 
   private final Supplier<Map<String, Object>> progress;
   private long reportedAt = System.nanoTime();

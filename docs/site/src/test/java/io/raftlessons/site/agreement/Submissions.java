@@ -1,12 +1,12 @@
 package io.raftlessons.site.agreement;
 
-import io.raftlessons.emptypage.check.Goal;
-import io.raftlessons.emptypage.lab.OurSteps;
-import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.Bug;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.exercise.Assignment;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.lab.OurSteps;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StartingFiles;
 import io.raftlessons.emptypage.lab.Variant;
@@ -120,8 +120,10 @@ public final class Submissions {
     Map<String, String> files = new TreeMap<>();
     for (int i = 0; i < ours.size(); i++) {
       String kind = lesson.classes().get(i);
-      String text = ours.get(i).replaceFirst("package .*;", "package " + lesson.packageName() + ";");
-      files.put(lesson.packagePath() + "/My" + kind + ".java", text.replace("Plain" + kind, "My" + kind));
+      String text =
+          ours.get(i).replaceFirst("package .*;", "package " + lesson.packageName() + ";");
+      files.put(
+          lesson.packagePath() + "/My" + kind + ".java", text.replace("Plain" + kind, "My" + kind));
     }
     return files;
   }
