@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.steps;
 
-
 import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.Message;
@@ -42,7 +41,8 @@ public final class ElectionChecks implements ChapterChecks {
             this::candidateKeepsItsOwnVote,
             this::adoptsTheTermOfAReply,
             this::voteRestartsTheTimer,
-            this::refusalKeepsTheTimer),
+            this::refusalKeepsTheTimer,
+            this::higherTermKeepsTheTimer),
         step(
             3,
             "a majority elects a leader",
@@ -149,6 +149,14 @@ public final class ElectionChecks implements ChapterChecks {
     s0.receive(1, new RequestVote(1, 0, 0));
     s0.keepReceiving(2, round -> new RequestVote(1, 0, 0), "RequestVote term=1");
     s0.expectElection(true, "s0 times out, because a refusal does not restart its timer (rule 3).");
+  }
+
+  private void higherTermKeepsTheTimer(Scene scene) {
+    ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    s0.timeOut();
+    s0.keepReceiving(1, round -> new RequestVoteReply(1 + round, false), "a refusal of a new term");
+    s0.expectElection(
+        true, "s0 times out, because a higher term alone does not restart its timer (rule 3).");
   }
 
   // Step 3

@@ -34,9 +34,10 @@ class Figure2StepsTest extends StepsContract {
     assertThat(nextStep(Implementation.of(InboxRaft::new))).isEmpty();
   }
 
+  /** Its follower understands only requests that begin at the first entry. */
   @Test
   void designThatSendsItsWholeLogLacksNoStep() {
-    assertThat(nextStep(Implementation.of(WholeLogRaft::new))).isEmpty();
+    assertOnlyTheStagePasses(Implementation.of(WholeLogRaft::new));
   }
 
   @Test

@@ -78,7 +78,7 @@ class RaftCommandTest {
   void harmGoesOnFromASecondVoteToTwoLeadersAndSavesThatStory() throws IOException {
     write("votedFor = from;", "");
     assertThatThrownBy(() -> lab("harm")).hasMessageContaining("Run ./lab raft first");
-    assertThat(lab("1")).contains("Broken rule").doesNotContain("both lead");
+    assertThat(lab("1")).contains("next    step 2").doesNotContain("both lead");
 
     assertThat(lab("harm"))
         .containsSubsequence(
@@ -132,13 +132,13 @@ class RaftCommandTest {
   @Test
   void allStagesAreGradedAndTheFirstFailureAlwaysTellsTheSameStory() throws IOException {
     write("votes.clear();", "");
-    String report = lab();
+    String report = lab("story");
     assertThat(report)
         .containsSubsequence(
             "FAILED", "Stage 3", "that of stage 1", "Broken rule: A leader has the votes", "1. s")
         .containsOnlyOnce("Broken rule:")
         .doesNotContain("What does it cost?")
-        .isEqualTo(lab());
+        .isEqualTo(lab("story"));
     assertThat(passed).isFalse();
   }
 
@@ -204,7 +204,7 @@ class RaftCommandTest {
         "outside.save(new Saved(currentTerm, votedFor, log));",
         "List<Entry> all = new ArrayList<>(log); all.add(0, new Entry(0, null));"
             + "outside.save(new Saved(currentTerm, votedFor, all));");
-    assertThat(lab("3")).containsSubsequence("FAILED", "add a second placeholder");
+    assertThat(lab("story", "3")).containsSubsequence("FAILED", "add a second placeholder");
   }
 
   @ParameterizedTest
@@ -225,7 +225,7 @@ class RaftCommandTest {
   @Test
   void storyThatEndsAtARuleNamesTheSearchForTheHarm() throws IOException {
     write("votes.clear();", "");
-    assertThat(lab("1")).contains("./lab raft harm searches");
+    assertThat(lab("story", "1")).contains("./lab raft harm searches");
   }
 
   @Test
@@ -312,7 +312,7 @@ class RaftCommandTest {
   @Test
   void playOpensTheLastStoryAndLeavesOtherNamesAlone() throws Exception {
     write("votes.clear();", "");
-    assertThat(lab("1")).contains("./lab play raft opens this story");
+    assertThat(lab("story", "1")).contains("./lab play raft opens this story");
     assertThat(play("figure8")).isEmpty();
     try (PlayServer page = play("raft").orElseThrow();
         InputStream html = URI.create(page.get()).toURL().openStream()) {

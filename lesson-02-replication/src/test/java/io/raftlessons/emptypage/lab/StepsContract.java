@@ -141,7 +141,7 @@ public abstract class StepsContract {
     }
   }
 
-  private void assertOnlyTheStagePasses(Implementation design) {
+  protected void assertOnlyTheStagePasses(Implementation design) {
     Goal goal = OurSteps.goalOf(nextStep(design).orElseThrow().step());
     assertThat(StepCheck.runAll(design, Checker.check(design, goal)))
         .noneMatch(result -> result.state() == State.NEXT);

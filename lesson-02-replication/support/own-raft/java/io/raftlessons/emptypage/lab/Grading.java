@@ -179,7 +179,7 @@ public final class Grading {
             goal ->
                 String.format(
                     Locale.ROOT,
-                    "Steps earn no points. Stage %d gives its %d points at the end of chapter %d.",
+                    "Steps earn no points. Stage %d is worth %d, and passes at the end of chapter %d.",
                     goal.number(),
                     lesson.points(goal),
                     Chapter.ofStage(goal.number()).number()));
