@@ -412,7 +412,7 @@
           </configuration>
           <executions>
             <execution>
-              <id>simulator</id>
+              <id>simulator-and-compat</id>
               <phase>generate-sources</phase>
               <goals>
                 <goal>add-source</goal>
@@ -420,6 +420,7 @@
               <configuration>
                 <sources>
                   <source>src/sim/java</source>
+                  <source>src/compat/java</source>
                 </sources>
               </configuration>
             </execution>

@@ -9,6 +9,7 @@ import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import org.junit.jupiter.api.Test;
 
 /** Prints the stories that chapters 2 and 6 show, and checks what they say about them. */

@@ -10,6 +10,8 @@ import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.cost.Cost;
 import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
+import io.raftlessons.emptypage.lesson2.TunedRaft;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import java.io.IOException;
 import java.nio.file.Path;

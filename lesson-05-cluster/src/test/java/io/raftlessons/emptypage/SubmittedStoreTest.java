@@ -43,7 +43,7 @@ class SubmittedStoreTest {
     Path directory = root.resolve("in").resolve(student).resolve(lesson.directory());
     return Files.writeString(
         Files.createDirectories(directory).resolve("My" + kind + ".java"),
-        text.replace("Plain" + kind, "My" + kind));
+        lesson.asStudentsClass(text));
   }
 
   /** Hands in a file, whose path begins with the name of the student. */

@@ -195,7 +195,7 @@ public final class OwnRaftFiles {
     }
     String path = file.packageName().replace('.', '/') + "/" + file.name();
     for (Lesson each : Lesson.all()) {
-      for (Path root : List.of(Path.of("src/main/java"), Path.of("src/test/java"))) {
+      for (String root : List.of("src/main/java", "src/compat/java", "src/test/java")) {
         if (Files.exists(each.directory().resolve(root).resolve(path))) {
           return true;
         }

@@ -42,7 +42,7 @@ class ElectionStepTest {
   void writeFiles() throws IOException {
     System.setProperty(ROOT, root.toString());
     Files.createDirectories(first.resolveSibling(""));
-    Files.copy(LessonStep.ours(FIGURE_2, "lesson1/PlainRaft.java"), first);
+    Files.copy(Variant.solutionFiles(1).get(0), first);
     edit(first, "PlainRaft", "MyRaft");
     try (FileSystem released =
         FileSystems.newFileSystem(Path.of("src/test/resources/released/starters.zip"))) {

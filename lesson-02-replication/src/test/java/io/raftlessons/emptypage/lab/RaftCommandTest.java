@@ -45,7 +45,7 @@ class RaftCommandTest {
 
   /** Writes PlainRaft as MyRaft. The arguments are pairs of a text and its replacement. */
   private void write(String... edits) throws IOException {
-    source = TextFile.readString(Variant.PLAIN_RAFT).replace("PlainRaft", "MyRaft");
+    source = RaftLesson.FIGURE_2.asStudentsClass(TextFile.readString(Variant.PLAIN_RAFT));
     for (int i = 0; i < edits.length; i += 2) {
       assertThat(source).containsOnlyOnce(edits[i]);
       source = source.replace(edits[i], edits[i + 1]);
@@ -301,12 +301,13 @@ class RaftCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"PlainRaft", "TunedRaft"})
+  @ValueSource(strings = {"PlainRaft", "TunedRaft", "lesson2.PlainRaft", "lesson2.TunedRaft"})
   void classThatUsesOurSolutionIsRefused(String ours) throws IOException {
-    write("this.me = me;", "this.me = me; new " + ours + "(me, servers, saved, outside);");
+    String type = "io.raftlessons.emptypage." + ours;
+    write("this.me = me;", "this.me = me; new " + type + "(me, servers, saved, outside);");
     assertThatThrownBy(this::lab)
         .isInstanceOf(UsageException.class)
-        .hasMessageContaining("uses " + ours);
+        .hasMessageContaining("uses " + ours.replace("lesson2.", ""));
   }
 
   @Test

@@ -52,6 +52,13 @@ class StartingFilesTest {
   }
 
   @Test
+  void ourSolutionOfLesson2MovesToThePackageOfLesson3() {
+    String ours = "package io.raftlessons.emptypage.lesson2;\nclass PlainRaft {}";
+    assertThat(StartingFiles.of(RaftLesson.MEMBERS, Map.of("PlainRaft.java", ours)).get("MyRaft.java"))
+        .startsWith("package io.raftlessons.emptypage.lesson3;");
+  }
+
+  @Test
   void ourSolutionIsRenamedAndLesson5GetsAStore() {
     String ours = "package io.raftlessons.emptypage.lesson4;\nclass PlainRaft {}";
     Map<String, String> files = StartingFiles.of(RaftLesson.STORE, Map.of("PlainRaft.java", ours));

@@ -37,7 +37,7 @@ class SubmittedRaftTest {
 
   /** Hands in PlainRaft as MyRaft, with one replacement. */
   private Path submit(String student, String text, String replacement) throws IOException {
-    String source = TextFile.readString(Variant.PLAIN_RAFT).replace("PlainRaft", "MyRaft");
+    String source = RaftLesson.FIGURE_2.asStudentsClass(TextFile.readString(Variant.PLAIN_RAFT));
     assertThat(source).contains(text);
     Path directory = Files.createDirectories(root.resolve("in").resolve(student));
     Files.writeString(directory.resolve("MyRaft.java"), source.replace(text, replacement));

@@ -3,7 +3,7 @@ package io.raftlessons.emptypage.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;

@@ -17,7 +17,7 @@ public final class ElectionStep {
 
   /** Returns our solution of chapter 2 as the text of the student's MyRaft. */
   public static String oursAsMyRaft() throws IOException {
-    return TextFile.readString(LessonStep.ours(LESSON, "lesson1/" + LessonStep.PLAIN_RAFT))
+    return TextFile.readString(Variant.solutionFiles(1).get(0))
         .replace(LESSON.packageName() + ".lesson1;", LESSON.packageName() + ";")
         .replaceFirst("import .*\\.RaftServer;\\R", "")
         .replaceFirst("(?s)/\\*\\*.*?\\*/", "/** Your own Raft. */")

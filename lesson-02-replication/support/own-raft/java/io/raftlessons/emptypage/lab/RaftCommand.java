@@ -263,7 +263,7 @@ public final class RaftCommand implements LessonCommand {
     boolean isLesson2 = lesson == RaftLesson.FIGURE_2;
     if (isLesson2 && args.get(0).equals("diff")) {
       throw new UsageException(
-          "./lab raft diff works in lessons 3 to 5. Our solutions of lessons 1 and 2 are in "
+          "./lab raft diff works in lessons 3 to 5. Our solution of lesson 2 is in "
               + lesson.solutionDirectory());
     }
     if (args.size() == 2 && args.get(0).equals("diff")) {

@@ -26,6 +26,10 @@ public enum RaftLesson {
   /** The package of the student's classes in lesson 1. */
   public static final String FIRST_PACKAGE = "io.raftlessons.emptypage.lesson1";
 
+  /** The directory of our solution of lesson 1, relative to the repository. */
+  static final String FIRST_SOLUTION_DIRECTORY =
+      FIRST_MODULE + "/src/main/java/io/raftlessons/emptypage/lesson1";
+
   /** The points of a stage that an earlier lesson has introduced. */
   private static final int EARLIER_STAGE_POINTS = 10;
 
@@ -102,7 +106,7 @@ public enum RaftLesson {
     return directory;
   }
 
-  /** Returns the package of the student's classes, which is also that of our solution. */
+  /** Returns the package of the student's classes. */
   public String packageName() {
     return "io.raftlessons.emptypage" + (this == FIGURE_2 ? "" : ".lesson" + number);
   }
@@ -112,12 +116,24 @@ public enum RaftLesson {
     return packageName().replace('.', '/');
   }
 
-  /**
-   * Returns the directory of our solution, relative to the repository. Lesson 2's solution shares
-   * the package of RaftServer, so that solution is in the module of lesson 1.
-   */
+  /** Returns the package of our solution. From lesson 3 on, it is also the student's package. */
+  public String solutionPackage() {
+    return "io.raftlessons.emptypage.lesson" + number;
+  }
+
+  /** Returns the directory of our solution, relative to the repository. */
   public String solutionDirectory() {
-    return (this == FIGURE_2 ? FIRST_MODULE : directory) + "/src/main/java/" + packagePath();
+    return directory + "/src/main/java/" + solutionPackage().replace('.', '/');
+  }
+
+  /** Returns the source of one of our classes, moved to the student's package. */
+  String inStudentsPackage(String ours) {
+    return ours.replace("package " + solutionPackage() + ";", "package " + packageName() + ";");
+  }
+
+  /** Returns the source of one of our classes, with the student's package and class name. */
+  public String asStudentsClass(String ours) {
+    return inStudentsPackage(ours).replaceAll("Plain(Raft|Store|Ingress|Archive)", "My$1");
   }
 
   /** Returns the lesson whose solution this lesson starts from. Lesson 2 has none. */

@@ -129,7 +129,7 @@ public final class StartingFiles {
    * Returns the first files of a lesson from 2 to 5, by names such as {@code MyRaft.java}.
    *
    * @param before the texts of the lesson before by their names: MyRaft.java with its helpers, or
-   *     PlainRaft.java. The ingress and the archive start empty, and use none of these texts
+   *     from lesson 3 on PlainRaft.java. The ingress and the archive start empty, and use none of these texts
    */
   public static Map<String, String> of(RaftLesson lesson, Map<String, String> before) {
     if (!lesson.hasRaft()) {
@@ -139,7 +139,7 @@ public final class StartingFiles {
     Map<String, String> files = new TreeMap<>(before);
     String ours = files.remove("PlainRaft.java");
     if (ours != null) {
-      files.putIfAbsent("MyRaft.java", ours.replace("PlainRaft", "MyRaft"));
+      files.putIfAbsent("MyRaft.java", lesson.previous().asStudentsClass(ours));
     }
     List<String> texts = List.copyOf(files.values());
     Map<String, String> started = new TreeMap<>();

@@ -99,7 +99,7 @@ public record Variant(
 
   /** Returns the source files of our solution of a chapter, the main class first. */
   public static List<Path> solutionFiles(RaftLesson lesson, int step) {
-    Path directory = ROOT.resolve(lesson.solutionDirectory() + (step == 1 ? "/lesson1" : ""));
+    Path directory = ROOT.resolve(step == 1 ? RaftLesson.FIRST_SOLUTION_DIRECTORY : lesson.solutionDirectory());
     return lesson.classes().stream()
         .map(type -> directory.resolve("Plain" + type + ".java"))
         .toList();
@@ -191,9 +191,10 @@ public record Variant(
     return source(name);
   }
 
-  /** Returns the source code of the main class, in which that class has another name. */
+  /** Returns the source code of the main class, with another name and in the student's package. */
   public String source(String className) throws IOException {
-    return editedLines().get(0).replace("Plain" + lesson.classes().get(0), className);
+    String source = lesson.inStudentsPackage(editedLines().get(0));
+    return source.replace("Plain" + lesson.classes().get(0), className);
   }
 
   /** Returns the variant as a student's files, by their paths below the source root. */

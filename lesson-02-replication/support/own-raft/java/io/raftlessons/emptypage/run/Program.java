@@ -162,7 +162,8 @@ public record Program(int lesson, List<String> mine) {
       return String.join(
           ".", RaftServer.class.getPackageName(), kind.toLowerCase(Locale.ROOT), simpleName(kind));
     }
-    String prefix = RaftServer.class.getPackageName() + (hasMembers() ? ".lesson" + lesson : "");
+    boolean isBesideInterface = lesson == 2 && isMine(kind);
+    String prefix = RaftServer.class.getPackageName() + (isBesideInterface ? "" : ".lesson" + lesson);
     return prefix + "." + simpleName(kind);
   }
 

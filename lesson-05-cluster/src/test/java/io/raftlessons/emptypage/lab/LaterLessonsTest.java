@@ -43,7 +43,7 @@ class LaterLessonsTest {
   /** Returns a class of our solution, Raft or Store, as the student's class. */
   private static String solution(int lesson, String kind) throws IOException {
     Path ours = LessonStep.ours(RaftLesson.numbered(lesson), "Plain" + kind + ".java");
-    return TextFile.readString(ours).replace("Plain" + kind, "My" + kind);
+    return RaftLesson.numbered(lesson).asStudentsClass(TextFile.readString(ours));
   }
 
   private RaftCommand command(int lesson) {

@@ -15,29 +15,30 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a path which a message or a comment names leads to a page in a clone. */
 class NamedPagesTest {
-  /** Pages that released messages, students' files and deployment files name. Never remove one. */
+  /** Pages in {@code docs} that released messages, students' files and deployment files name. */
   private static final List<String> RELEASED =
       List.of(
-          "docs/bug-zoo.md",
-          "docs/configuration.md",
-          "docs/course/grading.md",
-          "docs/figure2.md",
-          "docs/plain-raft.md",
-          "docs/security.md",
-          "docs/setup.md",
-          "docs/snapshots.md");
+          "bug-zoo.md",
+          "configuration.md",
+          "course/grading.md",
+          "figure2.md",
+          "plain-raft.md",
+          "security.md",
+          "setup.md",
+          "snapshots.md");
 
   private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
-  private static final Pattern MOVED = Pattern.compile("^This page has moved to .*\\((.+)\\)");
 
   private final Path root = ScriptSuite.root();
 
   @Test
-  void pagesThatReleasesNameLeadToTheirTextWithOneLink() throws IOException {
+  void olderVersionsLeadsFromEachPageThatReleasesNameToItsText() throws IOException {
+    Path table = root.resolve("docs/reference/older-versions.md");
     for (String page : RELEASED) {
-      Path file = root.resolve(page);
-      var moved = MOVED.matcher(Files.readString(file));
-      assertHasText(moved.find() ? file.resolveSibling(moved.group(1)) : file);
+      Pattern row = Pattern.compile(Pattern.quote("| " + page + " |") + ".*\\((.+)\\)");
+      var link = row.matcher(Files.readString(table));
+      assertThat(link.find()).as("%s has a row for %s", table, page).isTrue();
+      assertHasText(table.resolveSibling(link.group(1)));
     }
   }
 

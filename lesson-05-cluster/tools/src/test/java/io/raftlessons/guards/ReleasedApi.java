@@ -1,5 +1,6 @@
 package io.raftlessons.guards;
 
+import io.raftlessons.runtime.Internal;
 import japicmp.cmp.ClassesComparator;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -109,6 +111,9 @@ final class ReleasedApi {
     for (JApiClass type : classes.getClasses()) {
       String name = type.getFullyQualifiedName().substring(ROOT.length());
       add(problems, name, type);
+      if (isInternal(type.getNewClass()) && !isInternal(type.getOldClass())) {
+        problems.add(name + " DECLARED_INTERNAL");
+      }
       add(problems, name, type.getSuperclass());
       type.getInterfaces().forEach(part -> add(problems, name, part));
       type.getConstructors().forEach(part -> add(problems, name + " constructor", part));
@@ -132,6 +137,10 @@ final class ReleasedApi {
       }
     }
     return problems;
+  }
+
+  private static boolean isInternal(Optional<CtClass> type) {
+    return type.isPresent() && type.get().hasAnnotation(Internal.class);
   }
 
   private static void add(List<String> problems, String name, JApiCompatibility part) {

@@ -2,10 +2,14 @@ package io.raftlessons.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlessons.runtime.Internal;
 import java.util.List;
+import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.CtField;
 import javassist.CtNewMethod;
+import javassist.Modifier;
+import javassist.bytecode.AnnotationsAttribute;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +57,28 @@ class ReleasedApiTest {
     assertThat(new ReleasedApi("0.5.0").names())
         .contains("emptypage.RaftServer$Outside")
         .doesNotContain("runtime.StreamLayer$Outgoing");
+  }
+
+  /** An example of a class that is public only for other modules. */
+  @Internal
+  public static class Helper {
+    public static class Part {}
+  }
+
+  @Test
+  void fixtureSkipsAnInternalClassAndItsNestedClasses() throws Exception {
+    ClassPool pool = new ClassPool(true);
+    String outer = ReleasedApiTest.class.getName();
+    pool.get(outer).setModifiers(Modifier.PUBLIC);
+    List<String> names = List.of(Helper.Part.class.getName(), Helper.class.getName(), outer);
+    assertThat(ReleasedApiWriter.promised(pool, names)).containsOnlyKeys(outer);
+  }
+
+  @Test
+  void releasedClassThatIsDeclaredInternalIsReported() throws Exception {
+    String name = "guards.ReleasedApiTest$Helper";
+    api.released(name).getClassFile().removeAttribute(AnnotationsAttribute.invisibleTag);
+    assertThat(api.problems(List.of(name))).containsExactly(name + " DECLARED_INTERNAL");
   }
 
   @Test

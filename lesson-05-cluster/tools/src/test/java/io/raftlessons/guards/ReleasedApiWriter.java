@@ -1,5 +1,6 @@
 package io.raftlessons.guards;
 
+import io.raftlessons.runtime.Internal;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import javassist.bytecode.MethodInfo;
 
 /**
  * Writes the file of a {@link ReleasedApi}. It contains all public classes in the jars of lessons 1
- * to 4, and the messages of lesson 5 that operators' programs use.
+ * to 4 that are not {@link Internal}, and the messages of lesson 5 that operators' programs use.
  */
 public final class ReleasedApiWriter {
   private static final Pattern LIBRARY = Pattern.compile("lesson-0[1-4]-[a-z]+-([0-9.]+)\\.jar");
@@ -53,17 +54,7 @@ public final class ReleasedApiWriter {
       throw new IOException(cluster + " has no jars of lessons 1 to 4: name an unpacked package");
     }
     names.addAll(load(pool, cluster.resolve("lesson-05-cluster.jar"), OPERATOR_MESSAGES));
-    Map<String, CtClass> classes = new TreeMap<>();
-    // Outer classes come first. A public member of a class that no program can see is not public.
-    names.sort(Comparator.comparing(name -> name.chars().filter(c -> c == '$').count()));
-    for (String name : names) {
-      CtClass type = pool.get(name);
-      CtClass outer = type.getDeclaringClass();
-      if (isVisible(type.getModifiers())
-          && (outer == null || classes.containsKey(outer.getName()))) {
-        addWithSupertypes(type, classes);
-      }
-    }
+    Map<String, CtClass> classes = promised(pool, names);
     try (var jar = new JarOutputStream(Files.newOutputStream(ReleasedApi.file(version)))) {
       for (CtClass type : classes.values()) {
         JarEntry entry = new JarEntry(type.getName().replace('.', '/') + ".class");
@@ -72,6 +63,24 @@ public final class ReleasedApiWriter {
         signatures(type).write(new DataOutputStream(jar));
       }
     }
+  }
+
+  /** Returns those of the named classes that other programs may use, by their names. */
+  static Map<String, CtClass> promised(ClassPool pool, List<String> candidates) throws NotFoundException {
+    List<String> names = new ArrayList<>(candidates);
+    Map<String, CtClass> classes = new TreeMap<>();
+    // Outer classes come first. A public member of a class that no program can see is not public.
+    names.sort(Comparator.comparing(name -> name.chars().filter(c -> c == '$').count()));
+    for (String name : names) {
+      CtClass type = pool.get(name);
+      CtClass outer = type.getDeclaringClass();
+      if (isVisible(type.getModifiers())
+ && !type.hasAnnotation(Internal.class)
+          && (outer == null || classes.containsKey(outer.getName()))) {
+        addWithSupertypes(type, classes);
+      }
+    }
+    return classes;
   }
 
   /** Adds a jar to the pool, and returns the names of its classes that have the prefix. */

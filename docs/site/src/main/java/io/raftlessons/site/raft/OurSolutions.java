@@ -1,6 +1,6 @@
 package io.raftlessons.site.raft;
 
-import io.raftlessons.emptypage.PlainRaft;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lesson5.PlainStore;

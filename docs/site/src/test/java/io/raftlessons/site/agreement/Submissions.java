@@ -158,8 +158,7 @@ public final class Submissions {
   /** Returns our class, such as PlainRaft, under the name of the student's class. */
   public static String ours(RaftLesson lesson, String kind) throws IOException {
     Path sources = Path.of("..", lesson.solutionDirectory());
-    return TextFile.readString(sources.resolve("Plain" + kind + ".java"))
-        .replace("Plain" + kind, "My" + kind);
+    return lesson.asStudentsClass(TextFile.readString(sources.resolve("Plain" + kind + ".java")));
   }
 
   /** Returns the starter, the written submissions, and the designs that lesson 2 tests. */

@@ -1,20 +1,21 @@
-package io.raftlessons.emptypage;
+package io.raftlessons.emptypage.lesson2;
 
+import io.raftlessons.emptypage.RaftServer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Figure 2 with batches, pipelining and a fast repair. It needs at least two servers. */
-public final class TunedRaft implements RaftServer {
+/** Raft as in Figure 2 of the paper, and nothing else. It needs at least two servers. */
+public final class PlainRaft implements RaftServer {
   private enum Role {
     FOLLOWER,
     CANDIDATE,
     LEADER
   }
 
-  private static final int HEARTBEAT_TICKS = 7; // two fit into the shortest election timeout
+  private static final int HEARTBEAT_TICKS = 5;
   private static final int ELECTION_TICKS = 15;
 
   private final int me;
@@ -37,10 +38,7 @@ public final class TunedRaft implements RaftServer {
   /** Ticks until a leader's next heartbeat, or until another server's election timeout. */
   private int ticksLeft;
 
-  /** The commands that this leader appends at its next tick. They are not in the log yet. */
-  private final List<Entry> batch = new ArrayList<>();
-
-  public TunedRaft(int me, int servers, Saved saved, Outside outside) {
+  public PlainRaft(int me, int servers, Saved saved, Outside outside) {
     this.me = me;
     this.servers = servers;
     this.outside = outside;
@@ -59,9 +57,6 @@ public final class TunedRaft implements RaftServer {
 
   @Override
   public void tick() {
-    if (isLeader() && !batch.isEmpty()) {
-      appendBatch();
-    }
     if (--ticksLeft > 0) {
       return;
     }
@@ -74,16 +69,7 @@ public final class TunedRaft implements RaftServer {
 
   @Override
   public void propose(String command) {
-    batch.add(new Entry(currentTerm, command));
-    if (commitIndex == log.size()) { // an idle leader has no reason to wait for more commands
-      appendBatch();
-    }
-  }
-
-  /** Appends the waiting commands with one save, and one message for each follower. */
-  private void appendBatch() {
-    log.addAll(batch);
-    batch.clear();
+    log.add(new Entry(currentTerm, command));
     save();
     sendToAll();
   }
@@ -152,7 +138,6 @@ public final class TunedRaft implements RaftServer {
       role = Role.LEADER;
       Arrays.fill(nextIndex, log.size() + 1);
       Arrays.fill(matchIndex, 0);
-      batch.clear(); // these commands have the term of an earlier leadership
       sendToAll();
     }
   }
@@ -166,12 +151,11 @@ public final class TunedRaft implements RaftServer {
     }
   }
 
-  /** Sends the entries that were not sent yet. Without entries, the message is a heartbeat. */
+  /** Sends all entries that a follower may lack. Without entries, the message is a heartbeat. */
   private void sendEntries(int peer) {
     int prev = nextIndex[peer] - 1;
     List<Entry> entries = log.subList(prev, log.size());
     outside.send(peer, new AppendEntries(currentTerm, prev, termAt(prev), entries, commitIndex));
-    nextIndex[peer] = log.size() + 1; // if the message is lost, the follower refuses the next one
   }
 
   private void onAppendEntries(int from, AppendEntries request) {
@@ -185,26 +169,11 @@ public final class TunedRaft implements RaftServer {
     boolean matches = prev <= log.size() && termAt(prev) == request.prevLogTerm(); // step 2
     boolean success = current && matches;
     if (success) {
-      if (count > 0) { // a heartbeat changes nothing that must be saved
-        store(prev, request.entries());
-      }
+      store(prev, request.entries());
       // Step 5: entries after those of this message may be left over from an old leader
       commitUpTo(Math.min(request.leaderCommit(), prev + count));
     }
-    int hint = matches ? 0 : retryIndex(prev);
-    outside.send(from, new AppendEntriesReply(currentTerm, success, prev, count, hint, 0));
-  }
-
-  /** Returns the leader's next try: the end of this log, or the start of the conflicting term. */
-  private int retryIndex(int conflict) {
-    if (conflict > log.size()) {
-      return log.size() + 1;
-    }
-    int index = conflict;
-    while (index > commitIndex + 1 && termAt(index - 1) == termAt(conflict)) {
-      index--;
-    }
-    return index;
+    outside.send(from, new AppendEntriesReply(currentTerm, success, prev, count, 0, 0));
   }
 
   /** Deletes entries only at a conflict, because the message may be late (steps 3 and 4). */
@@ -227,11 +196,10 @@ public final class TunedRaft implements RaftServer {
     }
     if (reply.success()) {
       matchIndex[from] = Math.max(matchIndex[from], reply.prevLogIndex() + reply.count());
-      nextIndex[from] = Math.max(nextIndex[from], matchIndex[from] + 1);
+      nextIndex[from] = matchIndex[from] + 1;
       advanceCommitIndex();
-    } else if (reply.prevLogIndex() > matchIndex[from]) { // any other refusal is out of date
-      int retry = Math.min(nextIndex[from], reply.hintIndex());
-      nextIndex[from] = Math.max(retry, matchIndex[from] + 1);
+    } else if (reply.prevLogIndex() == nextIndex[from] - 1 && nextIndex[from] > 1) {
+      nextIndex[from]--; // Figure 2, leaders: retry one entry earlier
       sendEntries(from);
     }
   }
