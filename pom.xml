@@ -78,13 +78,18 @@
     <!--
       Most test JVMs run only briefly. Without the second JIT compiler they need half the processor
       time. Huge pages exist only on Linux. The profiles long and bench use both compilers.
+
+      NeverActAsServerClassMachine makes the serial collector the default. Unlike UseSerialGC, it
+      gives way to a collector in the user's environment. PrintWarnings is off while Java reads
+      the option, because newer JDKs deprecate it. .mvn/jvm.config and ./lab do the same.
     -->
-    <test.jit>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jit>
+    <test.jit>-XX:-PrintWarnings -XX:+NeverActAsServerClassMachine -XX:+PrintWarnings -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jit>
     <!-- More options for the test JVMs. -->
     <test.jvmArgs/>
     <!-- JaCoCo adds the option for its agent here. -->
     <argLine/>
-    <test.argLine>@{argLine} -Xmx${test.heap} -ea -Dfile.encoding=UTF-8 ${test.jit} ${test.jvmArgs}</test.argLine>
+    <!-- -Xms0 cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx. -->
+    <test.argLine>@{argLine} -Xms0 -Xmx${test.heap} -ea -Dfile.encoding=UTF-8 ${test.jit} ${test.jvmArgs}</test.argLine>
     <!--
       The code that the tests run on: "reference", or "mine" for the student's classes.
       See io.raftlessons.course.StudentImplementation.

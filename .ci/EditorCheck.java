@@ -334,7 +334,7 @@ final class EditorCheck {
           new ProcessBuilder(
                   java.toString(),
                   "-Xmx2g",
-                  "-XX:+UseSerialGC",
+                  "-XX:+NeverActAsServerClassMachine",
                   "-XX:TieredStopAtLevel=1",
                   "-Declipse.application=org.eclipse.jdt.ls.core.id1",
                   "-jar",

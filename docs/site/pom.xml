@@ -233,7 +233,7 @@
                 <argument>-Xms3g</argument>
                 <argument>-Xmx4g</argument>
                 <argument>-Xmn1500m</argument>
-                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:+NeverActAsServerClassMachine</argument>
                 <!-- The second JIT compiler costs more than it saves. See test.jit in the parent. -->
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>

@@ -1,13 +1,13 @@
 #!/bin/sh
 # Starts Java for the script 'lab' of a lesson, which passes its directory and its own arguments.
 # lab.cmd and prepare.cmd do the same on Windows. Launcher.java explains the rest.
-fail() { echo "lab: $1: install a JDK, 17 or later, or set JAVA_HOME" >&2; exit 2; }
+fail() { echo "lab: $1 install a JDK, 17 or later, or set JAVA_HOME" >&2; exit 2; }
 java=$JAVA_HOME/bin/java
-[ -n "$JAVA_HOME" ] && [ -x "$java" ] || java=$(command -v java) || fail "there is no java"
+[ -n "$JAVA_HOME" ] && [ -x "$java" ] || java=$(command -v java) || fail "there is no java:"
 export LAB_USER_DIRECTORY="$PWD"
 CDPATH='' cd "$1" || exit 1
 shift
 [ -f target/lab/java.args ] ||
   "$java" ../lesson-01-election/support/course/java/io/raftlessons/course/lab/launcher/Bootstrap.java ||
-  fail "$java could not compile the launcher"
+  fail "$java could not compile the launcher. Remove any option that it refuses above. Otherwise"
 exec "$java" @target/lab/java.args io.raftlessons.course.lab.launcher.Launcher "$@"

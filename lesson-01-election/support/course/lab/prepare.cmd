@@ -6,5 +6,5 @@ if exist "%JAVA_HOME%\bin\java.exe" set "LAB_JAVA=%JAVA_HOME%\bin\java.exe"
 if exist target\lab\java.args exit /b 0
 "%LAB_JAVA%" ..\lesson-01-election\support\course\java\io\raftlessons\course\lab\launcher\Bootstrap.java
 if exist target\lab\java.args exit /b 0
-echo lab: Java could not compile the launcher: install a JDK, 17 or later, or set JAVA_HOME 1>&2
+echo lab: Java could not compile the launcher. Remove any option that it refuses above. Otherwise install a JDK, 17 or later, or set JAVA_HOME 1>&2
 exit /b 1

@@ -55,9 +55,16 @@ public final class LedgerCluster {
 
   /** Returns a command that runs a class of this program. The caller may add arguments. */
   static List<String> java(Class<?> main) {
+    // -Xms0 cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx.
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     return new ArrayList<>(
-        List.of(java, "-Xmx128m", "-cp", System.getProperty("java.class.path"), main.getName()));
+        List.of(
+            java,
+            "-Xms0",
+            "-Xmx128m",
+            "-cp",
+            System.getProperty("java.class.path"),
+            main.getName()));
   }
 
   private static void stop(List<Process> servers) {

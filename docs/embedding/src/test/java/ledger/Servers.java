@@ -58,7 +58,6 @@ final class Servers implements AutoCloseable {
                   "-Djava.io.tmpdir=" + directory,
                   "-Dledger.trailing=" + TRAILING,
                   "-XX:TieredStopAtLevel=1",
-                  "-XX:+UseSerialGC",
                   "-XX:+ExitOnOutOfMemoryError"));
       processes.put(
           number,

@@ -2,6 +2,7 @@ package io.raftlessons.course.bugs;
 
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -29,8 +30,9 @@ public final class ZooJvm implements AutoCloseable {
   private static final SecureRandom NONCES = new SecureRandom();
   private static final List<String> SMALL_AND_QUICK =
       List.of(
+          "-Xms0", // cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx
           "-Xmx512m",
-          "-XX:+UseSerialGC",
+          GarbageCollector.option(),
           "-XX:TieredStopAtLevel=1",
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",

@@ -4,7 +4,6 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.RefusedFilesException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -20,6 +20,7 @@ import io.raftlessons.course.hunt.Hunt;
 import io.raftlessons.course.testrun.Grade;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.Outcome.Colour;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -217,10 +218,11 @@ public final class Grader {
     List<String> options =
         new ArrayList<>(
             List.of(
+                "-Xms0", // cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx
                 "-Xmx" + limits.heap(),
                 "-XX:MaxDirectMemorySize=64m",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-XX:+UseSerialGC",
+                GarbageCollector.option(),
                 "-XX:TieredStopAtLevel=1",
                 "-ea"));
     options.addAll(settings);

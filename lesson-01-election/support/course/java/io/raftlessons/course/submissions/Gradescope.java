@@ -44,7 +44,7 @@ public final class Gradescope {
       cd "$course/%s"
       path=$(sed "s|^|$course/|" "$course/class-path" | paste -sd:)
       mkdir -p "$base/results"
-      exec java -Xmx512m -Dgrade.total.seconds="$seconds" -Dgrade.track="$track" -cp "$path" \\
+      exec java -Xms0 -Xmx512m -Dgrade.total.seconds="$seconds" -Dgrade.track="$track" -cp "$path" \\
         io.raftlessons.course.GradeSubmission "$base/submission" "$base/results/results.json"
       """;
 

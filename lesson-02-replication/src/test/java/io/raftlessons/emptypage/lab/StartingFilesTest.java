@@ -54,7 +54,8 @@ class StartingFilesTest {
   @Test
   void ourSolutionOfLesson2MovesToThePackageOfLesson3() {
     String ours = "package io.raftlessons.emptypage.lesson2;\nclass PlainRaft {}";
-    assertThat(StartingFiles.of(RaftLesson.MEMBERS, Map.of("PlainRaft.java", ours)).get("MyRaft.java"))
+    assertThat(
+            StartingFiles.of(RaftLesson.MEMBERS, Map.of("PlainRaft.java", ours)).get("MyRaft.java"))
         .startsWith("package io.raftlessons.emptypage.lesson3;");
   }
 

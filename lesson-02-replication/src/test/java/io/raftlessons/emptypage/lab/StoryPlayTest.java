@@ -3,9 +3,9 @@ package io.raftlessons.emptypage.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.play.PlayAnswers;
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.script.CommandRun;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

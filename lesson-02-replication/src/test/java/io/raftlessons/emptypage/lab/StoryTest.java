@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.play.PlayAnswers;
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.script.CommandRun;
 import java.io.IOException;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
 import io.raftlessons.emptypage.RaftServer.Entry;
@@ -13,6 +12,7 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.network.Packets;
 import io.raftlessons.emptypage.snapshotfile.PlainSnapshotFile;
 import io.raftlessons.emptypage.snapshots.SnapshotServer;

@@ -3,12 +3,12 @@ package io.raftlessons.emptypage.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Entries;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
 import java.util.Collections;

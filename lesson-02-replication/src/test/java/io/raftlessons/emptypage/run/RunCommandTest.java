@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.exercise.OwnClass;
-import io.raftlessons.emptypage.lab.RaftLesson;
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.RaftServer;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.runtime.RealDisk;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -101,7 +101,8 @@ class RunCommandTest {
         Files.readString(OwnClass.NETWORK.solutionFile())
             .replace("Server server;", "Server server; long busy;")
             .replace("channels.get(to);", "channels.get(to);" + slowly);
-    String raft = RaftLesson.FIGURE_2.asStudentsClass(Files.readString(Variant.solutionFiles(2).get(0)));
+    String raft =
+        RaftLesson.FIGURE_2.asStudentsClass(Files.readString(Variant.solutionFiles(2).get(0)));
     var files = Map.of("MyRaft.java", raft, "MyNetwork.java", network.replace("PlainN", "MyN"));
     try (MutantCompiler compiler = new MutantCompiler()) {
       var classes = compiler.compile(files, IllegalStateException::new);

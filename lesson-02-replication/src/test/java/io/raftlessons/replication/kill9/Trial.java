@@ -1,6 +1,7 @@
 package io.raftlessons.replication.kill9;
 
 import io.raftlessons.runtime.ChildJvm;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ record Trial(long acknowledged, String problem) {
   static Trial run(Kill9Store store, Path directory, int perAppend, long record, long nanos)
       throws IOException, InterruptedException {
     Process child =
-        new ChildJvm("-Xmx256m", "-XX:+UseSerialGC")
+        new ChildJvm("-Xms0", "-Xmx256m", GarbageCollector.option())
             .running(
                 Kill9Child.class, store.label(), directory.toString(), Integer.toString(perAppend))
             .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -129,7 +129,8 @@ public final class StartingFiles {
    * Returns the first files of a lesson from 2 to 5, by names such as {@code MyRaft.java}.
    *
    * @param before the texts of the lesson before by their names: MyRaft.java with its helpers, or
-   *     from lesson 3 on PlainRaft.java. The ingress and the archive start empty, and use none of these texts
+   *     from lesson 3 on PlainRaft.java. The ingress and the archive start empty, and use none of
+   *     these texts
    */
   public static Map<String, String> of(RaftLesson lesson, Map<String, String> before) {
     if (!lesson.hasRaft()) {

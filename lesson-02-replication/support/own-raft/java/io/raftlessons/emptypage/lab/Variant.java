@@ -99,7 +99,8 @@ public record Variant(
 
   /** Returns the source files of our solution of a chapter, the main class first. */
   public static List<Path> solutionFiles(RaftLesson lesson, int step) {
-    Path directory = ROOT.resolve(step == 1 ? RaftLesson.FIRST_SOLUTION_DIRECTORY : lesson.solutionDirectory());
+    Path directory =
+        ROOT.resolve(step == 1 ? RaftLesson.FIRST_SOLUTION_DIRECTORY : lesson.solutionDirectory());
     return lesson.classes().stream()
         .map(type -> directory.resolve("Plain" + type + ".java"))
         .toList();

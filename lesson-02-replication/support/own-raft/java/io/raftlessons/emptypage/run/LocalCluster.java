@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingInt;
 
 import io.raftlessons.course.UsageException;
 import io.raftlessons.runtime.FreePorts;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,8 +34,9 @@ public final class LocalCluster implements AutoCloseable {
   private static final int MAX_PORT = 65_535;
   private static final List<String> JVM_OPTIONS =
       List.of(
+          "-Xms0", // cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx
           "-Xmx256m",
-          "-XX:+UseSerialGC",
+          GarbageCollector.option(),
           "-XX:TieredStopAtLevel=1",
           "-ea",
           "-Dfile.encoding=UTF-8",

@@ -163,7 +163,8 @@ public record Program(int lesson, List<String> mine) {
           ".", RaftServer.class.getPackageName(), kind.toLowerCase(Locale.ROOT), simpleName(kind));
     }
     boolean isBesideInterface = lesson == 2 && isMine(kind);
-    String prefix = RaftServer.class.getPackageName() + (isBesideInterface ? "" : ".lesson" + lesson);
+    String prefix =
+        RaftServer.class.getPackageName() + (isBesideInterface ? "" : ".lesson" + lesson);
     return prefix + "." + simpleName(kind);
   }
 

@@ -13,6 +13,7 @@ import java.util.List;
 final class ReplicaLauncher {
   private static final List<String> JVM_OPTIONS =
       List.of(
+          "-Xms0", // cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx
           "-Xmx1g",
           // The network libraries use these internals of the JDK for their fastest buffers.
           "--add-opens=java.base/java.lang=ALL-UNNAMED",

@@ -50,6 +50,13 @@ final class ClassArchive implements AutoCloseable {
   private static final String LIST = ".classlist";
   private static final String UNFINISHED = ".unfinished";
 
+  /**
+   * The start of a line that adds a generated class of {@code java.lang.invoke} to the archive.
+   * Under a profiler, JDK 17 looks for the file of each archived class, and crashes if there is
+   * none.
+   */
+  private static final String GENERATED_CLASS = "@lambda-form-invoker [SPECIES_RESOLVE]";
+
   /** Limits the lists of clusters that are always stopped before the archive is complete. */
   private static final int MAX_LISTS = 12;
 
@@ -273,6 +280,7 @@ final class ClassArchive implements AutoCloseable {
       text.substring(0, text.lastIndexOf('\n') + 1)
           .lines()
           .filter(line -> !line.contains(" source: "))
+          .filter(line -> !line.startsWith(GENERATED_CLASS))
           .forEach(line -> classes.add(line.replaceFirst(" id: \\d+$", "")));
     }
     return classes;

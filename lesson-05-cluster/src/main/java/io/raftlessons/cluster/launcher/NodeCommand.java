@@ -3,6 +3,7 @@ package io.raftlessons.cluster.launcher;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.Settings;
 import io.raftlessons.cluster.node.NodeMain;
+import io.raftlessons.runtime.GarbageCollector;
 import io.raftlessons.runtime.RealHost;
 import java.io.File;
 import java.io.IOException;
@@ -17,9 +18,16 @@ final class NodeCommand {
   /** The main class of the {@code cluster} command. The scripts and the jar name it, too. */
   private static final String MAIN_CLASS = "io.raftlessons.cluster.Main";
 
-  /** JVM options for processes that mostly wait: they start fast and need little memory. */
+  /**
+   * JVM options for processes that mostly wait: they start fast and need little memory. Unlike
+   * -Xmx, their heap limit gives way to a size in the user's environment.
+   */
   private static final List<String> SMALL_JVM =
-      List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
+      List.of(
+          "-XX:ErgoHeapSizeLimit=128m",
+          GarbageCollector.option(),
+          "-XX:TieredStopAtLevel=1",
+          "-XX:-UsePerfData");
 
   /** The file in which Linux says when it uses huge pages. */
   private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
@@ -91,8 +99,8 @@ final class NodeCommand {
         new ArrayList<>(HeapOptions.of(config, HeapOptions.machineMemory(), nodes));
     if (config.get(Settings.JVM_OPTIONS).stream()
         .noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
-      // It suits a small heap on a machine that three nodes share. The JVM accepts one collector.
-      options.add("-XX:+UseSerialGC");
+      // The JVM accepts only one collector.
+      options.add(GarbageCollector.option());
     }
     options.addAll(commonOptions(config));
     return options;
@@ -182,7 +190,7 @@ final class NodeCommand {
         executable().toString(),
         NATIVE_ACCESS,
         "-Xshare:dump",
-        "-Xmx256m",
+        "-XX:ErgoHeapSizeLimit=256m",
         "-XX:SharedClassListFile=" + list,
         "-XX:SharedArchiveFile=" + archive,
         "-cp",

@@ -10,6 +10,7 @@ import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.launcher.Commands.Result;
 import io.raftlessons.runtime.ChildJvm;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -58,7 +59,7 @@ final class BenchCluster implements AutoCloseable {
    */
   Process upInAnotherProcess() throws IOException {
     ProcessBuilder up =
-        new ChildJvm("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+        new ChildJvm("-Xms0", "-Xmx128m", GarbageCollector.option(), "-XX:TieredStopAtLevel=1")
             .running(Main.class, "up", "--detach");
     up.environment().putAll(commands.environment);
     return up.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();

@@ -267,7 +267,7 @@ class ClusterBenchmark {
     try (SdkServices services = new SdkServices(project);
         ServiceAlone alone = new ServiceAlone(services.uri(), "Greetings/plain", NAME);
         BenchCluster cluster = BenchCluster.up(data("services"))) {
-      services.start(List.of("-Xmx256m"));
+      services.start(List.of("-Xms0", "-Xmx256m"));
       cluster.register(services.uri());
       Load.ofCalls(alone::caller, KEYS, 64).run(Duration.ZERO, WARM_UP);
       through(cluster, "/Greetings/plain", NAME, 64).run(Duration.ZERO, WARM_UP);

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.runtime.FreePorts;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ public final class SdkServices implements AutoCloseable {
       """;
 
   private static final String BUILD_LOG = "build.log";
-  private static final String FAST_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+  private static final String FAST_START = "-XX:TieredStopAtLevel=1";
 
   /** A run of Maven, and the file with its output. */
   private record Build(Process maven, Path log) {}
@@ -130,7 +131,7 @@ public final class SdkServices implements AutoCloseable {
 
   /** Starts the services for a short test. They listen a moment later. */
   void start() throws IOException, InterruptedException {
-    start(List.of(FAST_START.split(" ")));
+    start(List.of(FAST_START, GarbageCollector.option()));
   }
 
   /** Starts the services with these options of the JVM. They listen a moment later. */

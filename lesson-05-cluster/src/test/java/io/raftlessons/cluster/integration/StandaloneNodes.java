@@ -13,6 +13,7 @@ import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.launcher.NodeArchive;
 import io.raftlessons.cluster.launcher.ThreeNodes;
 import io.raftlessons.cluster.s3.EmbeddedS3;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -144,7 +145,8 @@ final class StandaloneNodes implements AutoCloseable {
   void start(Program program, int node, String... settings) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(
+        List.of("-Xms0", "-Xmx256m", GarbageCollector.option(), "-XX:TieredStopAtLevel=1"));
     command.addAll(program.options());
     command.addAll(List.of("-Dlogback.configurationFile=logback.xml", "-cp"));
     command.add(program.classPath());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -29,6 +31,9 @@ class ClassArchiveTest {
   /** The program whose classes are archived. */
   static final class Greeting {
     public static void main(String[] args) {
+      // For these types of bound arguments, Java generates a class that the JDK has no file for.
+      MethodType type = MethodType.methodType(void.class, float.class, double.class);
+      MethodHandles.insertArguments(MethodHandles.empty(type), 0, 1f, 2d);
       System.out.println("hello");
     }
   }
@@ -69,6 +74,7 @@ class ClassArchiveTest {
     command.addAll(List.of(more));
     command.addAll(List.of("-cp", jar, Greeting.class.getName()));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.directory(temporary.toFile()); // A crash writes its report into this directory.
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -113,6 +119,16 @@ class ClassArchiveTest {
         .contains(Greeting.class.getName() + " source: shared objects file");
     Files.setLastModifiedTime(library, FileTime.fromMillis(0));
     assertThat(run(options)).isEqualToIgnoringNewLines("hello");
+  }
+
+  @Test
+  @Tag("slow")
+  void jvmWithTheArchiveSurvivesAFlightRecording() throws Exception {
+    run(open().jvmOptions());
+    open().createIfRoom(ENOUGH_BYTES, messages::add);
+
+    assertThat(run(open().jvmOptions(), "-Xshare:on", "-XX:StartFlightRecording"))
+        .contains("hello");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.raftlessons.cluster.config.ClusterIdentity;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.launcher.Commands.Result;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -191,7 +192,8 @@ class ClusterCommandTest {
         .startsWith("-Xmx1g ")
         .endsWith(" -XX:+UseG1GC -Da=b")
         .doesNotContain("SerialGC"); // the JVM refuses to start with two collectors
-    assertThat(cluster.run("node", "--print-jvm-options").out()).contains("-XX:+UseSerialGC");
+    assertThat(cluster.run("node", "--print-jvm-options").out())
+        .contains(GarbageCollector.option());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlessons.cluster.Main;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.LocalHttp;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -137,7 +138,7 @@ public record NodeArchive(String classPath, String options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FAST);
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:ArchiveClassesAtExit=" + ARCHIVE));
+    command.addAll(List.of(GarbageCollector.option(), "-XX:ArchiveClassesAtExit=" + ARCHIVE));
     command.addAll(List.of("-Dlogback.configurationFile=logback.xml", "-cp", classPath));
     command.addAll(List.of(Main.class.getName(), "node"));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

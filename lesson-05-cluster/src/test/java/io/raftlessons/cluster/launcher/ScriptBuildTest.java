@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +30,8 @@ class ScriptBuildTest {
         *test-compile*) mkdir -p $course && touch $course/Todo.class ;;
       esac
       """;
+
+  private static final String SOURCE = "lesson-05-cluster/src/compat/Old.java";
 
   private Path root;
 
@@ -69,6 +73,31 @@ class ScriptBuildTest {
 
     write("mvnw", MAVEN);
     assertThat(cluster(0, "up")).startsWith("building (the last build did not finish)");
+  }
+
+  @Test
+  void sourceWithATimeInTheFutureIsBuiltOnlyOnce() throws Exception {
+    Files.setLastModifiedTime(write(SOURCE, "a"), FileTime.from(Instant.now().plusSeconds(7200)));
+    cluster(0, "up");
+    assertThat(cluster(0, "status")).isEqualTo("started\n");
+  }
+
+  @Test
+  void sourceThatIsReplacedByAnOlderFileOrDeletedIsBuiltAgain() throws Exception {
+    write(SOURCE, "a");
+    cluster(0, "up");
+    Files.setLastModifiedTime(write(SOURCE, "b"), FileTime.fromMillis(0));
+    assertThat(cluster(0, "up")).startsWith("building (sources have changed)");
+    Files.delete(root.resolve(SOURCE));
+    assertThat(cluster(0, "up")).startsWith("building (sources have changed)");
+  }
+
+  @Test
+  void jarThatTheUserHasBuiltAfterAnEditIsNotBuiltAgain() throws Exception {
+    cluster(0, "up");
+    write(SOURCE, "a");
+    write("lesson-05-cluster/target/lesson-05-cluster.jar", "built with ./mvnw package");
+    assertThat(cluster(0, "up")).isEqualTo("started\n");
   }
 
   private Path write(String path, String text) throws IOException {

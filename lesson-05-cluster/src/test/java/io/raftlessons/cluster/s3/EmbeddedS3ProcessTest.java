@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,9 +71,10 @@ class EmbeddedS3ProcessTest {
                 "-c",
                 limits + " exec \"$0\" \"$@\"",
                 java,
+                "-Xms0",
                 "-Xmx40m",
                 "-XX:MaxDirectMemorySize=16m",
-                "-XX:+UseSerialGC",
+                GarbageCollector.option(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 "-cp",

@@ -72,6 +72,7 @@ class ByHandTest {
         new ProcessBuilder(
             java,
             "-XX:TieredStopAtLevel=1",
+            "-Xms0",
             "-Xmx256m",
             "-Ddata=" + data,
             "-Dport=" + port,

@@ -66,7 +66,8 @@ public final class ReleasedApiWriter {
   }
 
   /** Returns those of the named classes that other programs may use, by their names. */
-  static Map<String, CtClass> promised(ClassPool pool, List<String> candidates) throws NotFoundException {
+  static Map<String, CtClass> promised(ClassPool pool, List<String> candidates)
+      throws NotFoundException {
     List<String> names = new ArrayList<>(candidates);
     Map<String, CtClass> classes = new TreeMap<>();
     // Outer classes come first. A public member of a class that no program can see is not public.
@@ -75,7 +76,7 @@ public final class ReleasedApiWriter {
       CtClass type = pool.get(name);
       CtClass outer = type.getDeclaringClass();
       if (isVisible(type.getModifiers())
- && !type.hasAnnotation(Internal.class)
+          && !type.hasAnnotation(Internal.class)
           && (outer == null || classes.containsKey(outer.getName()))) {
         addWithSupertypes(type, classes);
       }

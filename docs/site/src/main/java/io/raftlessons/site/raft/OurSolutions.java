@@ -1,8 +1,8 @@
 package io.raftlessons.site.raft;
 
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 
 /** Our solutions of "your own Raft". The site cannot find them by reflection, as ./lab does. */

@@ -8,6 +8,7 @@ import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.grading.GradeLesson;
 import io.raftlessons.course.grading.GradeReport;
 import io.raftlessons.emptypage.lab.RaftCommand;
+import io.raftlessons.runtime.GarbageCollector;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,8 +53,9 @@ final class JvmGrader implements AutoCloseable {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
+                "-Xms0",
                 "-Xmx1g",
-                "-XX:+UseSerialGC",
+                GarbageCollector.option(),
                 "-XX:TieredStopAtLevel=1",
                 "-Dfile.encoding=UTF-8",
                 "-Dline.separator=\n",

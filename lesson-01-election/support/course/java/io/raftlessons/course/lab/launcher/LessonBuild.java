@@ -37,8 +37,12 @@ record LessonBuild(Path lesson) {
       List.of(
           "-Xlog:disable",
           "-ea",
+          "-Xms0", // cancels an initial heap in JAVA_TOOL_OPTIONS, which may exceed -Xmx
           "-Xmx768m",
-          "-XX:+UseSerialGC",
+          // These three options prefer the serial collector. See test.jit in the root's pom.xml.
+          "-XX:-PrintWarnings",
+          "-XX:+NeverActAsServerClassMachine",
+          "-XX:+PrintWarnings",
           "-XX:TieredStopAtLevel=1",
           "-XX:+IgnoreUnrecognizedVMOptions",
           "-XX:+UseTransparentHugePages",

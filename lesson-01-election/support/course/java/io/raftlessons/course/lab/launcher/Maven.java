@@ -80,8 +80,16 @@ final class Maven {
       }
     }
     output.forEach(System.err::println);
+    List<String> variables =
+        Stream.of("MAVEN_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+            .filter(name -> !System.getenv().getOrDefault(name, "").isBlank())
+            .toList();
+    String advice =
+        variables.isEmpty()
+            ? ""
+            : ". If Java refuses an option, remove it from " + String.join(" or ", variables);
     throw new LaunchException(
-        "the Maven wrapper could not fetch Maven, and there is no mvn on the path");
+        "neither the Maven wrapper nor mvn works. Their output is above" + advice);
   }
 
   /**

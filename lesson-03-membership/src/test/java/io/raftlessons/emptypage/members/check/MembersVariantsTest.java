@@ -3,7 +3,6 @@ package io.raftlessons.emptypage.members.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.play.PlayAnswers;
-import io.raftlessons.emptypage.lesson2.PlainRaft;
 import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Rule;
@@ -11,6 +10,7 @@ import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.RaftVariantsContract;
 import io.raftlessons.emptypage.lab.StoryPlay;
+import io.raftlessons.emptypage.lesson2.PlainRaft;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
