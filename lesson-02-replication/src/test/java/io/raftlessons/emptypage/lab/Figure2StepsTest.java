@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.emptypage.ElectionOnlyRaft;
 import io.raftlessons.emptypage.InboxRaft;
-import io.raftlessons.emptypage.TunedRaft;
 import io.raftlessons.emptypage.WholeLogRaft;
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.lesson2.TunedRaft;
 import java.io.IOException;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
