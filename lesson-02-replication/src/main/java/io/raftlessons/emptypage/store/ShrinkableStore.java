@@ -2,7 +2,7 @@ package io.raftlessons.emptypage.store;
 
 /**
  * A store that frees memory. A running cluster calls these methods on every server, at the same
- * place in the log. Any other store works too, but fills up. The checker never calls them.
+ * place in the log. Any other store works too, but fills up. Stage 6 checks both methods.
  *
  * <p>This store may propose only in {@link #request}, and only the command of that request. The
  * cluster can then reject each command of an expired session.

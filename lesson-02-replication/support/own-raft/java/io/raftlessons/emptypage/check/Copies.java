@@ -35,7 +35,7 @@ public final class Copies {
         of(request.value()));
   }
 
-  private static String of(String text) {
+  static String of(String text) {
     return new String(text.toCharArray());
   }
 

@@ -257,6 +257,26 @@ public enum Rule {
   /** Two leaders of one term can put different entries at the same index and term. */
   ELECTION_SAFETY(Kind.SAFETY, "A term has at most one leader (Figure 3)."),
 
+  // The rules of a store that forgets
+
+  /** A lost session lets a retry count twice, and a lost value is a lost write. */
+  FORGETS_NOTHING_ELSE(
+      Kind.SAFETY,
+      "removeSession forgets one session, removeKey forgets one key, and all else stays."),
+
+  /** A server that has missed the deletion would serve the old value. */
+  DELETED_STAYS_DELETED(
+      Kind.SAFETY,
+      "A deleted key is like a new key, also on a server that restores a snapshot without it."),
+
+  /** A store that only grows fills up, and then refuses all writes. */
+  STORE_SHRINKS(
+      Kind.PROGRESS,
+      "removeSession and removeKey free their memory on every server, and restore frees all that its snapshot lacks."),
+
+  /** The cluster can reject the command of an expired session only if it knows that session. */
+  PROPOSES_IN_REQUEST(Kind.SAFETY, "A ShrinkableStore proposes only in its method request."),
+
   // The rules of the ingress
 
   /** A caller has no other way to learn what became of its call. */

@@ -158,6 +158,8 @@ public record Story(
             + switch (goal) {
               case ARCHIVE ->
                   "After a timeout, repeat the request at once, or throw the exception.";
+              case STORE ->
+                  "To wait for a commit, let your store return, and answer in apply. To let time pass, let your Raft count the calls of tick.";
               case INGRESS ->
                   "To let time pass, count the calls of tick. To wait for a reply, return, and handle it in answered or refused.";
               default ->

@@ -67,7 +67,9 @@ final class WalkGrader implements StageGrader {
     do {
       progress.accept(nextWalk());
     } while (step());
-    return needsCredit() ? new Verdict(goal, found().story(), tally.credit()) : found();
+    return needsCredit()
+        ? new Verdict(goal, found().story(), tally.credit())
+        : ForgettingScripts.complete(implementation, found());
   }
 
   private boolean needsCredit() {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * two wait in a queue until the current call has returned, so that calls never overlap.
  */
 final class WatchedStore implements StoreOutside {
+  static final String NULL_ANSWER = "the answer is null, but a missing key has the value \"\"";
+
   /** Encloses a store's commands, so that none looks like a no-op or a configuration. */
   private static final String QUOTE = "\"";
 
@@ -139,7 +141,7 @@ final class WatchedStore implements StoreOutside {
   public void answer(int client, int number, String value) {
     guard.effect(
         () -> {
-          Objects.requireNonNull(value, "the answer is null, but a missing key has the value \"\"");
+          Objects.requireNonNull(value, NULL_ANSWER);
           Request request = asked.get(client);
           if (request != null && request.number() == number && clients.awaits(request)) {
             listener.answered(request, value, clients.losesAnswers(client));

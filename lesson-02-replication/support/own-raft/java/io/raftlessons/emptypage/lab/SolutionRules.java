@@ -49,18 +49,21 @@ public final class SolutionRules {
    * Returns what a solution uses in the place of the JDK's random numbers, clocks and threads;
    * empty for all other code.
    *
-   * @param file the name or the path of the solution's main file
+   * @param file the name or the path of the solution's main file, or of its store
    * @param used a text that begins with the full name of a class or a member, such as {@code
    *     java.lang.Thread} or {@code java.util.Random.<init>()}
    */
   public static Optional<String> insteadOf(String file, String used) {
+    if (Stream.of(RANDOM, CLOCK, THREAD).noneMatch(kind -> kind.matcher(used).lookingAt())) {
+      return Optional.empty();
+    }
     if (file.endsWith("MyArchive.java")) {
-      return Stream.of(RANDOM, CLOCK, THREAD)
-          .filter(kind -> kind.matcher(used).lookingAt())
-          .findAny()
-          .map(
-              kind ->
-                  "An archive has no random numbers, clock or threads, so that the checker can repeat a run.");
+      return Optional.of(
+          "An archive has no random numbers, clock or threads, so that the checker can repeat a run.");
+    }
+    if (file.endsWith("MyStore.java")) {
+      return Optional.of(
+          "A store has no random numbers, clock or threads, so that the same commands give every server the same state. Take ids from a counter, and implement ShrinkableStore to let sessions expire.");
     }
     if (RANDOM.matcher(used).lookingAt()) {
       return Optional.of(
@@ -71,11 +74,8 @@ public final class SolutionRules {
     if (CLOCK.matcher(used).lookingAt()) {
       return Optional.of("A server has no clock. Count the calls of tick: each one means 10 ms.");
     }
-    if (THREAD.matcher(used).lookingAt()) {
-      return Optional.of(
-          "A server has no threads, and never waits. For a timer, count the calls of tick.");
-    }
-    return Optional.empty();
+    return Optional.of(
+        "A server has no threads, and never waits. For a timer, count the calls of tick.");
   }
 
   /** Returns the full name of the student's main class: the server, the ingress or the archive. */

@@ -104,7 +104,8 @@ final class UnrepeatableCalls extends ClassVisitor {
       String call = name.equals("<init>") ? "new " + type : type + "." + name;
       startsThread |= owner.startsWith("java/") && THREAD_START.matcher(call).matches();
       String used = owner.replace('/', '.') + "." + name + parameters;
-      SolutionRules.insteadOf(lesson.mainClass() + ".java", used)
+      String owningFile = file.equals("MyStore.java") ? file : lesson.mainClass() + ".java";
+      SolutionRules.insteadOf(owningFile, used)
           .ifPresent(advice -> calls.putIfAbsent(advice, file + ":" + line + " uses " + call));
     }
   }

@@ -97,10 +97,13 @@ class LaterLessonsTest {
     String score = "Your own " + kind.toLowerCase(Locale.ROOT) + ": ";
 
     assertThat(lab(5, stage))
-        .containsSubsequence("created", chapter, "FAILED", "Broken rule:", score + "0 of 50")
+        .containsSubsequence("created", chapter, "next    step 1", "Expected:", score + "0 of 50")
         .contains("./lab hint raft " + stage)
-        .doesNotContain("./lab play", "./lab raft harm");
+        .doesNotContain("FAILED", "Broken rule:");
     assertThat(passed).isFalse();
+    assertThat(lab(5, "story", stage))
+        .containsSubsequence("FAILED", "Broken rule:")
+        .doesNotContain("./lab play", "./lab raft harm");
 
     Files.writeString(file(5, "My" + kind + ".java"), solution(5, kind));
     assertThat(lab(5)).contains(score + "50 of 50").doesNotContain("created", "Your own Raft");
@@ -171,6 +174,16 @@ class LaterLessonsTest {
 
   @Test
   @Tag("slow")
+  void storeThatReadsTheClockGetsTheAdviceForAStore() throws IOException {
+    lab(5, "start", "--reference");
+    Path store = file(5, "MyStore.java");
+    Files.writeString(store, TextFile.readString(store).replace("{}", "{ System.nanoTime(); }"));
+
+    assertThat(lab(5, "6")).contains("uses System.nanoTime. A store has no").doesNotContain("tick");
+  }
+
+  @Test
+  @Tag("slow")
   void commandsWithoutAStageSpeakOfTheChaptersThatAreBegun() throws IOException {
     writeStarter(RaftLesson.INGRESS, "", "");
     assertThat(lab(5, "harm")).contains("stage 7 already ends in the harm");
@@ -218,7 +231,7 @@ class LaterLessonsTest {
   @CsvSource({
     "3, 'implements MemberServer', 'removeServer(int server)'",
     "4, 'implements SnapshotServer', 'Snapshot snapshot, SnapshotOutside outside)'",
-    "5, 'Stage 6', ' 0 of 100'"
+    "5, 'step 1  requests go through the log', ' 0 of 100'"
   })
   void freshCopyCompilesAndIsToldWhatIsMissing(int lesson, String first, String second) {
     lab(lesson, "start", "--reference");

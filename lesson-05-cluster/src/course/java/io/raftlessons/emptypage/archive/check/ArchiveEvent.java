@@ -6,8 +6,8 @@ package io.raftlessons.emptypage.archive.check;
  * @param at the number of a request of s0, from 0. If the event does not fit that request, it waits
  *     for the next one that it fits
  */
-record ArchiveEvent(Kind kind, int at) {
-  enum Kind {
+public record ArchiveEvent(Kind kind, int at) {
+  public enum Kind {
     /** The server crashes before the request. */
     CRASH,
     /** The request times out without effect. */

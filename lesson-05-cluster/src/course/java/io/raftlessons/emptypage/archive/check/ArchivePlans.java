@@ -95,6 +95,8 @@ final class ArchivePlans {
     ArchivePlan following = calm(ArchiveScript.FOLLOWING, false);
     listed.add(following);
     listed.addAll(singles(following, List.of(Kind.OUTAGE)));
+    listed.add(calm(ArchiveScript.SIMILAR_INDEXES, true));
+    listed.add(calm(ArchiveScript.UNUSUAL, false));
   }
 
   /** Returns a plan for each kind of event at each request of a calm run that it fits. */

@@ -184,9 +184,9 @@ final class ArchiveReferee {
       return;
     }
     for (String name : restores.from(objects).read()) {
-      for (Kind rot : ROT) {
+      for (String content : afterRot(objects.getOrDefault(name, ""))) {
         SortedMap<String, String> rotted = new TreeMap<>(objects);
-        rotted.put(name, rot.damage(objects.getOrDefault(name, "")));
+        rotted.put(name, content);
         disaster = new Disaster(rotted, name);
         Outcome outcome = outcomeOf(rotted);
         if (outcome.restored().isEmpty()) {
@@ -198,6 +198,14 @@ final class ArchiveReferee {
       }
     }
     disaster = null;
+  }
+
+  /** Returns a content after each kind of rot. The last kind leaves no manifest readable. */
+  private static List<String> afterRot(String content) {
+    List<String> damaged = new ArrayList<>();
+    ROT.forEach(rot -> damaged.add(rot.damage(content)));
+    damaged.add("?");
+    return damaged;
   }
 
   private Outcome outcomeOf(SortedMap<String, String> objects) {

@@ -60,7 +60,7 @@ final class ArchiveTrials implements Trials {
     };
   }
 
-  private ArchiveRun run(ArchivePlan plan, @Nullable ArchiveNarrator narrator) {
+  ArchiveRun run(ArchivePlan plan, @Nullable ArchiveNarrator narrator) {
     return new ArchiveRun(implementation, plan, restoresOf(plan), narrator);
   }
 
@@ -85,7 +85,7 @@ final class ArchiveTrials implements Trials {
     return plan;
   }
 
-  private Story tell(ArchivePlan plan) {
+  Story tell(ArchivePlan plan) {
     ArchiveNarrator narrator = new ArchiveNarrator();
     ArchiveRun run = run(plan, narrator);
     BrokenRule broken = run.broken();

@@ -97,6 +97,8 @@ final class BucketWords {
   private static String quoted(String text) {
     boolean isLong = text.length() > MAX_QUOTE;
     String shown = isLong ? text.substring(0, MAX_QUOTE / 2) + "..." : text;
-    return "\"" + shown.replace("\n", "\\n").replace("\t", "\\t") + "\"";
+    return "\""
+        + shown.replace("\n", "\\n").replace("\t", "\\t").replace("\r", "\\r").replace("\0", "\\0")
+        + "\"";
   }
 }

@@ -49,6 +49,12 @@ final class IngressReferee {
   /** The first broken rule of speed, which does not end the run; or null. */
   @Nullable BrokenRule slow;
 
+  /** The call that has ended the run by missing its timeout; or null. */
+  @Nullable IngressCall overdue;
+
+  /** The report that the {@link #overdue} call has got its outcome after all; or null. */
+  @Nullable BrokenRule late;
+
   IngressReferee(IngressPlan plan, IngressGroup group) {
     this.plan = plan;
     this.group = group;
@@ -182,6 +188,12 @@ final class IngressReferee {
           "The caller of %s gets a second outcome: \"%s\" after \"%s\".",
           call.name(), outcome.words, call.outcome.words);
     }
+    if (call.equals(overdue)) {
+      late =
+          Rule.ONE_OUTCOME.broken(
+              "The caller of %s gets its outcome too late, in tick %s after the call. Its timeout is %s ticks, so tick %s is the last chance.",
+              call.name(), now - call.arrivalTick, call.call.timeout(), call.call.timeout());
+    }
     call.outcome = outcome;
     open.remove(call);
     if (outcome == Outcome.DONE) {
@@ -238,6 +250,7 @@ final class IngressReferee {
   void tickEnds(int now) {
     for (IngressCall call : open) {
       if (call.ticksLeft(now) <= 0) {
+        overdue = call;
         throw Rule.ONE_OUTCOME.broken(
             "The caller of %s has waited for its timeout of %s ticks, and has no outcome.",
             call.name(), call.call.timeout());

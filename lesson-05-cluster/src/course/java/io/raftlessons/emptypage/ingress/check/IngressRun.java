@@ -78,6 +78,9 @@ final class IngressRun {
     } catch (BrokenRule e) {
       broken = e;
     }
+    if (story != null && referee.overdue != null) {
+      awaitLateOutcome(referee.overdue);
+    }
     if (broken == null || (broken.rule().onlyCostsTime() && referee.slow != null)) {
       broken = referee.slow;
     }
@@ -163,6 +166,20 @@ final class IngressRun {
     }
     deliveriesByTick.remove(now);
     referee.tickEnds(now);
+  }
+
+  /** Lets a few more ticks pass, so that a story tells a late outcome from a missing one. */
+  private void awaitLateOutcome(IngressCall overdue) {
+    IngressNode node = Objects.requireNonNull(nodes[overdue.step.node()]);
+    try {
+      while (overdue.outcome == null && overdue.ticksLeft(now) > -2 * Ingress.ROUND_TRIP) {
+        now++;
+        node.call(Ingress::tick);
+      }
+    } catch (BrokenRule later) {
+      // A story tells only the first broken rule, which is the missed timeout.
+    }
+    broken = referee.late == null ? broken : referee.late;
   }
 
   private void after(int ticks, Runnable delivery) {
@@ -285,7 +302,9 @@ final class IngressRun {
 
   /** Adds an event to the story. A story ends where a rule of speed is broken. */
   private void tell(Consumer<IngressStory> event) {
-    if (story != null && (referee.slow == null || !story.rule().onlyCostsTime())) {
+    if (story != null
+        && broken == null
+        && (referee.slow == null || !story.rule().onlyCostsTime())) {
       story.setTick(now);
       event.accept(story);
     }

@@ -107,6 +107,7 @@ class ArchiveVariantsTest extends TrialVariantsContract {
         "unfinishedUploadCountsAsDamaged | An unfinished upload does not count as damaged",
         "deletesBeforePublishing | A restore still worked before the last delete of 0000000005/0",
         "keepsOneSnapshot | Either publish has kept no whole spare",
+        "deletesByPrefix | A restore still worked before the last delete of 111/0",
         "noReadBack | 0000000005/0 = 200 characters (damaged)",
         "deletesUploadsInProgress | snapshot 3: the call is confirmed, and has deleted 0000000005/0"
       })

@@ -67,6 +67,12 @@ class IngressVariantsTest extends TrialVariantsContract {
     assertThat(verdict.story().orElseThrow().moves()).singleElement().asString().contains("call A");
   }
 
+  @ParameterizedTest
+  @CsvSource({"timeoutIsMissed, gets its outcome too late", "callsDoNotAge, has no outcome"})
+  void storyTellsALateOutcomeFromAMissingOne(String name, String words) {
+    assertThat(Checker.check(load(name), goal).story().orElseThrow().seen()).contains(words);
+  }
+
   @Test
   void laterSeedsFindAMistakeInOtherRuns() {
     Implementation wrong = load("lastRefusalDecides");

@@ -6,11 +6,15 @@ import io.raftlessons.emptypage.check.Checker;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.check.Rule;
 import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.lab.LoopLimit;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.RaftVariantsContract;
+import io.raftlessons.emptypage.lab.Variant;
 import io.raftlessons.emptypage.lesson4.PlainRaft;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +59,31 @@ class StoreVariantsTest extends RaftVariantsContract {
     assertThat(story.lines().get(2))
         .contains("#1\" is a client and the number of its request.")
         .doesNotContain("snapshot", "configuration");
+  }
+
+  @Test
+  void restoreThatKeepsOldKeysFailsOnlyAStoreThatForgets() throws IOException {
+    String keepsKeys = "- values.clear();\n+\n";
+    String asPlainStore =
+        """
+        - implements ShrinkableStore
+        + implements io.raftlessons.emptypage.store.Store
+        - @Override public void removeSession
+        + void removeSession
+        - @Override public void removeKey
+        + void removeKey
+        """;
+
+    Verdict shrinkable = grade(keepsKeys);
+
+    assertThat(shrinkable.story().orElseThrow().rule()).isEqualTo(Rule.DELETED_STAYS_DELETED);
+    assertThat(shrinkable.points()).isBetween(20, 25);
+    assertThat(grade(keepsKeys + asPlainStore).points()).isEqualTo(50);
+  }
+
+  private Verdict grade(String edits) throws IOException {
+    Variant variant = Variant.parse(RaftLesson.STORE, "edited\n" + edits, Map.of());
+    return Checker.grade(variant.load(Variant.compile(List.of(variant))), goal, walks -> {});
   }
 
   @Test
