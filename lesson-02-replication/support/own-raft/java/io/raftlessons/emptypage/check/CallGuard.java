@@ -9,6 +9,7 @@ public final class CallGuard {
 
   private final Consumer<Runnable> guard;
   private final String server;
+  private final LoopTurns turns = new LoopTurns();
   private int effects;
 
   /** The first failure of the current call, even if the student's code has caught it; or null. */
@@ -25,6 +26,12 @@ public final class CallGuard {
   }
 
   public void call(Runnable call) {
+    call(0, call);
+  }
+
+  /** Runs a call whose loops may search a log with up to {@code longestLog} entries. */
+  void call(int longestLog, Runnable call) {
+    turns.beginCall(longestLog);
     effects = 0;
     failure = null;
     try {
@@ -36,6 +43,8 @@ public final class CallGuard {
         | AssertionError
         | LinkageError e) {
       failure = failure == null ? e : failure;
+    } finally {
+      turns.endCall();
     }
     if (failure != null) {
       throw asBrokenRule(failure);
@@ -63,8 +72,12 @@ public final class CallGuard {
       return broken;
     }
     String place = WatchedServer.place(thrown.getStackTrace());
-    if (thrown instanceof EndlessLoop) {
+    if (thrown instanceof EndlessLoop && effects > MAX_EFFECTS_PER_CALL) {
       return Rule.CALLS_RETURN.broken("%s is in an endless loop%s.", server, place);
+    } else if (thrown instanceof EndlessLoop) {
+      return Rule.CALLS_RETURN.broken(
+          "%s is in an endless loop%s, or too slow to judge. If that loop does end, run it less often: keep its result in a field.",
+          server, place);
     } else if (thrown instanceof StackOverflowError) {
       return Rule.CALLS_RETURN.broken("%s is in an endless recursion%s.", server, place);
     }

@@ -59,6 +59,12 @@ public final class Referee {
   int commands;
   int calls;
 
+  /** The number of ordinary calls that would take as long as the long loops in all calls. */
+  long extraCalls;
+
+  /** The highest index that any server has saved. */
+  private int longestSavedLog;
+
   final Implementation implementation;
   private final WatchedServer[] servers;
   private final Disk[] disks;
@@ -247,6 +253,12 @@ public final class Referee {
       whole = new Saved(state.currentTerm(), state.votedFor(), log);
     }
     disks[id] = new Disk(whole, snapshot, votersAt(whole.log(), whole.log().size()));
+    longestSavedLog = Math.max(longestSavedLog, whole.log().size());
+  }
+
+  /** Returns about how long any log has been. A server of stage 2 need not save its log. */
+  int longestLog() {
+    return Math.max(commands, longestSavedLog);
   }
 
   private Saved setPlaceholderAside(int id, Saved state, Snapshot snapshot) {

@@ -13,8 +13,14 @@ final class Shrinker {
   /** Calls after which a shrinker in a hurry keeps any story of at most {@link Story#MAX_MOVES}. */
   private static final int CALLS_IN_A_HURRY = 150_000;
 
+  /** The turns of loops that an ordinary call does not exceed, even with a long log. */
+  private static final int ORDINARY_TURNS = 5_000;
+
+  /** The turns of a loop that take about as long as an average call. */
+  private static final int TURNS_PER_CALL = 50;
+
   private final BooleanSupplier timeIsUp;
-  private int calls;
+  private long calls;
   private boolean isInAHurry;
 
   Shrinker() {
@@ -23,6 +29,11 @@ final class Shrinker {
 
   Shrinker(BooleanSupplier timeIsUp) {
     this.timeIsUp = timeIsUp;
+  }
+
+  /** Returns how many further calls a call counts as, so that slow code exhausts a shrinker. */
+  static int extraCalls(int turns) {
+    return Math.max(0, turns - ORDINARY_TURNS) / TURNS_PER_CALL;
   }
 
   /** Lowers the limit for a short story to {@link #CALLS_IN_A_HURRY}, for slow replays. */
@@ -111,7 +122,7 @@ final class Shrinker {
 
   private Group replay(Group like, List<Move> moves) {
     Group tried = like.replay(moves, null);
-    calls += tried.referee.calls;
+    calls += tried.referee.calls + tried.referee.extraCalls;
     return tried;
   }
 

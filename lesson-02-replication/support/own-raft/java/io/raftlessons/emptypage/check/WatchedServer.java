@@ -417,11 +417,16 @@ public final class WatchedServer {
   private void callOnce(Runnable call) {
     referee.calls++;
     isInCall = true;
-    guard.call(
-        () -> {
-          call.run();
-          leader = running().isLeader();
-        });
+    try {
+      guard.call(
+          referee.longestLog(),
+          () -> {
+            call.run();
+            leader = running().isLeader();
+          });
+    } finally {
+      referee.extraCalls += Shrinker.extraCalls(LoopTurns.ofLastCall());
+    }
     isInCall = false;
     if (leader) {
       mayRestartTimer();

@@ -27,8 +27,10 @@ final class BlockingLimit {
    * Returns the result of a task that calls the student's code.
    *
    * @param ifBlocked makes the result from the student's lines, such as " in tick (MyRaft.java:7)"
+   * @param whileWaiting runs in the calling thread at each sample
    */
-  static <T> T run(Supplier<T> task, Function<String, T> ifBlocked) throws InterruptedException {
+  static <T> T run(Supplier<T> task, Function<String, T> ifBlocked, Runnable whileWaiting)
+      throws InterruptedException {
     FutureTask<T> result = new FutureTask<>(task::get);
     Worker worker = new Worker(result);
     worker.setDaemon(true); // an interrupt does not end a read of System.in
@@ -39,6 +41,7 @@ final class BlockingLimit {
         try {
           return result.get(SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException stillRunning) {
+          whileWaiting.run();
           String place = blockedPlace(worker);
           if (!place.isEmpty() && ++blockedSamples >= MAX_BLOCKED_SAMPLES) {
             return ifBlocked.apply(place);

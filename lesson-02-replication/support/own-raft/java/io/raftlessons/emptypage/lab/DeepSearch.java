@@ -28,9 +28,7 @@ final class DeepSearch {
 
   /** Shows how far the check of a stage has come. */
   void show(Goal goal, int walks) {
-    if (walks % 100 == 0) {
-      progress.show("Stage " + goal.number() + ", run " + number(runs.get() + walks));
-    }
+    progress.show("Stage " + goal.number() + ", run " + number(runs.get() + walks - walks % 100));
   }
 
   /**

@@ -26,10 +26,13 @@ final class LoadedSolution implements Grading.Solution {
   private final ObjIntConsumer<Goal> progress;
   private volatile boolean printed;
 
+  /** Reports the newest progress. The waiting thread runs it, because one walk can take long. */
+  private volatile Runnable report = () -> {};
+
   /**
    * Loads a solution.
    *
-   * @param progress receives how many walks of a stage are done
+   * @param progress receives how many walks of a stage are done, several times a second
    * @throws UsageException if the class or its constructor is missing
    */
   LoadedSolution(RaftClass type, ObjIntConsumer<Goal> progress) {
@@ -52,22 +55,23 @@ final class LoadedSolution implements Grading.Solution {
 
   @Override
   public Verdict check(Goal goal) throws InterruptedException {
-    return verdict(
-        goal, () -> Checker.grade(implementation, goal, walks -> progress.accept(goal, walks)));
+    return verdict(goal, () -> Checker.grade(implementation, goal, walks -> reach(goal, walks)));
   }
 
   /** Checks the solution with the seeds from {@code firstSeed} on, without partial credit. */
   Verdict check(Goal goal, long firstSeed) throws InterruptedException {
     return verdict(
-        goal,
-        () ->
-            Checker.check(implementation, goal, firstSeed, walks -> progress.accept(goal, walks)));
+        goal, () -> Checker.check(implementation, goal, firstSeed, walks -> reach(goal, walks)));
   }
 
   /** Returns no steps if the solution blocks, because the stage's story names that line. */
   @Override
   public List<StepResult> checkSteps(Verdict verdict) throws InterruptedException {
     return withHiddenPrints(() -> StepCheck.runAll(implementation, verdict), place -> List.of());
+  }
+
+  private void reach(Goal goal, int walks) {
+    report = () -> progress.accept(goal, walks);
   }
 
   private Verdict verdict(Goal goal, Supplier<Verdict> check) throws InterruptedException {
@@ -94,7 +98,7 @@ final class LoadedSolution implements Grading.Solution {
       throws InterruptedException {
     HiddenPrints prints = new HiddenPrints(() -> printed = true);
     try {
-      return BlockingLimit.run(task, ifBlocked);
+      return BlockingLimit.run(task, ifBlocked, () -> report.run());
     } finally {
       prints.restore();
     }

@@ -1,6 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
 import io.raftlessons.emptypage.check.EndlessLoop;
+import io.raftlessons.emptypage.check.LoopTurns;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,6 @@ import org.objectweb.asm.Type;
  * may run the student's code.
  */
 public final class LoopLimit {
-  private static final int MAX_TURNS_PER_CALL = 200_000;
-
-  /** Turns of all loops since the current call to a server began. */
-  private static int turns;
-
   /** The error that {@link #turn} has thrown in the current call; null below the limit. */
   private static @Nullable EndlessLoop endlessLoop;
 
@@ -31,7 +27,7 @@ public final class LoopLimit {
   /** Counts a turn of a loop. The code that {@link #addTo} returns calls this method. */
   public static void turn() {
     BlockingLimit.endIfAbandoned();
-    if (++turns > MAX_TURNS_PER_CALL) {
+    if (!LoopTurns.tryTurn()) {
       endlessLoop = endlessLoop == null ? new EndlessLoop() : endlessLoop;
       throw endlessLoop;
     }
@@ -40,7 +36,7 @@ public final class LoopLimit {
   /** Runs one call to the student's code, with a new count. */
   public static void run(Runnable call) {
     BlockingLimit.endIfAbandoned();
-    turns = 0;
+    LoopTurns.restart();
     endlessLoop = null;
     call.run();
     if (endlessLoop != null) {

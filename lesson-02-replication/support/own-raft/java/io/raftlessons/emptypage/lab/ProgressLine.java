@@ -4,11 +4,26 @@ import io.raftlessons.emptypage.check.Goal;
 import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
-/** Prints a report, and shows the progress of a stage in the line that its result overwrites. */
+/**
+ * Prints a report, and shows the progress of a stage in the line that its result overwrites.
+ * Without a terminal, a long wait is reported on standard error, so the report stays repeatable.
+ */
 final class ProgressLine {
+  private static final int MAX_SILENT_SECONDS = 4;
+
   private final PrintStream out;
   private final boolean visible;
+  private final PrintStream errors;
+  private final LongSupplier nanoTime;
+
+  /** When the report got its last line, or else when it began, in nanoseconds. */
+  private long lastLineAt;
+
+  /** The seconds after that line at which standard error got its last line; else 0. */
+  private long reportedSeconds;
 
   /** The progress that the terminal shows; "" if it shows none. */
   private String shown = "";
@@ -16,11 +31,18 @@ final class ProgressLine {
   private boolean ended;
 
   ProgressLine(PrintStream out, boolean visible) {
-    this.out = out;
-    this.visible = visible;
+    this(out, visible, System.err, System::nanoTime);
   }
 
-  /** Returns a line that shows no progress in a file or a pipe, where it cannot be overwritten. */
+  ProgressLine(PrintStream out, boolean visible, PrintStream errors, LongSupplier nanoTime) {
+    this.out = out;
+    this.visible = visible;
+    this.errors = errors;
+    this.nanoTime = nanoTime;
+    lastLineAt = nanoTime.getAsLong();
+  }
+
+  /** Returns a line that is overwritten only on a terminal, and not in a file or a pipe. */
   static ProgressLine onTerminal(PrintStream out) {
     Console console = System.console();
     try {
@@ -36,17 +58,22 @@ final class ProgressLine {
   }
 
   void show(Goal goal, int walks) {
-    if (visible) {
-      int percent = 100 * walks / goal.walks();
-      show(
-          String.format(
-              Locale.ROOT, "Stage %d  %-24s %2d %%", goal.number(), goal.title(), percent));
-    }
+    int percent = 100 * walks / goal.walks();
+    show(
+        String.format(Locale.ROOT, "Stage %d  %-24s %2d %%", goal.number(), goal.title(), percent));
   }
 
   synchronized void show(String text) {
-    if (visible && !ended) {
-      replace(text);
+    if (ended) {
+      return;
+    }
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - lastLineAt);
+    String timed = text + " after " + seconds + " s";
+    if (visible) {
+      replace(seconds < MAX_SILENT_SECONDS ? text : timed);
+    } else if (seconds >= reportedSeconds + MAX_SILENT_SECONDS) {
+      errors.println("Still running: " + timed);
+      reportedSeconds = seconds;
     }
   }
 
@@ -58,6 +85,8 @@ final class ProgressLine {
     if (!ended) {
       clear();
       out.println(line);
+      lastLineAt = nanoTime.getAsLong();
+      reportedSeconds = 0;
     }
   }
 

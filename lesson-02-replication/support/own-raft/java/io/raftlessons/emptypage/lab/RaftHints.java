@@ -46,10 +46,11 @@ record RaftHints(RaftLesson lesson, Hints hints) {
       if (SubmittedParts.refusal(classes).isPresent()) {
         return lastPositionIn(goal); // The class may start threads, which nothing would end.
       }
-      LoadedSolution solution =
-          new LoadedSolution(new RaftClass(part, classes), (any, walks) -> {});
+      ProgressLine progress = ProgressLine.onTerminal(System.out);
+      LoadedSolution solution = new LoadedSolution(new RaftClass(part, classes), progress::show);
       Verdict verdict = solution.check(goal, 0);
       Optional<StepResult> open = StepResult.open(solution.checkSteps(verdict));
+      progress.clear();
       // A mistake in the stage matters more than an optional step.
       open =
           open.filter(step -> step.state() == StepResult.State.NEXT || verdict.story().isEmpty());

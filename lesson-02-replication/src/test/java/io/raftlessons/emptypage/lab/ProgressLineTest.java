@@ -1,0 +1,64 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ProgressLineTest {
+  private final ByteArrayOutputStream report = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+  private int seconds;
+
+  @Test
+  void pipeGetsALineOnStandardErrorAfterEachFourSilentSeconds() {
+    ProgressLine progress = create(false);
+
+    showUntil(10, progress, "one");
+    progress.println("passed");
+    showUntil(15, progress, "two");
+
+    assertThat(report.toString(UTF_8).lines()).containsExactly("passed");
+    assertThat(errors.toString(UTF_8).lines())
+        .containsExactly(
+            "Still running: one after 4 s",
+            "Still running: one after 8 s",
+            "Still running: two after 4 s");
+  }
+
+  @Test
+  void terminalCountsTheSecondsWhileTheProgressStaysTheSame() {
+    showUntil(6, create(true), "99 %");
+
+    assertThat(report.toString(UTF_8)).endsWith("\r99 % after 5 s");
+    assertThat(errors.size()).isZero();
+  }
+
+  @Test
+  void progressIsReportedDuringASingleLongTask() throws InterruptedException {
+    CompletableFuture<String> reported = new CompletableFuture<String>().orTimeout(60, SECONDS);
+
+    String result =
+        BlockingLimit.run(reported::join, place -> place, () -> reported.complete("ok"));
+
+    assertThat(result).isEqualTo("ok");
+  }
+
+  private ProgressLine create(boolean isTerminal) {
+    return new ProgressLine(
+        new PrintStream(report, true, UTF_8),
+        isTerminal,
+        new PrintStream(errors, true, UTF_8),
+        () -> SECONDS.toNanos(seconds));
+  }
+
+  private void showUntil(int end, ProgressLine progress, String text) {
+    for (; seconds < end; seconds++) {
+      progress.show(text);
+    }
+  }
+}

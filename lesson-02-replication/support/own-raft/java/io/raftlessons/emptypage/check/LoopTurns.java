@@ -1,0 +1,63 @@
+package io.raftlessons.emptypage.check;
+
+/**
+ * Counts the turns of the student's loops in the running call, and limits them for one object of
+ * the student's class. The count is static, so only one thread at a time may run such code.
+ */
+public final class LoopTurns {
+  /** The limit of one call while the logs are empty. An endless loop reaches it in a moment. */
+  private static final int PER_CALL = 200_000;
+
+  /** The limit of an average call while the logs are empty. A stage makes a million calls. */
+  private static final int PER_AVERAGE_CALL = 20_000;
+
+  /** The turns by which all calls to one object together may exceed that average. */
+  private static final int RESERVE = 1_000_000;
+
+  /**
+   * How often a call may also search the whole log for each of its entries. A right commit loop may
+   * look for the newest configuration once or twice for each entry and each server.
+   */
+  private static final int SEARCHES_PER_ENTRY = 20;
+
+  /** The length from which a log raises the limits no further. No walk needs a longer one. */
+  private static final int LONGEST_LOG = 600;
+
+  // The running call
+  private static int turns;
+  private static int limit = PER_CALL;
+
+  /** The turns that the calls to this object have been granted, and have not used. */
+  private long unused = RESERVE;
+
+  LoopTurns() {}
+
+  /** Starts the count of a call at 0. */
+  public static void restart() {
+    turns = 0;
+  }
+
+  /** Counts a turn, and returns whether the running call is still within its limit. */
+  public static boolean tryTurn() {
+    return ++turns <= limit;
+  }
+
+  /** Sets the limit of a call in a group whose longest log has a number of entries. */
+  void beginCall(int longestLog) {
+    int entries = Math.min(longestLog, LONGEST_LOG);
+    int forSearches = SEARCHES_PER_ENTRY * entries * entries;
+    unused += PER_AVERAGE_CALL + forSearches;
+    limit = (int) Math.min(unused, PER_CALL + forSearches);
+    restart();
+  }
+
+  /** Charges the call to this object, and resets the limit for calls that have no such object. */
+  void endCall() {
+    unused -= turns;
+    limit = PER_CALL;
+  }
+
+  static int ofLastCall() {
+    return turns;
+  }
+}

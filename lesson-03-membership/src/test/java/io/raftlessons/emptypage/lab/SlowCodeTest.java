@@ -1,0 +1,73 @@
+package io.raftlessons.emptypage.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlessons.emptypage.check.Checker;
+import io.raftlessons.emptypage.check.Goal;
+import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.check.Rule;
+import io.raftlessons.emptypage.check.Story;
+import io.raftlessons.emptypage.check.WalkResult;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the limits on loops with our solution, to which each test adds needless work. */
+@Tag("slow")
+class SlowCodeTest {
+  private static final String TICK = "ticksSinceLeader++;";
+  private static final String EACH_UNCOMMITTED_ENTRY = "int wanted = index;";
+
+  /** A walk of stage 3 in which a leader has hundreds of uncommitted entries. */
+  private static final int LONG_LOG = 1_624;
+
+  @Test
+  void commitLoopThatSearchesTheLogForEachVoterPassesALongLog() throws IOException {
+    Implementation raft =
+        adding(EACH_UNCOMMITTED_ENTRY, "findVoters(); voters.forEach(voter -> findVoters());");
+
+    assertThat(WalkResult.play(raft, Goal.CRASHES, LONG_LOG).broken()).isNull();
+  }
+
+  @Test
+  void longLoopInEachTickIsTooSlowToJudge() throws IOException {
+    Implementation raft = adding(TICK, "for (int i = 0; i < 150_000; i++) {}");
+
+    Story story = Checker.check(raft, Goal.ELECTION).story().orElseThrow();
+
+    assertThat(story.seen()).contains("in tick (slow.java:1)", "too slow to judge");
+  }
+
+  @Test
+  void endlessLoopEndsEarlyWhileTheLogsAreShort() throws IOException {
+    Implementation raft = adding(TICK, "for (int i = 0; i < 250_000; i++) {} log.get(-1);");
+
+    assertThat(WalkResult.play(raft, Goal.CRASHES, 0).broken()).isEqualTo(Rule.CALLS_RETURN);
+  }
+
+  @Test
+  void endlessLoopInALongLogIsReplayedOnlyAFewTimes() throws IOException {
+    AtomicInteger unfinishedCalls = new AtomicInteger();
+    Implementation raft =
+        adding(EACH_UNCOMMITTED_ENTRY, "while (index > commitIndex + 200) {}")
+            .guardedBy(
+                call -> {
+                  unfinishedCalls.incrementAndGet();
+                  call.run();
+                  unfinishedCalls.decrementAndGet();
+                });
+
+    Story story = Checker.check(raft, Goal.CRASHES, LONG_LOG).story().orElseThrow();
+
+    assertThat(story.seen()).contains("endless loop in advanceCommitIndex");
+    assertThat(unfinishedCalls).hasValueLessThan(100);
+  }
+
+  private static Implementation adding(String place, String code) throws IOException {
+    List<Variant.Edit> edits = List.of(new Variant.Edit(place, place + code));
+    Variant variant = new Variant(RaftLesson.MEMBERS, "slow", 0, false, edits);
+    return variant.load(Variant.compile(List.of(variant)));
+  }
+}
