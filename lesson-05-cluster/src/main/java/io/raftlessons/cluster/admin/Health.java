@@ -25,6 +25,8 @@ import java.util.Optional;
  * @param catchingUp the progress of this node; empty unless it is catching up
  * @param journals the room that the calls of registered services use; empty if the node has an
  *     older version
+ * @param numRetained the value of {@code worker.snapshots.num-retained}, or {@code unset}; empty if
+ *     the node has no archive or an older version
  */
 public record Health(
     String status,
@@ -37,7 +39,8 @@ public record Health(
     List<String> problems,
     @JsonInclude(Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notes,
     @JsonInclude(Include.NON_ABSENT) Optional<CatchUpStatus> catchingUp,
-    @JsonInclude(Include.NON_ABSENT) Optional<JournalReport> journals) {
+    @JsonInclude(Include.NON_ABSENT) Optional<JournalReport> journals,
+    @JsonInclude(Include.NON_ABSENT) Optional<String> numRetained) {
   /**
    * Space on the disk with the node's data.
    *

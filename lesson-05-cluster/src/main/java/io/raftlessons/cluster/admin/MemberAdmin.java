@@ -322,8 +322,15 @@ public final class MemberAdmin implements AdminRoutes {
               "the snapshot was taken, but it could not be uploaded to %s: %s. The node will try again"
                   .formatted(taken.getArchive(), taken.getNotArchived()));
     }
-    return message(
+    ObjectNode answer = message(
         taken.getArchive().isEmpty() ? snapshot : snapshot + "\nuploaded to " + taken.getArchive());
+    if (taken.getUnprotectedCount() > 0) {
+      answer.put(
+          "warning",
+          "the manual snapshot %s loses its protection, because only the last three have it. 'cluster snapshots' shows whether it is still there. To keep a state for longer, use 'cluster backup'"
+              .formatted(String.join(", ", taken.getUnprotectedList())));
+    }
+    return answer;
   }
 
   private void backup(Context request, OperatorClient leader)

@@ -92,8 +92,12 @@ public final class Archive {
      */
     Contents inspect() throws IOException;
 
-    /** Records that an operator has asked for an uploaded snapshot, which then stays longer. */
-    void markManual(String id) throws IOException;
+    /**
+     * Records that an operator has asked for an uploaded snapshot, which then stays longer.
+     *
+     * @return the ids of the earlier snapshots that lose this protection in exchange
+     */
+    List<String> markManual(String id) throws IOException;
 
     /** Deletes old snapshots unless that is already done. Returns the reason if it fails. */
     Optional<String> prune() throws IOException;
@@ -398,24 +402,28 @@ public final class Archive {
    *     IOException}
    */
   public CompletableFuture<ArchiveStatus> uploadNow() {
-    return upload(Trigger.NODE);
+    return upload(Trigger.NODE).thenApply(unprotected -> status);
   }
 
-  /** Does the same as {@link #uploadNow}, and marks the snapshot as one taken by hand. */
-  public CompletableFuture<ArchiveStatus> uploadManual() {
+  /**
+   * Does the same as {@link #uploadNow}, and marks the snapshot as one taken by hand.
+   *
+   * @return a future with the result of {@link Destination#markManual}
+   */
+  public CompletableFuture<List<String>> uploadManual() {
     return upload(Trigger.OPERATOR);
   }
 
-  private CompletableFuture<ArchiveStatus> upload(Trigger trigger) {
-    CompletableFuture<ArchiveStatus> done = new CompletableFuture<>();
+  private CompletableFuture<List<String>> upload(Trigger trigger) {
+    CompletableFuture<List<String>> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          attempt(trigger);
+          List<String> unprotected = attempt(trigger);
           status
               .problem()
               .ifPresentOrElse(
                   problem -> done.completeExceptionally(new IOException(problem)),
-                  () -> done.complete(status));
+                  () -> done.complete(unprotected));
         });
     return done;
   }
@@ -432,7 +440,9 @@ public final class Archive {
     loop.schedule(options.pause().toNanos(), this::checkProgress);
   }
 
-  private void attempt(Trigger trigger) {
+  /** Does the work that is due. Returns the ids of the manual snapshots that it has displaced. */
+  private List<String> attempt(Trigger trigger) {
+    List<String> unprotected = List.of();
     isInUse = true;
     try {
       boolean leads = server().isLeader().getAsBoolean();
@@ -455,7 +465,7 @@ public final class Archive {
       }
       // The mark is a separate step, because a scheduled upload may have stored the snapshot.
       if (trigger == Trigger.OPERATOR) {
-        destination.markManual(view.newest().getId());
+        unprotected = destination.markManual(view.newest().getId());
       }
       if (reads && leads) {
         uploader.prune();
@@ -467,6 +477,7 @@ public final class Archive {
       failed(e);
     }
     publish();
+    return unprotected;
   }
 
   private Node server() {

@@ -227,6 +227,16 @@ public final class ClusterConfig {
     return node;
   }
 
+  /** Returns a warning if the uploads of this node would delete the history in S3. */
+  public Optional<String> historyWarning() {
+    return snapshotDestination()
+        .flatMap(destination -> get(Settings.SNAPSHOTS_RETAINED))
+        .map(
+            count ->
+                "%s is %s, so a leader with this setting deletes all older snapshots in S3, also the history and the manual ones. Remove the setting to keep the history"
+                    .formatted(Settings.SNAPSHOTS_RETAINED.name(), count));
+  }
+
   /** Returns the environment for another process, which then reads no configuration file. */
   public Map<String, String> environment() {
     Map<String, String> environment = new LinkedHashMap<>();
@@ -237,7 +247,6 @@ public final class ClusterConfig {
     for (Setting<?> setting :
         List.of(
             Settings.SNAPSHOT_INTERVAL,
-            Settings.SNAPSHOTS_RETAINED,
             Settings.REQUIRE_UNUSED_DESTINATION)) {
       if (!isSet(setting)) {
         environment.put(setting.variable(), "");

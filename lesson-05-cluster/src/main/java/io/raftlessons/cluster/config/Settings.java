@@ -397,14 +397,14 @@ public final class Settings {
           "How long a write may wait for its upload to the destination, for each 16 MiB of the snapshot."
               + " Uploads are this far apart, because stores bill requests and traffic. `cluster snapshot` does not wait for it.");
 
-  public static final Setting<Integer> SNAPSHOTS_RETAINED =
+  public static final Setting<Optional<Integer>> SNAPSHOTS_RETAINED =
       add(
           "worker.snapshots.num-retained",
-          "2",
-          ValueType.number("a number", 1, 100),
+          "",
+          ValueType.number("a number", 1, 100).optional(),
           "How many of the newest snapshots the destination keeps. Nodes keep their logs back to the oldest"
-              + " of these, up to `worker.snapshots.max-log-size`. If it is not set, the destination also keeps"
-              + " a history of 13 older snapshots. Any value, even `2`, deletes that history.");
+              + " of these, up to `worker.snapshots.max-log-size`. If it is not set, the destination keeps two,"
+              + " and a history of 13 older snapshots. Any value, even on one node, deletes that history.");
 
   public static final Setting<Long> SNAPSHOT_MAX_LOG_SIZE =
       add(

@@ -83,6 +83,15 @@ public record ValueType<T>(
         text -> text.equalsIgnoreCase(word) ? word : respell.apply(text));
   }
 
+  /** Returns this type for a setting without a default. */
+  ValueType<Optional<T>> optional() {
+    return new ValueType<>(
+        describe,
+        accepts,
+        text -> text.isEmpty() ? Optional.empty() : Optional.of(parse.apply(text)),
+        respell);
+  }
+
   /** A text that matches a regular expression. */
   static ValueType<String> text(String form, String describe) {
     return text(form, describe, text -> text);

@@ -77,6 +77,7 @@ final class Diagnosis {
     diagnosis.checkPartitions();
     diagnosis.checkCopies();
     diagnosis.checkVersions();
+    diagnosis.checkRetention();
     diagnosis.checkClocks();
     answers.forEach(diagnosis::checkHealth);
     diagnosis.checkProblems();
@@ -312,10 +313,23 @@ final class Diagnosis {
             health ->
                 Stream.of(health.version().isEmpty() ? "an older version" : health.version()));
     if (versions.size() > 1) {
-      List<String> all = new ArrayList<>();
-      versions.forEach((version, names) -> all.add(version + " on " + String.join(", ", names)));
-      add("the nodes run different versions: %s. Finish the upgrade", String.join("; ", all));
+      add("the nodes run different versions: %s. Finish the upgrade", describe(versions));
     }
+  }
+
+  private void checkRetention() {
+    Map<String, List<String>> values = nodesBy(health -> health.numRetained().stream());
+    if (values.size() > 1) {
+      add(
+          "the nodes differ in worker.snapshots.num-retained: %s. Each leader deletes snapshots in S3 by its own value, and any value deletes the history. Remove the setting, or give all nodes the same one",
+          describe(values));
+    }
+  }
+
+  private static String describe(Map<String, List<String>> nodesByValue) {
+    List<String> all = new ArrayList<>();
+    nodesByValue.forEach((value, names) -> all.add(value + " on " + String.join(", ", names)));
+    return String.join("; ", all);
   }
 
   /** Returns the names of the nodes by a text in their answers to {@code GET /health}. */

@@ -1,5 +1,7 @@
 package io.raftlessons.cluster.launcher;
 
+import java.util.Comparator;
+import java.util.List;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.StoredSnapshot;
 import io.raftlessons.cluster.text.DurationText;
@@ -15,14 +17,16 @@ final class SnapshotTables {
   /** Returns the snapshots of the cluster that owns the destination. */
   static String ofOwner(S3SnapshotStore store) throws IOException {
     Table table = new Table("ID", "INDEX", "TERM", "BYTES", "LAST WRITE", "AGE", "KEPT AS");
-    for (StoredSnapshot one : store.ofOwner()) {
+    List<StoredSnapshot> all = store.ofOwner();
+    Instant now = Instant.now();
+    for (StoredSnapshot one : all) {
       table.row(
           one.id(),
           one.index(),
           one.term(),
           one.size(),
           lastWrite(store, one),
-          age(one),
+          age(one, all, now),
           one.reason());
     }
     return "snapshots of cluster %s in %s%n%n%s"
@@ -33,7 +37,9 @@ final class SnapshotTables {
   static String ofFormerOwners(S3SnapshotStore store) throws IOException {
     Table table =
         new Table("ID", "INDEX", "LAST WRITE", "CLUSTER", "FINGERPRINT", "OBJECTS", "AGE");
-    for (StoredSnapshot one : store.ofFormerOwners()) {
+    List<StoredSnapshot> all = store.ofFormerOwners();
+    Instant now = Instant.now();
+    for (StoredSnapshot one : all) {
       table.row(
           one.id(),
           one.index(),
@@ -41,7 +47,7 @@ final class SnapshotTables {
           one.owner().clusterName(),
           "%016x".formatted(one.owner().fingerprint()),
           one.directory(),
-          age(one));
+          age(one, all, now));
     }
     return table.isEmpty()
         ? ""
@@ -49,8 +55,25 @@ final class SnapshotTables {
             .formatted(table);
   }
 
-  private static String age(StoredSnapshot snapshot) {
-    return age(Duration.between(snapshot.taken(), Instant.now()));
+  private static String age(StoredSnapshot snapshot, List<StoredSnapshot> all, Instant now) {
+    List<Duration> earlier =
+        all.stream()
+            .filter(one -> one.owner().equals(snapshot.owner()) && one.index() < snapshot.index())
+            .map(one -> Duration.between(one.taken(), now))
+            .toList();
+    return age(Duration.between(snapshot.taken(), now), earlier);
+  }
+
+  /**
+   * Returns an age that exceeds none of the ages of the earlier snapshots. If the clocks contradict
+   * the order of the snapshots, the result is only an upper limit, and begins with {@code <}.
+   */
+  static String age(Duration own, List<Duration> earlier) {
+    return earlier.stream()
+        .filter(other -> !other.isNegative() && other.compareTo(own) < 0)
+        .min(Comparator.naturalOrder())
+        .map(limit -> "<" + age(limit))
+        .orElseGet(() -> age(own));
   }
 
   /** Returns an age that is rounded down, so that no snapshot seems to predate a mistake in it. */

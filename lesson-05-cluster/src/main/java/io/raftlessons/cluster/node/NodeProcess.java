@@ -129,6 +129,7 @@ final class NodeProcess implements AutoCloseable {
     progress.begin("opening its data directory");
     cluster = readIdentity(config.dataDirectory());
     ReachablePorts.warning(config).ifPresent(log::warn);
+    config.historyWarning().ifPresent(log::warn);
     tls = ClusterTls.of(config, cluster.name());
     NodeOptions options = new NodeOptions(config, cluster.fingerprint(), tls);
     try {

@@ -112,7 +112,12 @@ record RaftView(
         Stream.concat(calls().notes().stream(), node.capacity().messageLimitNote().stream())
             .toList(),
         catchingUp,
-        Optional.of(calls().journals()));
+        Optional.of(calls().journals()),
+        archive.map(present -> numRetained()));
+  }
+
+  private String numRetained() {
+    return config.get(Settings.SNAPSHOTS_RETAINED).map(Object::toString).orElse("unset");
   }
 
   @Override

@@ -403,11 +403,10 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
         .filter(present -> !request.getWithoutUpload())
         .map(
             present ->
-                (request.getManual() ? present.uploadManual() : present.uploadNow())
+                (request.getManual() ? present.uploadManual().thenAccept(taken::addAllUnprotected) : present.uploadNow())
                     .handle(
-                        (now, failure) ->
-                            failure == null
-                                ? taken.setArchive(now.destination())
+                        (uploaded, failure) ->
+ failure == null ? taken.setArchive(present.status().destination())
                                 : taken
                                     .setArchive(present.status().destination())
                                     .setNotArchived(

@@ -141,6 +141,16 @@ record Retained(long version, SnapshotOwner owner, List<Entry> snapshots, Map<St
     return new Retained(version + 1, owner, snapshots, known).thinned(retention);
   }
 
+  List<String> manualIds() {
+    return snapshots.stream().filter(this::isManual).map(Entry::id).toList();
+  }
+
+  /** Returns why a listed snapshot stays, as a word for operators. Only one is called newest. */
+  String reasonFor(Entry entry) {
+    String reason = note(entry).reason();
+    return reason.equals(Retention.NEWEST) && entry.index() < newestIndex() ? "spare" : reason;
+  }
+
   boolean isManual(Entry entry) {
     return note(entry).reason().equals(Retention.MANUAL);
   }

@@ -316,10 +316,11 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   }
 
   @Override
-  public void markManual(String id) throws IOException {
+  public List<String> markManual(String id) throws IOException {
     if (!options.retention().hasHistory()) {
-      return;
+      return List.of();
     }
+    List<String> before = read().map(Retained::manualIds).orElse(List.of());
     Retained named =
         retained.change(
             now -> {
@@ -331,6 +332,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
             });
     retained.copyToLatest();
     sweep(named);
+    return before.stream().filter(old -> !named.manualIds().contains(old)).toList();
   }
 
   @Override
@@ -392,6 +394,9 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
   private void sweep(Retained named) {
     try {
       List<String> keys = objects.list(prefix);
+      // Check the owner after the listing. This node may have been suspended during a takeover, and
+      // the new owner's snapshots would look surplus.
+      requireOurs(retained.read().orElse(named));
       // Delete the old lists first, so that no reader finds a list that names a deleted snapshot.
       retained.deleteBefore(named, keys);
       for (String key : keys) {
@@ -459,7 +464,7 @@ public final class S3SnapshotStore implements Archive.Destination, Closeable {
           .forEach(
               entry ->
                   stored.add(
-                      new StoredSnapshot(list.owner(), entry, list.note(entry).reason(), prefix)));
+                      new StoredSnapshot(list.owner(), entry, list.reasonFor(entry), prefix)));
     }
     return stored;
   }

@@ -70,7 +70,7 @@ public final class FakeNode implements NodeView {
         problems,
         List.of(),
         Optional.empty(),
-        Optional.of(calls().journals()));
+        Optional.of(calls().journals()), Optional.empty());
   }
 
   @Override

@@ -81,8 +81,9 @@ class ArchiveTest {
     }
 
     @Override
-    public void markManual(String id) {
+    public List<String> markManual(String id) {
       manual.add(id);
+      return List.of("displaced");
     }
 
     @Override
@@ -709,8 +710,9 @@ class ArchiveTest {
     archive.flush();
     run(0);
     assertThat(remote.manual).isEmpty();
-    archive.uploadManual();
+    CompletableFuture<List<String>> unprotected = archive.uploadManual();
     run(0);
+    assertThat(unprotected).isCompletedWithValue(List.of("displaced"));
     assertThat(remote.manual).containsExactly(remote.store.list().get(0).getId());
   }
 

@@ -280,7 +280,8 @@ class ConfigLoaderTest {
   void snapshotsGoToTheEmbeddedStoreByDefault() {
     assertThat(load().snapshotDestination()).contains(new SnapshotDestination("raft", "snapshots"));
     assertThat(load().get(Settings.SNAPSHOT_INTERVAL)).isEqualTo(1000);
-    assertThat(load().get(Settings.SNAPSHOTS_RETAINED)).isEqualTo(2);
+    assertThat(load().get(Settings.SNAPSHOTS_RETAINED)).isEmpty();
+    assertThat(load().historyWarning()).isEmpty();
     assertThat(load().embedsS3()).isTrue();
     environment.put("S3_PORT_OVERRIDE", "9444");
     assertThat(load().s3Endpoint()).hasToString("http://127.0.0.1:9444");
@@ -296,7 +297,8 @@ class ConfigLoaderTest {
     assertThat(load().snapshotDestination()).contains(new SnapshotDestination("a.bucket", "a/b"));
     assertThat(load().snapshotDestination().orElseThrow()).hasToString("s3://a.bucket/a/b");
     assertThat(load().get(Settings.SNAPSHOT_INTERVAL)).isEqualTo(50);
-    assertThat(load().get(Settings.SNAPSHOTS_RETAINED)).isEqualTo(7);
+    assertThat(load().get(Settings.SNAPSHOTS_RETAINED)).contains(7);
+    assertThat(load().historyWarning().orElseThrow()).contains("num-retained is 7", "history");
   }
 
   @Test

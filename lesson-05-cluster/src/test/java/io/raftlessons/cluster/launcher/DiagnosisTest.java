@@ -249,4 +249,13 @@ class DiagnosisTest {
         "node-3", (name, usual) -> new Answer(usual.cluster(), usual.health(), 2_500, 5_000));
     assertThat(problems()).singleElement().asString().startsWith("node-3 runs, but is slow");
   }
+
+  @Test
+  void differentNumRetainedIsReportedExceptForNodesThatDoNotTellIt() {
+    String health = HEALTH.replace("\"problems\"", "\"num_retained\": \"VALUE\", \"problems\"");
+    answer("node-3", "follower", health.replace("VALUE", "2"), 0);
+    assertThat(problems()).isEmpty();
+    answer("node-2", "follower", health.replace("VALUE", "unset"), 0);
+    assertThat(problems()).singleElement().asString().contains("num-retained: 2 on node-3; unset on node-2");
+  }
 }

@@ -1,5 +1,8 @@
 package io.raftlessons.cluster.s3;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import com.google.common.collect.Iterables;
 import static io.raftlessons.snapshots.TestSnapshots.content;
 import static io.raftlessons.snapshots.TestSnapshots.meta;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,18 +20,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the history in a bucket. Each upload comes from a node that has just restarted. */
 class SnapshotHistoryTest {
-  private final InmemObjectStore objects = new InmemObjectStore();
+  private InmemObjectStore objects = new InmemObjectStore();
   private Map<String, String> settings = Map.of();
   private SnapshotOwner owner = S3Snapshots.OWNER;
   private int requests;
   private int index;
+
+  /** The number of the request before which a restored cluster takes over; 0 if none does. */
+  private int takeoverAt;
+
+  private void beforeRequest() {
+    if (++requests == takeoverAt) {
+      assertThatCode(this::restoreTheOldestSnapshotAndUpload).doesNotThrowAnyException();
+    }
+  }
+
+  private void restoreTheOldestSnapshotAndUpload() throws IOException {
+    SnapshotOwner next = new SnapshotOwner("next", 3);
+    store().claim(next, Iterables.getLast(store().ids()));
+    owner = next;
+    index = 1;
+    upload(3);
+  }
 
   private S3SnapshotStore store() {
     // The launcher passes the settings to its nodes in their environment.
     ClusterConfig config =
         ConfigLoader.load(Map.of(), ConfigLoader.load(settings, Map.of()).environment());
     ObjectStore counted =
-        new BrokenObjectStore(objects, () -> requests++, new SplittableRandom(1), 0, false);
+        new BrokenObjectStore(objects, this::beforeRequest, new SplittableRandom(1), 0, false);
     return new S3SnapshotStore(counted, () -> 5, owner, S3SnapshotOptions.of(config));
   }
 
@@ -53,7 +73,7 @@ class SnapshotHistoryTest {
     List<StoredSnapshot> listed = store().ofOwner();
     assertThat(listed)
         .extracting(StoredSnapshot::reason)
-        .startsWith("newest", "newest", "recent")
+        .startsWith("newest", "spare", "recent")
         .endsWith("ten-minute", "manual", "first");
     assertThat(store().inspect().oldestIndex()).isEqualTo(listed.get(1).index());
     assertThat(objects.all().keySet()).filteredOn(key -> key.endsWith("state.bin")).hasSize(15);
@@ -127,5 +147,45 @@ class SnapshotHistoryTest {
     upload(20);
     assertThat(store().ofFormerOwners()).hasSize(4);
     assertThat(store().ofOwner()).extracting(StoredSnapshot::reason).endsWith("manual", "first");
+  }
+
+  @Test
+  void fourthManualSnapshotNamesTheOneThatLosesItsProtection() throws IOException {
+    String first = upload(1);
+    assertThat(store().markManual(first)).isEmpty();
+    assertThat(store().markManual(upload(1))).isEmpty();
+    assertThat(store().markManual(upload(1))).isEmpty();
+    assertThat(store().markManual(upload(1))).containsExactly(first);
+  }
+
+  /** Fills a new bucket with a history whose first snapshot is far below the others. */
+  private void beginHistoryWithAGap() throws IOException {
+    objects = new InmemObjectStore();
+    owner = S3Snapshots.OWNER;
+    takeoverAt = 0;
+    index = 0;
+    upload(1);
+    index = 100;
+    upload(2);
+    requests = 0;
+  }
+
+  @Test
+  void leaderThatWakesAfterATakeoverDeletesNothingOfTheNewOwner() throws IOException {
+    beginHistoryWithAGap();
+    upload(1);
+    int requestsOfAnUpload = requests;
+    for (int request = 1; request <= requestsOfAnUpload; request++) {
+      beginHistoryWithAGap();
+      takeoverAt = request;
+      Throwable failure = catchThrowable(() -> upload(1));
+      if (failure != null) {
+        assertThat(failure).isInstanceOf(IOException.class);
+      }
+      assertThat(store().ofOwner())
+          .as("snapshots after a takeover before request %s", request)
+          .hasSize(4)
+          .allSatisfy(snapshot -> assertThat(store().lastWrite(snapshot)).isPresent());
+    }
   }
 }
