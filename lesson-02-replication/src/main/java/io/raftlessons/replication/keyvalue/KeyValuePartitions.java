@@ -98,7 +98,7 @@ public final class KeyValuePartitions implements StateMachine {
     /** Returns whether a key belongs to the partitions of another cluster, or only to snapshots. */
     private boolean isObsolete(String key) {
       return key.startsWith(STATES)
-          || (key.startsWith(CHAINS) && !key.startsWith(CHAINS + "%016x/".formatted(cluster)));
+          || (key.startsWith(CHAINS) && !key.startsWith(chainPrefix(cluster)));
     }
 
     private String stateKey() {
@@ -144,7 +144,24 @@ public final class KeyValuePartitions implements StateMachine {
    *     another one does not have the segments in the chains of that cluster
    */
   public static String chainKey(long cluster, int partition) {
-    return CHAINS + String.format(Locale.ROOT, "%016x/%d", cluster, partition);
+    return chainPrefix(cluster) + partition;
+  }
+
+  private static String chainPrefix(long cluster) {
+    return CHAINS + "%016x/".formatted(cluster);
+  }
+
+  /**
+   * Returns the keys under which the Raft group has a chain of this partition. Versions up to 0.10
+   * write the number in {@link #chainKey} with the digits of the default locale, so their key may
+   * differ, and a partition may have several. The key with ASCII digits comes first.
+   */
+  public List<String> storedChainKeys(int partition) {
+    String prefix = chainPrefix(division.cluster());
+    return RegionalDigits.spellings(partition).stream()
+        .map(number -> prefix + number)
+        .filter(key -> group.value(key) != null)
+        .toList();
   }
 
   @Override
@@ -153,13 +170,17 @@ public final class KeyValuePartitions implements StateMachine {
     for (Command command : batch) {
       // One by one: a partition must begin with the same state on every server, including the time.
       results.addAll(group.apply(List.of(command)));
-      for (int partition = 0; partition < next.length; partition++) {
-        if (!hasKeys[partition] && group.value(chainKey(division.cluster(), partition)) != null) {
-          takeKeys(partition);
-        }
-      }
+      beginPartitionsWithChains();
     }
     return results;
+  }
+
+  private void beginPartitionsWithChains() {
+    for (int partition = 0; partition < next.length; partition++) {
+      if (!hasKeys[partition] && !storedChainKeys(partition).isEmpty()) {
+        takeKeys(partition);
+      }
+    }
   }
 
   /** Moves the keys of a partition from the group's machine to its own. */
@@ -176,8 +197,11 @@ public final class KeyValuePartitions implements StateMachine {
     left.sessions.addAll(all.sessions());
     group.replaceState(left.state(all.time()));
     hasKeys[partition] = true;
-    partitions.get(partition).replaceState(taken.state(all.time()));
-    next[partition] = 1;
+    // After a restore, the partition may be ahead of the group's machine.
+    if (next[partition] == 0) {
+      partitions.get(partition).replaceState(taken.state(all.time()));
+      next[partition] = 1;
+    }
   }
 
   /** Returns the partition of a key; -1 if the Raft group keeps it. */
@@ -317,6 +341,8 @@ public final class KeyValuePartitions implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     restore(reader().read(snapshot), true);
+    // The writer of the snapshot may have overlooked a chain whose key has other digits.
+    beginPartitionsWithChains();
   }
 
   /** The content of a snapshot. */

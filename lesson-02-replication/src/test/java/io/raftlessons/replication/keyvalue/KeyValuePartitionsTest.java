@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** Uses two partitions: the key "d" is in partition 0, and the key "b" in partition 1. */
@@ -177,5 +178,26 @@ class KeyValuePartitionsTest {
     assertThat(snapshot(restored(1, snapshot(behind)))).isEqualTo(snapshot(behind));
     behind.apply(late);
     assertThat(snapshot(behind)).isEqualTo(snapshot(ahead));
+  }
+
+  @Test
+  void partitionBeginsWithTheChainKeyOfEveryLocale() {
+    for (Locale locale : Locale.getAvailableLocales()) {
+      String key = String.format(locale, "/log/%016x/%d", 1, 1);
+      KeyValuePartitions machine = machine(1);
+      machine.apply(commands(KeyValueCommands.put(key, "{}")));
+      assertThat(machine.next()).as(key).containsExactly(0, 1);
+      assertThat(machine.storedChainKeys(1)).containsExactly(key);
+    }
+  }
+
+  @Test
+  void snapshotWithAnOverlookedChainBeginsItsPartitionButUndoesNoRecord() throws IOException {
+    KeyValueMachine group = new KeyValueMachine();
+    group.apply(commands(KeyValueCommands.put("/log/0000000000000001/\u06f0", "{}")));
+    assertThat(restored(1, snapshot(group)).next()).containsExactly(1, 0);
+    KeyValuePartitions ahead = begun();
+    ahead.restore(new ByteArrayInputStream(snapshot(group)));
+    assertThat(ahead.next()).containsExactly(2, 0);
   }
 }

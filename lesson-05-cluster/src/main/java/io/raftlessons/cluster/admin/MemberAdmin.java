@@ -322,8 +322,11 @@ public final class MemberAdmin implements AdminRoutes {
               "the snapshot was taken, but it could not be uploaded to %s: %s. The node will try again"
                   .formatted(taken.getArchive(), taken.getNotArchived()));
     }
-    ObjectNode answer = message(
-        taken.getArchive().isEmpty() ? snapshot : snapshot + "\nuploaded to " + taken.getArchive());
+    ObjectNode answer =
+        message(
+            taken.getArchive().isEmpty()
+                ? snapshot
+                : snapshot + "\nuploaded to " + taken.getArchive());
     if (taken.getUnprotectedCount() > 0) {
       answer.put(
           "warning",

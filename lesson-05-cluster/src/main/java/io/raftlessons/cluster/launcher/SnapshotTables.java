@@ -1,7 +1,5 @@
 package io.raftlessons.cluster.launcher;
 
-import java.util.Comparator;
-import java.util.List;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
 import io.raftlessons.cluster.s3.StoredSnapshot;
 import io.raftlessons.cluster.text.DurationText;
@@ -9,6 +7,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
 
 /** Shows an operator the snapshots in a bucket. */
 final class SnapshotTables {

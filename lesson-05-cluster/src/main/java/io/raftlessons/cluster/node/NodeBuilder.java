@@ -38,6 +38,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Starts a {@link Node} in two steps. The constructor opens the stores and starts the Raft server,
@@ -82,6 +84,9 @@ public final class NodeBuilder {
   private final NodeSnapshots snapshots;
   private final Raft raft;
   private final AttemptQueue attemptQueue;
+
+  /** Finds the keys of the chains; empty in a simulation, which has no data of earlier versions. */
+  private Optional<RegionalChains> regionalChains = Optional.empty();
 
   /**
    * Opens the stores of a node and starts its Raft server.
@@ -185,6 +190,17 @@ public final class NodeBuilder {
   }
 
   /**
+   * Lets the node find the chains of earlier versions. Call this method before {@link #build}.
+   *
+   * @return a supplier of the warning that an earlier version has lost records
+   */
+  public Supplier<Optional<String>> findRegionalChains() {
+    RegionalChains chains = new RegionalChains(raft, machine, host.loop("apply"));
+    regionalChains = Optional.of(chains);
+    return chains::warning;
+  }
+
+  /**
    * Starts the partitions and the services. May be called once.
    *
    * @param client opens the streams to registered services
@@ -269,6 +285,12 @@ public final class NodeBuilder {
             options.parts().server().create(options.log()),
             failed);
     open.add("PartitionLogs", () -> logs.stop().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+    regionalChains.ifPresent(
+        chains ->
+            logs.useChainKeys(
+                IntStream.range(0, options.count())
+                    .mapToObj(partition -> chains.findKey(logs, partition, failed))
+                    .toList()));
     return logs;
   }
 }

@@ -75,6 +75,7 @@ final class NodeProcess implements AutoCloseable {
   private final JettyServiceClient serviceClient;
   private final Node node;
   private final DirectoryWatch watch;
+  private final Supplier<Optional<String>> chainWarning;
 
   /** Asks the {@link #watch}. Finds no loss until the stores have created their directories. */
   private volatile Supplier<Optional<String>> directoryCheck = Optional::empty;
@@ -153,6 +154,7 @@ final class NodeProcess implements AutoCloseable {
       connect(builder.raft(), freePort);
 
       progress.begin("starting its partitions");
+      chainWarning = builder.findRegionalChains();
       node = startPartitions(builder);
       watchVersions(data);
       watch =
@@ -336,6 +338,7 @@ final class NodeProcess implements AutoCloseable {
             network.versions,
             others,
             DiskSpace.of(host.loop("space"), config.dataDirectory()),
+            chainWarning,
             this::ingressNotReady);
     node.monitor().start();
     NodeMetrics metrics = open.add(new NodeMetrics(view));

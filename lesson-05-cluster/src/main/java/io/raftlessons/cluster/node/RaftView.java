@@ -43,6 +43,7 @@ import java.util.stream.Stream;
  *
  * @param version the version of the program
  * @param movedFrom this node's old address, if the configuration had another one at the start
+ * @param chainWarning returns {@link RegionalChains#warning}
  * @param ingressNotReady returns why the ingress cannot answer clients; empty if it can
  */
 record RaftView(
@@ -57,6 +58,7 @@ record RaftView(
     MemberVersions versions,
     OtherClusters otherClusters,
     DiskSpace space,
+    Supplier<Optional<String>> chainWarning,
     Supplier<Optional<String>> ingressNotReady)
     implements NodeView {
   private Raft raft() {
@@ -179,6 +181,7 @@ record RaftView(
         .ifPresent(problems::add);
     problems.addAll(otherClusters.problems());
     problems.addAll(versions.problems());
+    chainWarning.get().ifPresent(problems::add);
     if (!config.get(Settings.LOG_FSYNC)) {
       problems.add(ReachablePorts.NO_FSYNC);
     }

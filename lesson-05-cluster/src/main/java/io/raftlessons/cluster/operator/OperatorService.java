@@ -403,10 +403,13 @@ public final class OperatorService extends OperatorGrpc.OperatorImplBase {
         .filter(present -> !request.getWithoutUpload())
         .map(
             present ->
-                (request.getManual() ? present.uploadManual().thenAccept(taken::addAllUnprotected) : present.uploadNow())
+                (request.getManual()
+                        ? present.uploadManual().thenAccept(taken::addAllUnprotected)
+                        : present.uploadNow())
                     .handle(
                         (uploaded, failure) ->
- failure == null ? taken.setArchive(present.status().destination())
+                            failure == null
+                                ? taken.setArchive(present.status().destination())
                                 : taken
                                     .setArchive(present.status().destination())
                                     .setNotArchived(

@@ -5,7 +5,6 @@ import io.raftlessons.cluster.log.LogServer.Copy;
 import io.raftlessons.cluster.log.Segment;
 import io.raftlessons.cluster.log.driver.LogNode;
 import io.raftlessons.cluster.metadata.Metadata;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.Host;
 import java.io.IOException;
@@ -40,11 +39,11 @@ public final class ChainRecovery {
   private static final Logger log = LoggerFactory.getLogger(ChainRecovery.class);
 
   /**
-   * @param stored the chain as the Raft group has it
+   * @param stored the chain as the Raft group has it; empty if the group has none
    * @param own the segments of this chain that this node can read
    * @param end the first LSN that this node lacks; 0 if it has no segment
    */
-  private record Rest(String key, String stored, Chain own, long end) {}
+  private record Rest(String key, Optional<String> stored, Chain own, long end) {}
 
   private final Host host;
   private final LogNode logs;
@@ -118,13 +117,16 @@ public final class ChainRecovery {
 
   /** Lets the log of a partition deliver all records that this node has. */
   private CompletableFuture<Rest> deliverRest(int partition) {
-    String key = KeyValuePartitions.chainKey(self.cluster(), partition);
+    return logs.chainKey(partition).thenCompose(key -> deliverRest(partition, key));
+  }
+
+  private CompletableFuture<Rest> deliverRest(int partition, String key) {
     return metadata
         .get(key)
         .thenCompose(
             text -> {
               if (text.isEmpty()) {
-                return CompletableFuture.completedFuture(new Rest(key, "", Chain.EMPTY, 0));
+                return CompletableFuture.completedFuture(new Rest(key, text, Chain.EMPTY, 0));
               }
               Chain stored = Chain.parse(text.get());
               CompletableFuture<Rest> rest = new CompletableFuture<>();
@@ -137,18 +139,18 @@ public final class ChainRecovery {
                     List<Segment> closed = new ArrayList<>(own.segments());
                     own.last().ifPresent(last -> closed.add(from(end, "end", last)));
                     call.log().chainChanged(call.step(), new Chain(own.version(), closed));
-                    rest.complete(new Rest(key, text.get(), own, end));
+                    rest.complete(new Rest(key, text, own, end));
                   });
               // The write changes nothing, but a new snapshot needs a new entry in the Raft log.
-              return replace(key, text.get(), text.get()).thenCompose(done -> rest);
+              return replace(key, text, text.get()).thenCompose(done -> rest);
             });
   }
 
-  /** Replaces a chain by one that begins after the records of this node. */
+  /**
+   * Replaces a chain by one that begins after the records of this node. A lost chain becomes one
+   * without segments, because a node stops if it has records of a partition that has no chain.
+   */
   private CompletableFuture<Void> continueAfter(Rest rest) {
-    if (rest.stored().isEmpty()) {
-      return CompletableFuture.completedFuture(null);
-    }
     List<Segment> open =
         rest.own().last().map(last -> from(rest.end(), last.id(), last)).stream().toList();
     return replace(rest.key(), rest.stored(), new Chain(rest.own().version() + 1, open).text());
@@ -158,9 +160,9 @@ public final class ChainRecovery {
     return new Segment(id, last.epoch(), base, last.writer(), 1, last.disks());
   }
 
-  private CompletableFuture<Void> replace(String key, String expected, String next) {
+  private CompletableFuture<Void> replace(String key, Optional<String> expected, String next) {
     return metadata
-        .compareAndSet(key, Optional.of(expected), next)
+        .compareAndSet(key, expected, next)
         .thenAccept(
             done -> {
               if (!done) {

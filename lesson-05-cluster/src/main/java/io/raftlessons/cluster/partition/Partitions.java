@@ -13,7 +13,6 @@ import io.raftlessons.cluster.raft.MemberNames;
 import io.raftlessons.cluster.state.ClusterMachine;
 import io.raftlessons.cluster.state.ClusterMachine.Content;
 import io.raftlessons.core.FailStopLoop;
-import io.raftlessons.replication.keyvalue.KeyValuePartitions;
 import io.raftlessons.runtime.EventLoop;
 import io.raftlessons.runtime.Host;
 import io.raftlessons.snapshots.Raft;
@@ -149,6 +148,7 @@ public final class Partitions implements Partition.Siblings {
                     new Partition(number, context, apply, windows, queues, firstRequest, this))
             .toList();
     recovering = ChainRecovery.isRequested(host.disk());
+    logs.acceptLostChainsWhile(() -> recovering);
     context.transport().handleSegments(this::receive);
     MemberNames members = new MemberNames(raft);
     OpeningDelay delay = new OpeningDelay(options.log(), random);
@@ -233,9 +233,9 @@ public final class Partitions implements Partition.Siblings {
     machine.observe(this::changed);
     for (int number = 0; number < partitions.size(); number++) {
       int partition = number;
-      machine.watch(
-          KeyValuePartitions.chainKey(logs.identity().cluster(), number),
-          chain -> logs.chainChanged(partition, chain));
+      // The key is known already, or becomes known on this loop.
+      logs.chainKey(partition)
+          .thenAccept(key -> machine.watch(key, chain -> logs.chainChanged(partition, chain)));
     }
   }
 

@@ -23,7 +23,10 @@ record S3SnapshotOptions(
   static S3SnapshotOptions of(ClusterConfig config) {
     return new S3SnapshotOptions(
         config.snapshotDestination().orElseThrow(),
-        config.get(Settings.SNAPSHOTS_RETAINED).map(count -> new Retention(count, false)).orElse(Retention.DEFAULT),
+        config
+            .get(Settings.SNAPSHOTS_RETAINED)
+            .map(count -> new Retention(count, false))
+            .orElse(Retention.DEFAULT),
         Duration.ofMillis(50),
         config.get(Settings.REQUIRE_CONDITIONAL_WRITES));
   }

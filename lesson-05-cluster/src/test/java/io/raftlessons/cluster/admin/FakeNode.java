@@ -70,7 +70,8 @@ public final class FakeNode implements NodeView {
         problems,
         List.of(),
         Optional.empty(),
-        Optional.of(calls().journals()), Optional.empty());
+        Optional.of(calls().journals()),
+        Optional.empty());
   }
 
   @Override

@@ -256,6 +256,9 @@ class DiagnosisTest {
     answer("node-3", "follower", health.replace("VALUE", "2"), 0);
     assertThat(problems()).isEmpty();
     answer("node-2", "follower", health.replace("VALUE", "unset"), 0);
-    assertThat(problems()).singleElement().asString().contains("num-retained: 2 on node-3; unset on node-2");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .contains("num-retained: 2 on node-3; unset on node-2");
   }
 }

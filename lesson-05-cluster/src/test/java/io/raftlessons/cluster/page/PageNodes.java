@@ -212,7 +212,10 @@ public final class PageNodes implements AutoCloseable, Drills {
           Optional.empty(),
           Optional.of(new ArchiveStatus("s3://b/p", 1_000, 1_000, 1, 0, Optional.empty())),
           List.of(),
-          List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
 
     private PartitionStatus partition(int partition) {

@@ -91,6 +91,9 @@ class PartitionedServicesTest {
   /** Whether the next node that starts is made the only member. */
   private boolean recovering;
 
+  /** Whether the recovered node has only the first entry of the Raft log, and no snapshot. */
+  private boolean losesRaftEntries;
+
   /** The settings of the logs on the nodes that start from now on. */
   private LogConfig logs = LogConfig.defaults();
 
@@ -147,6 +150,19 @@ class PartitionedServicesTest {
     boot("n4");
     finish(nodes.get("n2").raft().addVoter("n4", "n4", 0, Duration.ofSeconds(20)));
     await(() -> running("n4").equals(expected));
+  }
+
+  @Test
+  void recoveryGoesOnIfTheRaftLogEndsBeforeTheChains() {
+    call("n2", 1, "last");
+    FIRST.forEach(world::crash);
+
+    recovering = true;
+    losesRaftEntries = true;
+    boot("n2");
+    finish(nodes.get("n2").services().append(registration(), 10 * SECOND));
+    call("n2", 2, "last");
+    assertThat(running("n2")).containsExactly(target(2, "last"));
   }
 
   @Test
@@ -462,11 +478,20 @@ class PartitionedServicesTest {
     return new SegmentedLogStore.Options(directory, 1 << 18, 1 << 18, 1 << 18);
   }
 
-  private static void recoverAlone(SimHost host) throws IOException {
+  private void recoverAlone(SimHost host) throws IOException {
     ChainRecovery.request(host.disk());
     try (FileStableStore stable = new FileStableStore(host.disk(), "");
         SegmentedLogStore log =
             SegmentedLogStore.open(host.disk(), host.loop("prealloc"), segments("log"))) {
+      if (losesRaftEntries) {
+        log.write(2, List.of());
+        log.sync();
+        for (String snapshot : host.disk().listDirectories("snapshots")) {
+          host.disk().delete("snapshots/" + snapshot + "/meta.json");
+          host.disk().delete("snapshots/" + snapshot + "/state.bin");
+          host.disk().deleteDirectory("snapshots/" + snapshot);
+        }
+      }
       Raft.recoverCluster(
           stable,
           log,

@@ -22,7 +22,8 @@ import java.util.zip.ZipInputStream;
  * The files that one run of {@link WriteReleasedData} wrote.
  *
  * @param name a directory in {@code released-data}: the version or the commit of the release,
- *     followed by {@code /services} for the run with registered services
+ *     followed by {@code /services} for the run with registered services, or by the name of another
+ *     special run
  */
 record ReleasedData(String name) {
   private static final Path DIRECTORY = Path.of("src/test/resources/released-data");
@@ -43,6 +44,13 @@ record ReleasedData(String name) {
   /** Returns the data with calls of the built-in services, of each release that has some. */
   static List<ReleasedData> builtIn() throws IOException {
     return having("", "data.zip");
+  }
+
+  /** Returns those of {@link #builtIn} whose bucket has a history. */
+  static List<ReleasedData> withHistory() throws IOException {
+    return builtIn().stream()
+        .filter(data -> data.hasLastUpload() && !data.name().equals("0.10.0"))
+        .toList();
   }
 
   /** Returns the data with calls of registered services, of each release that has some. */
@@ -166,7 +174,7 @@ record ReleasedData(String name) {
   }
 
   private static void setAttributes(Path directory, String lines) throws IOException {
-    for (String line : lines.split("\n")) {
+    for (String line : lines.lines().toList()) {
       String[] words = line.split(" ");
       Files.getFileAttributeView(directory.resolve(words[0]), UserDefinedFileAttributeView.class)
           .write(words[1], ByteBuffer.wrap(Base64.getDecoder().decode(words[2])));

@@ -3,14 +3,17 @@ package io.raftlessons.cluster.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.cluster.released.ReleasedData.Exchange;
+import io.raftlessons.cluster.s3.StoredSnapshot;
 import io.raftlessons.replication.keyvalue.wire.KeyValueCommand;
 import io.raftlessons.replication.keyvalue.wire.Reply;
 import io.raftlessons.wire.Entry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,6 +60,51 @@ class ReleasedDataTest {
       } else {
         assertSameAnswers(cluster, data.answersAtTheSnapshot());
       }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.raftlessons.cluster.released.ReleasedData#withHistory")
+  void releasedHistoryRestoresToTheManualSnapshot(ReleasedData data) throws Exception {
+    Path restored = new RestoredCluster(data, temporary).fromBucket(ReleasedDataTest::lastManual);
+    try (ReopenedCluster cluster = new ReopenedCluster(restored, data.written())) {
+      assertSameAnswers(cluster, data.answersAtTheSnapshot());
+    }
+  }
+
+  private static Optional<String> lastManual(List<StoredSnapshot> listed) {
+    List<StoredSnapshot> manual =
+        listed.stream().filter(snapshot -> snapshot.reason().equals("manual")).toList();
+    assertThat(manual).hasSize(2);
+    return Optional.of(manual.get(0).id());
+  }
+
+  /** Three nodes of 0.10 have written this data in the region fa_IR, without a bucket. */
+  @Test
+  void directoryWithRegionalDigitsOpensWhole() throws Exception {
+    ReleasedData data = new ReleasedData("0.10.0/persian");
+    data.copyDirectory(temporary);
+    try (ReopenedCluster cluster = new ReopenedCluster(temporary, data.written())) {
+      // The reads come first, because a repeated write would replace a lost one.
+      assertSameAnswers(
+          cluster,
+          data.answersAtTheEnd().stream().filter(one -> one.method().equals("GET")).toList());
+      assertFinalState(cluster, data);
+      assertThat(cluster.chainWarnings()).isEmpty();
+    }
+  }
+
+  /**
+   * One node of 0.10 has added 100 to six counters in the region fa_IR, taken a snapshot, and added
+   * 1. Then 0.11 has overlooked the last additions, and added 5.
+   */
+  @Test
+  void directoryWithASecondLogKeepsItsStateAndWarns() throws Exception {
+    ReleasedData data = new ReleasedData("0.11.0/second-log");
+    data.copyDirectory(temporary);
+    try (ReopenedCluster cluster = new ReopenedCluster(temporary, data.written())) {
+      assertSameAnswers(cluster, data.answersAtTheEnd());
+      assertThat(cluster.chainWarnings()).singleElement().asString().contains("may be missing");
     }
   }
 

@@ -56,6 +56,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -107,6 +108,7 @@ final class ReopenedCluster implements AutoCloseable {
   private final Map<String, Node> nodes = new ConcurrentHashMap<>();
   private final List<Ingress> ingresses = new ArrayList<>();
 
+  private final List<Supplier<Optional<String>>> chainWarnings = new ArrayList<>();
   private final Resources open = new Resources();
 
   private final Instant now;
@@ -181,6 +183,7 @@ final class ReopenedCluster implements AutoCloseable {
             Optional.empty(),
             open);
     host.loop("apply").execute(() -> builder.machine().inspect(this::applied));
+    chainWarnings.add(builder.findRegionalChains());
     Node node =
         builder.build(
             (other, progress) ->
@@ -213,6 +216,11 @@ final class ReopenedCluster implements AutoCloseable {
   /** Waits until the nodes have lost their connections. */
   void awaitInterruption() throws Exception {
     interrupted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /** Returns the warnings of the nodes about records that an earlier version has lost. */
+  List<String> chainWarnings() {
+    return chainWarnings.stream().flatMap(warning -> warning.get().stream()).toList();
   }
 
   /** Returns the log that the first node had when it was opened. */

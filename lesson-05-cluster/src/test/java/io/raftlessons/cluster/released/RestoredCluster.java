@@ -10,10 +10,13 @@ import io.raftlessons.cluster.launcher.Commands;
 import io.raftlessons.cluster.node.Restoration;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.cluster.s3.S3SnapshotStore;
+import io.raftlessons.cluster.s3.StoredSnapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Restores the backup or the bucket of a release into an empty data directory. */
 final class RestoredCluster {
@@ -48,11 +51,16 @@ final class RestoredCluster {
 
   /** Restores the newest snapshot in the bucket, and returns the new data directory. */
   Path fromBucket() throws Exception {
+    return fromBucket(listed -> Optional.empty());
+  }
+
+  /** Restores the snapshot whose id the function chooses, and returns the new data directory. */
+  Path fromBucket(Function<List<StoredSnapshot>, Optional<String>> choice) throws Exception {
     data.copyBucket(lost);
     try (EmbeddedS3 store = EmbeddedS3.start(config);
         S3SnapshotStore snapshots = S3SnapshotStore.ofLostCluster(config)) {
       assertThat(store.endpoint()).isEqualTo(config.s3Endpoint());
-      restoration.takeOver(restored, snapshots, Optional.empty());
+      restoration.takeOver(restored, snapshots, choice.apply(snapshots.ofOwner()));
     }
     return restored;
   }

@@ -1,12 +1,12 @@
 package io.raftlessons.cluster.s3;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import com.google.common.collect.Iterables;
 import static io.raftlessons.snapshots.TestSnapshots.content;
 import static io.raftlessons.snapshots.TestSnapshots.meta;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.collect.Iterables;
 import io.raftlessons.cluster.config.ClusterConfig;
 import io.raftlessons.cluster.config.ConfigLoader;
 import io.raftlessons.wire.SnapshotMeta;

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -95,6 +96,17 @@ public final class LogNode {
   /** The reporters of the partitions, in the same order as {@link #partitions}. */
   private final List<CopyReporter> reporters = new ArrayList<>();
 
+  private final CompletableFuture<CopiesAtStart> copiesAtStart = new CompletableFuture<>();
+
+  /** The partitions whose records were in the copies or in the snapshot when this node started. */
+  private final SortedSet<Integer> startedWithRecords = new TreeSet<>();
+
+  /** The key of each partition's chain; empty if all partitions use the key of a new cluster. */
+  private volatile List<CompletableFuture<String>> chainKeys = List.of();
+
+  /** Says whether an operator has accepted the loss of records, and a recovery is running. */
+  private volatile BooleanSupplier isRecovering = () -> false;
+
   private boolean stopped;
 
   /**
@@ -134,6 +146,28 @@ public final class LogNode {
     return metadata;
   }
 
+  /** Makes each partition wait for the key of its chain. Call this method before the start. */
+  public void useChainKeys(List<CompletableFuture<String>> keys) {
+    chainKeys = keys;
+  }
+
+  /** Returns the key of a partition's chain in the metadata. May be called on any thread. */
+  public CompletableFuture<String> chainKey(int partition) {
+    return chainKeys.isEmpty()
+        ? CompletableFuture.completedFuture(
+            KeyValuePartitions.chainKey(identity.cluster(), partition))
+        : chainKeys.get(partition);
+  }
+
+  /** Accepts records without a chain during a recovery. Call this method before the start. */
+  public void acceptLostChainsWhile(BooleanSupplier recovering) {
+    isRecovering = recovering;
+  }
+
+  CompletableFuture<CopiesAtStart> copiesAtStart() {
+    return copiesAtStart;
+  }
+
   /**
    * Returns the id of the disk with the copies. An empty disk gets a new id.
    *
@@ -157,25 +191,34 @@ public final class LogNode {
     CompletableFuture<Void> started = new CompletableFuture<>();
     disk.execute(
         () -> {
+          CopiesAtStart found = new CopiesAtStart(identity);
           try {
             // No other loop uses the log server before it is complete.
-            copyStore.open(change -> server.load(change, disk.now()));
+            copyStore.open(
+                change -> {
+                  server.load(change, disk.now());
+                  found.load(change);
+                });
           } catch (IOException e) {
             failSoon(e);
             return;
           }
           loop.execute(
               () -> {
-                begin(count, factory);
+                begin(count, factory, found);
+                copiesAtStart.complete(found);
                 started.complete(null);
               });
         });
     return started;
   }
 
-  private void begin(int count, PartitionFactory factory) {
+  private void begin(int count, PartitionFactory factory, CopiesAtStart found) {
     for (int partition = 0; partition < count; partition++) {
       partitions.add(factory.create(partition, server, loop.now()));
+      if (found.showRecordsOf(partition) || partitions.get(partition).next() > 1) {
+        startedWithRecords.add(partition);
+      }
       reporters.add(
           new CopyReporter(identity, partition, config.electionTimeoutNanos(), peers, log::info));
     }
@@ -536,8 +579,8 @@ public final class LogNode {
       if (read == null || read.chain().version() != expected.version()) {
         throw new IllegalStateException("the chain was not read: " + expected);
       }
-      metadata
-          .compareAndSet(chainKey(partition), read.text(), next.text())
+      chainKey(partition)
+          .thenCompose(key -> metadata.compareAndSet(key, read.text(), next.text()))
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
@@ -559,14 +602,18 @@ public final class LogNode {
     if (stopped || newestRead.getOrDefault(partition, 0L) != request) {
       return;
     }
-    metadata
-        .get(chainKey(partition))
+    // Decide this before the read, because a recovery may end while the answer is on its way.
+    boolean mustExist = startedWithRecords.contains(partition) && !isRecovering.getAsBoolean();
+    chainKey(partition)
+        .thenCompose(metadata::get)
         .whenComplete(
             (text, failure) ->
                 loop.execute(
                     () -> {
                       if (text == null) {
                         loop.schedule(config.heartbeatNanos(), () -> readChain(partition, request));
+                      } else if (text.isEmpty() && mustExist) {
+                        fail(lostChain(partition));
                       } else if (newestRead.getOrDefault(partition, 0L) == request) {
                         Chain chain = text.map(Chain::parse).orElse(Chain.EMPTY);
                         chains.put(partition, new StoredChain(chain, text));
@@ -575,7 +622,9 @@ public final class LogNode {
                     }));
   }
 
-  private String chainKey(int partition) {
-    return KeyValuePartitions.chainKey(identity.cluster(), partition);
+  private static IOException lostChain(int partition) {
+    return new IOException(
+        "this node has records of partition %s, but the Raft group knows no log of this partition, and a new log would hide these records. Delete nothing. Check that the directory of each node is complete, and that all its files are from the same time"
+            .formatted(partition));
   }
 }
