@@ -1,6 +1,9 @@
 package io.raftlessons.emptypage.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftlessons.emptypage.check.Implementation;
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.storage.Storage;
@@ -14,24 +17,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Runs {@link LabServer}s on one thread, with disks and a network in memory. */
-final class OneThreadCluster {
+public final class OneThreadCluster {
   /** The reports of all servers, each after the name of its server. */
   final List<String> reports = new ArrayList<>();
 
   /** The number of the server that neither sends nor receives; -1 if all are connected. */
-  int isolated = -1;
+  public int isolated = -1;
 
   /** The size of all packets that did not arrive. */
   int lostBytes;
 
   /** Sees each packet that arrives. */
-  Consumer<Packet> observer = packet -> {};
+  public Consumer<Packet> observer = packet -> {};
 
   private final Program program;
   private final Implementation classes;
@@ -42,7 +46,7 @@ final class OneThreadCluster {
   private long millis;
 
   /** Starts three servers, and lets them elect a leader. */
-  OneThreadCluster(Program program, Implementation classes) throws IOException {
+  public OneThreadCluster(Program program, Implementation classes) throws IOException {
     this.program = program;
     this.classes = classes;
     for (int me = 0; me < 3; me++) {
@@ -51,8 +55,18 @@ final class OneThreadCluster {
     tick(100);
   }
 
+  /** Starts the nodes of lesson 5 with our Raft, our store and another ingress. */
+  public static OneThreadCluster withIngress(Ingress.Factory ingress) throws Exception {
+    Program program = new Program(5, true);
+    Implementation ours = program.implementation();
+    Implementation classes =
+        new Implementation(
+            ours.raft(), ours.store(), Optional.of(ingress), ours.archive(), ours.guard());
+    return new OneThreadCluster(program, classes);
+  }
+
   /** Starts a server, or restarts it from its disk. */
-  void start(int me) throws IOException {
+  public void start(int me) throws IOException {
     if (!disks.containsKey(me)) {
       NoFiles none = new NoFiles();
       disks.put(me, new SavedState(none, none));
@@ -89,7 +103,7 @@ final class OneThreadCluster {
   }
 
   /** Lets ticks pass in which a server does not run, but keeps its memory. */
-  void pause(int number, int ticks) {
+  public void pause(int number, int ticks) {
     LabServer server = servers.remove(number);
     tick(ticks);
     servers.put(number, server);
@@ -99,22 +113,22 @@ final class OneThreadCluster {
     servers.remove(number);
   }
 
-  LabServer server(int number) {
+  public LabServer server(int number) {
     return Objects.requireNonNull(servers.get(number));
   }
 
-  int leader() {
+  public int leader() {
     return servers.keySet().stream()
         .filter(number -> number != isolated && server(number).leaderTerm() != 0)
         .findFirst()
         .orElseThrow();
   }
 
-  int follower() {
+  public int follower() {
     return (leader() + 1) % 3;
   }
 
-  void tick(int ticks) {
+  public void tick(int ticks) {
     for (int i = 0; i < ticks; i++) {
       millis += 10;
       for (LabServer server : servers.values()) {
@@ -127,7 +141,7 @@ final class OneThreadCluster {
   }
 
   /** Delivers the packets in the network, and those that they cause. No time passes. */
-  void deliverPackets() {
+  public void deliverPackets() {
     while (!network.isEmpty()) {
       int to = network.element().getKey();
       Packet next = network.remove().getValue();
@@ -142,21 +156,30 @@ final class OneThreadCluster {
   }
 
   /** Sends a request that names no client. */
-  CompletableFuture<Answer> request(int server, String method, String key, String value) {
+  public CompletableFuture<Answer> request(int server, String method, String key, String value) {
     return request(server, new Request(HttpApi.NO_CLIENT, 0, method, key, value));
   }
 
   /** Sends a request, and lets up to two seconds pass until it is answered. */
-  CompletableFuture<Answer> request(int server, Request request) {
+  public CompletableFuture<Answer> request(int server, Request request) {
     return request(server, request, CallOptions.NONE);
   }
 
-  CompletableFuture<Answer> request(int server, Request request, CallOptions options) {
+  public CompletableFuture<Answer> request(int server, Request request, CallOptions options) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     server(server).submit(request, options, answer);
     for (int i = 0; i < 200 && !answer.isDone(); i++) {
       tick(1);
     }
     return answer;
+  }
+
+  /** Appends a word to the key "k", and returns the answer, which must come within two seconds. */
+  public Answer append(int server, String word, String idempotencyKey) {
+    Request request = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", word);
+    CallOptions options = new CallOptions(idempotencyKey, OptionalInt.empty());
+    CompletableFuture<Answer> answer = request(server, request, options);
+    assertThat(answer).isDone();
+    return answer.join();
   }
 }

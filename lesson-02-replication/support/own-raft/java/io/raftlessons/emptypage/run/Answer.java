@@ -12,7 +12,7 @@ public record Answer(int status, String text) {
   static final String RETRY =
       "Retry a write only with the same Idempotency-Key, or the same client and number. ";
 
-  static final Answer OK = new Answer(200, "ok");
+  public static final Answer OK = new Answer(200, "ok");
   public static final Answer NOT_DONE =
       new Answer(
           503,

@@ -33,7 +33,7 @@ public final class HttpCalls {
   }
 
   /** Sends a request, and returns the answer without its last line break. */
-  static Answer call(String method, String url, byte[] body, Map<String, String> headers)
+  public static Answer call(String method, String url, byte[] body, Map<String, String> headers)
       throws IOException {
     HttpURLConnection connection =
         (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);

@@ -111,7 +111,7 @@ public final class LabServer {
     return replica.isLeader() ? term : 0;
   }
 
-  SavedState disk() {
+  public SavedState disk() {
     return disk;
   }
 
@@ -147,7 +147,7 @@ public final class LabServer {
   }
 
   /** Saves, and then lets the packets and answers of this batch leave. */
-  void flush() {
+  public void flush() {
     int oldLastIndex = lastIndex();
     replica.flush();
     reportNewSnapshot();
@@ -159,7 +159,7 @@ public final class LabServer {
   }
 
   /** Replaces all applied entries by a snapshot at once. Returns false if Raft saves none. */
-  boolean compact() {
+  public boolean compact() {
     flush();
     int index = lastApplied;
     if (index > disk.snapshot().index()) {
@@ -169,7 +169,7 @@ public final class LabServer {
     return disk.snapshot().index() >= index;
   }
 
-  void receive(Packet packet) {
+  public void receive(Packet packet) {
     int appliedBefore = lastApplied;
     replica.receive(packet);
     if (packet.hasInstallSnapshot() && lastApplied > appliedBefore) {
@@ -179,7 +179,7 @@ public final class LabServer {
   }
 
   /** Completes the answer when the request is done. Retries until the answer is complete. */
-  void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
+  public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
     replica.machine().submit(request, options, answer);
   }
 
@@ -215,7 +215,7 @@ public final class LabServer {
   }
 
   /** Returns the index of the last entry that this server has saved or applied. */
-  int lastIndex() {
+  public int lastIndex() {
     return Math.max(lastApplied, disk.snapshot().index() + disk.saved().log().size());
   }
 

@@ -114,7 +114,7 @@ public record Program(int lesson, List<String> mine) {
    *
    * @throws UsageException if a class lacks its constructor
    */
-  Implementation implementation() throws ReflectiveOperationException {
+  public Implementation implementation() throws ReflectiveOperationException {
     if (!hasSnapshots()) {
       List<Class<?>> arguments = List.of(int.class, int.class, Saved.class, Outside.class);
       return Implementation.of(constructor(raftClass(), RaftServer.Factory.class, arguments));

@@ -25,7 +25,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -134,11 +133,6 @@ class LaterLessonsTest {
     assertThat(answer(cluster.request(2, "GET", "other", "")).status()).isEqualTo(404);
   }
 
-  static Answer append(OneThreadCluster cluster, int server, String word, String key) {
-    Request request = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", word);
-    return answer(cluster.request(server, request, new CallOptions(key, OptionalInt.empty())));
-  }
-
   private static Answer appendAndLose(OneThreadCluster cluster, int server, int answers) {
     Request request = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", "a");
     return answer(cluster.request(server, request, new CallOptions("", OptionalInt.of(answers))));
@@ -150,7 +144,7 @@ class LaterLessonsTest {
     int server = cluster.follower();
     for (String word : List.of("a", "b", "c")) {
       cluster.start(server);
-      append(cluster, server, word, "");
+      cluster.append(server, word, "");
     }
     assertThat(answer(cluster.request(server, "GET", "k", "")).text()).isEqualTo("abc");
   }
@@ -159,27 +153,27 @@ class LaterLessonsTest {
   @Test
   void eachKeyCountsOnceThroughAllNodesAndAfterASnapshot() throws Exception {
     OneThreadCluster cluster = start(5);
-    assertThat(append(cluster, 0, "a", "Aa").text()).isEqualTo("a");
-    assertThat(append(cluster, 1, "a", "BB").text()).isEqualTo("aa");
-    assertThat(append(cluster, 1, "a", "Aa/ b").text()).isEqualTo("aaa");
+    assertThat(cluster.append(0, "a", "Aa").text()).isEqualTo("a");
+    assertThat(cluster.append(1, "a", "BB").text()).isEqualTo("aa");
+    assertThat(cluster.append(1, "a", "Aa/ b").text()).isEqualTo("aaa");
     cluster.tick(20);
     for (int server = 0; server < 3; server++) {
       assertThat(cluster.server(server).compact()).isTrue();
       cluster.start(server);
     }
-    assertThat(append(cluster, 2, "a", "Aa").text()).as("in an election").isEqualTo("a");
-    assertThat(append(cluster, 0, "a", "BB").text()).isEqualTo("aa");
-    assertThat(append(cluster, 0, "b", "").text()).isEqualTo("aaab");
+    assertThat(cluster.append(2, "a", "Aa").text()).as("in an election").isEqualTo("a");
+    assertThat(cluster.append(0, "a", "BB").text()).isEqualTo("aa");
+    assertThat(cluster.append(0, "b", "").text()).isEqualTo("aaab");
   }
 
   @Test
   void keyOfAnotherRequestIsRejectedEvenByANodeThatHasNoLog() throws Exception {
     OneThreadCluster cluster = start(5);
-    append(cluster, 0, "a", "order-17");
+    cluster.append(0, "a", "order-17");
     cluster.start(3);
-    assertThat(append(cluster, 0, "b", "order-17")).isEqualTo(Answer.KEY_IN_USE);
-    assertThat(append(cluster, 3, "b", "order-17")).isEqualTo(Answer.KEY_IN_USE);
-    assertThat(append(cluster, 3, "a", "order-17").text()).isEqualTo("a");
+    assertThat(cluster.append(0, "b", "order-17")).isEqualTo(Answer.KEY_IN_USE);
+    assertThat(cluster.append(3, "b", "order-17")).isEqualTo(Answer.KEY_IN_USE);
+    assertThat(cluster.append(3, "a", "order-17").text()).isEqualTo("a");
   }
 
   @Test
@@ -205,7 +199,7 @@ class LaterLessonsTest {
   void refusedRetryOfAnAppliedWriteAdvisesTheSameKey() throws Exception {
     OneThreadCluster cluster = start(5);
     int last = cluster.follower();
-    append(cluster, last, "a", "order-17");
+    cluster.append(last, "a", "order-17");
     cluster.kill((last + 1) % 3);
     cluster.kill((last + 2) % 3);
     Request retry = new Request(HttpApi.NO_CLIENT, 0, "APPEND", "k", "a");
@@ -214,7 +208,7 @@ class LaterLessonsTest {
         .contains("not done", "retry with the same key");
 
     cluster.start((last + 1) % 3);
-    assertThat(append(cluster, last, "a", "order-17").text()).isEqualTo("a");
+    assertThat(cluster.append(last, "a", "order-17").text()).isEqualTo("a");
   }
 
   @Test
@@ -222,7 +216,7 @@ class LaterLessonsTest {
     Program program = new Program(5, true);
     Implementation classes = new Program(4, true).implementation().withStore(PlainStore::new);
     OneThreadCluster cluster = new OneThreadCluster(program, classes);
-    append(cluster, 0, "a", "");
+    cluster.append(0, "a", "");
     assertThat(answer(cluster.request(1, "GET", "k", "")).text()).isEqualTo("a");
   }
 
@@ -247,7 +241,7 @@ class LaterLessonsTest {
 
   @Test
   void ingressThatThrowsOrNeverReportsIsNamedWithItsStage() throws Exception {
-    OneThreadCluster cluster = startWithIngress((me, servers, outside) -> new MyIngress());
+    OneThreadCluster cluster = OneThreadCluster.withIngress((me, servers, outside) -> new MyIngress());
     assertThat(appendAndLose(cluster, 0, 0).text()).contains("MyIngress", "./lab raft 7");
     assertThat(answer(cluster.request(0, new Request(7, 1, "PUT", "k", "v")))).isEqualTo(Answer.OK);
     Throwable failure = catchThrowable(() -> cluster.request(0, "GET", "boom", ""));
@@ -354,21 +348,12 @@ class LaterLessonsTest {
     assertThat(answer(cluster.request(cluster.leader(), write)).status()).isEqualTo(409);
   }
 
-  static OneThreadCluster startWithIngress(Ingress.Factory ingress) throws Exception {
-    Program program = new Program(5, true);
-    Implementation ours = program.implementation();
-    Implementation classes =
-        new Implementation(
-            ours.raft(), ours.store(), Optional.of(ingress), ours.archive(), ours.guard());
-    return new OneThreadCluster(program, classes);
-  }
-
   @Test
   void sessionOfANamedClientOutlastsAnIdempotencyKeyAndARejection() throws Exception {
     OneThreadCluster cluster = start(5);
     Request write = new Request(7, 1, "APPEND", "k", "a");
     cluster.request(0, write);
-    append(cluster, 0, "b", "order-17");
+    cluster.append(0, "b", "order-17");
     Request tooLarge = new Request(7, 2, "PUT", "k", FILLING + FILLING);
     assertThat(answer(cluster.request(0, tooLarge))).isEqualTo(LabNode.FULL);
     cluster.tick(7_500);
@@ -376,7 +361,7 @@ class LaterLessonsTest {
       cluster.start(server);
     }
     assertThat(answer(cluster.request(1, write)).text()).isEqualTo("a");
-    assertThat(append(cluster, 0, "c; ü", "order-17").text()).isEqualTo("abc; ü");
+    assertThat(cluster.append(0, "c; ü", "order-17").text()).isEqualTo("abc; ü");
   }
 
   @Test

@@ -1,18 +1,20 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.kvstore;
 
 import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
-import static io.raftlessons.emptypage.run.LaterLessonsTest.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lesson5.PlainStore;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.LabServer;
+import io.raftlessons.emptypage.run.OneThreadCluster;
+import io.raftlessons.emptypage.run.Program;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.store.ShrinkableStore;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
-import io.raftlessons.kvstore.LabNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +23,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the key-value store with stores that cannot forget, propose late, or have old data. */
+/** Runs kvstore with stores that cannot forget, propose late, or have old data. */
 class UnusualStoresTest {
   private static final int UNTIL_EXPIRY = 7_500; // in ticks
 
@@ -30,20 +32,20 @@ class UnusualStoresTest {
   @Test
   void storeThatCannotForgetGainsNoSessionFromAQuietTimeOrARejection() throws Exception {
     OneThreadCluster cluster = start();
-    append(cluster, 0, "a", "");
+    cluster.append(0, "a", "");
     cluster.tick(UNTIL_EXPIRY);
-    append(cluster, 0, "b", "");
-    assertThat(append(cluster, 0, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
-    append(cluster, 0, "c", "");
+    cluster.append(0, "b", "");
+    assertThat(cluster.append(0, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
+    cluster.append(0, "c", "");
     assertThat(state(cluster)).endsWith("\nk abc;1000000000 4 abc;");
   }
 
   @Test
   void keysCountUntilTheStoreLearnsToForgetThem() throws Exception {
     OneThreadCluster cluster = start();
-    append(cluster, 0, "a", "order-17");
+    cluster.append(0, "a", "order-17");
     cluster.tick(UNTIL_EXPIRY);
-    assertThat(append(cluster, 0, "a", "order-17").text()).isEqualTo("a");
+    assertThat(cluster.append(0, "a", "order-17").text()).isEqualTo("a");
     newStore = PlainStore::new;
     for (int server = 0; server < 3; server++) {
       cluster.start(server);
@@ -68,7 +70,7 @@ class UnusualStoresTest {
   void shrinkableStoreThatProposesLateIsStoppedWithAdvice() throws Exception {
     newStore = LateShrinkableStore::new;
     OneThreadCluster cluster = start();
-    assertThatThrownBy(() -> append(cluster, 0, "a", "")).hasMessageContaining("only in request");
+    assertThatThrownBy(() -> cluster.append(0, "a", "")).hasMessageContaining("only in request");
   }
 
   @Test
@@ -92,7 +94,7 @@ class UnusualStoresTest {
     for (String key : List.of("a", "b", "k")) {
       assertThat(cluster.request(0, "PUT", key, "")).isCompletedWithValue(Answer.OK);
     }
-    assertThat(append(cluster, 0, "new", "").text()).as("the old length is gone").isEqualTo("new");
+    assertThat(cluster.append(0, "new", "").text()).as("the old length is gone").isEqualTo("new");
     assertThat(createdStores).hasValue(1);
   }
 

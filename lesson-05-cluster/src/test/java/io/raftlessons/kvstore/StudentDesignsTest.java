@@ -1,6 +1,5 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.kvstore;
 
-import static io.raftlessons.emptypage.run.LaterLessonsTest.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -13,9 +12,10 @@ import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
+import io.raftlessons.emptypage.run.OneThreadCluster;
+import io.raftlessons.emptypage.run.Program;
 import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.kvstore.LabNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs each right design of the store and of the ingress in the nodes of the key-value store. */
+/** Runs each right design of the store and of the ingress in the nodes of kvstore. */
 @Tag("slow")
 class StudentDesignsTest {
   private final Program program = new Program(5, true);
@@ -42,17 +42,17 @@ class StudentDesignsTest {
             design -> {
               OneThreadCluster cluster = start(design, classes);
               cluster.tick(200);
-              assertThat(append(cluster, 0, "a", "order-17").text()).isEqualTo("a");
-              assertThat(append(cluster, 1, "a", "order-17").text()).isEqualTo("a");
-              assertThat(append(cluster, 2, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
+              assertThat(cluster.append(0, "a", "order-17").text()).isEqualTo("a");
+              assertThat(cluster.append(1, "a", "order-17").text()).isEqualTo("a");
+              assertThat(cluster.append(2, "x".repeat(1_500_000), "")).isEqualTo(LabNode.FULL);
               for (int retry = 0; retry < 2; retry++) {
-                assertThat(append(cluster, 2, "x".repeat(1_500_000), "order-18"))
+                assertThat(cluster.append(2, "x".repeat(1_500_000), "order-18"))
                     .as(design.name())
                     .isEqualTo(LabNode.FULL);
               }
-              assertThat(append(cluster, 2, "; b", "").text()).isEqualTo("a; b");
+              assertThat(cluster.append(2, "; b", "").text()).isEqualTo("a; b");
               cluster.tick(7_500);
-              assertThat(append(cluster, 2, "c", "").text()).isEqualTo("a; bc");
+              assertThat(cluster.append(2, "c", "").text()).isEqualTo("a; bc");
             });
   }
 
@@ -61,7 +61,7 @@ class StudentDesignsTest {
     String name = design.lesson().packageName() + "." + design.name();
     Class<?> main = OwnClass.load(classes, name);
     if (!design.lesson().hasStore()) {
-      return LaterLessonsTest.startWithIngress(
+      return OneThreadCluster.withIngress(
           (me, servers, outside) -> (Ingress) create(main, me, servers, outside));
     }
     Class<?> store = OwnClass.load(classes, name + "Store");
@@ -80,7 +80,7 @@ class StudentDesignsTest {
   void probeThatBelongsToNoCallIsAnsweredOnlyForTheLeader() throws Exception {
     Set<Integer> answered = new TreeSet<>();
     OneThreadCluster cluster =
-        LaterLessonsTest.startWithIngress((me, servers, outside) -> new Prober(outside, answered));
+        OneThreadCluster.withIngress((me, servers, outside) -> new Prober(outside, answered));
     assertThat(answered).containsExactly(cluster.leader());
   }
 

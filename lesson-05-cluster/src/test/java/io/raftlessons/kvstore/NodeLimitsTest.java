@@ -1,4 +1,4 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.kvstore;
 
 import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -9,10 +9,14 @@ import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.lesson5.PlainStore;
 import io.raftlessons.emptypage.replica.SourceBug;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.CallOptions;
+import io.raftlessons.emptypage.run.HttpApi;
+import io.raftlessons.emptypage.run.OneThreadCluster;
+import io.raftlessons.emptypage.run.Program;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import io.raftlessons.emptypage.store.Store.Request;
-import io.raftlessons.kvstore.LabNode;
 import io.raftlessons.wire.plain.Wire.Packet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Tests the sessions and the quota of the key-value store in simulated time. */
+/** Tests the sessions and the quota of kvstore in simulated time. */
 class NodeLimitsTest {
   private static final int MINUTE = 6_000; // in ticks
   private static final int UNTIL_EXPIRY = MINUTE + 1_500;
@@ -272,7 +276,7 @@ class NodeLimitsTest {
   @CsvFileSource(resources = "/emptypage/node-bugs.txt", delimiterString = " | ")
   void knownBugFailsItsTest(String test, String type, String find, String replace)
       throws IOException {
-    SourceBug.assertFails("emptypage.run.NodeLimitsTest#" + test, "kvstore/" + type, find, replace);
+    SourceBug.assertFails("kvstore.NodeLimitsTest#" + test, "kvstore/" + type, find, replace);
   }
 
   private Answer call(String method, String key, String value, String idempotencyKey) {

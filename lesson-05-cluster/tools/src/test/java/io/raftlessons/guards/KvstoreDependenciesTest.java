@@ -6,8 +6,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a reader of the small program needs neither the production code nor old classes. */
-class SmallProgramTest {
+/** Checks that a reader of kvstore needs neither the production code nor old classes. */
+class KvstoreDependenciesTest {
   private static final String PROGRAM = "io\\.raftlessons\\.(kvstore|emptypage\\.replica)";
   private static final String ALLOWED =
       "io\\.raftlessons\\.(kvstore\\..*|emptypage\\.(?!node|server).*|wire\\.plain\\..*"

@@ -1,12 +1,14 @@
-package io.raftlessons.emptypage.run;
+package io.raftlessons.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.emptypage.lesson5.PlainArchive;
-import io.raftlessons.kvstore.Main;
-import io.raftlessons.kvstore.PlainBucket;
+import io.raftlessons.emptypage.run.Answer;
+import io.raftlessons.emptypage.run.CallOptions;
+import io.raftlessons.emptypage.run.HttpCalls;
+import io.raftlessons.emptypage.run.Workloads;
 import io.raftlessons.runtime.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts the small program with plain {@code java} commands, as chapter 15 does. */
+/** Starts kvstore with plain {@code java} commands, as chapter 15 does. */
 @Tag("slow")
 class ByHandTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
