@@ -18,8 +18,11 @@ import java.util.function.Consumer;
 
 /** Sends each packet in a gRPC call of its own, over one channel for each server. */
 public final class PlainNetwork extends PeerGrpc.PeerImplBase implements Network {
-  /** Limits how long the packets for a frozen server stay in memory. */
+  /** Limits how long a call to a frozen server stays open. */
   private static final int DEADLINE_SECONDS = 3;
+
+  /** The time without an answer after which gRPC sends a ping. It allows no shorter time. */
+  private static final int KEEP_ALIVE_SECONDS = 10;
 
   private final Consumer<Packet> inbox;
   private final Server server;
@@ -31,7 +34,10 @@ public final class PlainNetwork extends PeerGrpc.PeerImplBase implements Network
     NettyServerBuilder builder = NettyServerBuilder.forAddress(servers.get(me));
     server = builder.maxInboundMessageSize(MAX_PACKET_BYTES).addService(this).build().start();
     for (InetSocketAddress address : servers) {
-      channels.add(NettyChannelBuilder.forAddress(address).usePlaintext().build());
+      NettyChannelBuilder client = NettyChannelBuilder.forAddress(address).usePlaintext();
+      // When the socket to a frozen server is full, only closing the socket frees the packets.
+      client.keepAliveTime(KEEP_ALIVE_SECONDS, SECONDS).keepAliveTimeout(1, SECONDS);
+      channels.add(client.build());
     }
   }
 

@@ -35,6 +35,7 @@ public final class LocalHttpServer implements AutoCloseable {
   public static final int MAX_OPEN_CALLS = 128;
 
   private static final int MAX_CONNECTIONS = 1_024;
+  private static final int BYTES_PER_WRITE = 8_192;
   private static final int BUSY_PAUSE_MILLIS = 500;
   private static final Response BUSY =
       new Response(503, "not done: this server has too many open calls. Retry in a second");
@@ -142,7 +143,10 @@ public final class LocalHttpServer implements AutoCloseable {
     }
     byte[] body = (response.text() + "\n").getBytes(UTF_8);
     exchange.sendResponseHeaders(response.status(), body.length);
-    exchange.getResponseBody().write(body);
+    // The JDK keeps a buffer of twice the longest write for as long as the connection is open.
+    for (int from = 0; from < body.length; from += BYTES_PER_WRITE) {
+      exchange.getResponseBody().write(body, from, Math.min(BYTES_PER_WRITE, body.length - from));
+    }
     exchange.getResponseBody().flush();
   }
 

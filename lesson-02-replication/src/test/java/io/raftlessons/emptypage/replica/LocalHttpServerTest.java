@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.emptypage.replica.LocalHttpServer.Response;
 import io.raftlessons.emptypage.run.Answer;
 import io.raftlessons.emptypage.run.HttpCalls;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -43,5 +47,29 @@ class LocalHttpServerTest {
       response.cancel(false);
       clients.shutdownNow();
     }
+  }
+
+  @Test
+  void longAnswerArrivesWholeInWritesThatKeepTheConnectionsBufferSmall() throws Exception {
+    String value = "0123456789".repeat(50_000);
+    AtomicInteger longestWrite = new AtomicInteger();
+    LocalHttpServer.Handler measures =
+        exchange -> {
+          OutputStream body =
+              new FilterOutputStream(exchange.getResponseBody()) {
+                @Override
+                public void write(byte[] bytes, int from, int length) throws IOException {
+                  longestWrite.accumulateAndGet(length, Math::max);
+                  out.write(bytes, from, length);
+                }
+              };
+          exchange.setStreams(exchange.getRequestBody(), body);
+          return new Response(200, value);
+        };
+    try (LocalHttpServer server = LocalHttpServer.start(0, measures)) {
+      String url = "http://127.0.0.1:" + server.port() + "/kv/k";
+      assertThat(HttpCalls.attempt("GET", url, "").text()).isEqualTo(value);
+    }
+    assertThat(longestWrite).hasValueBetween(1, 16_384);
   }
 }
