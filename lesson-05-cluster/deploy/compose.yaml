@@ -18,7 +18,7 @@ x-node: &node
   logging: &logging
     options: {max-size: 10m, max-file: "5"}
   healthcheck:
-    test: [CMD, curl, -sf, --cacert, /certs/ca.pem, "https://localhost:9070/health?ready"]
+    test: [CMD, curl, -sf, --noproxy, localhost, --cacert, /certs/ca.pem, "https://localhost:9070/health?ready"]
     interval: 15s
     start_period: 1m
     start_interval: 2s
@@ -103,7 +103,7 @@ services:
     mem_limit: 1g
     logging: *logging
     healthcheck:
-      test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:8333/healthz"]
+      test: [CMD, wget, -q, -Y, "off", -O, /dev/null, "http://127.0.0.1:8333/healthz"]
       interval: 15s
       start_period: 1m
       start_interval: 2s

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.ResponseBytes;
@@ -15,6 +16,8 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -27,6 +30,14 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 public class PlainBucket implements Bucket, AutoCloseable {
   public static final String NAME = "my-raft";
 
+  /**
+   * The characters of an object. S3 allows far more, but this limit makes an archive split even a
+   * small snapshot. The limit must stay, because an archive may need it to find its stored parts.
+   */
+  private static final int MAX_LENGTH = 4_096;
+
+  private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127\\.[0-9.]+|\\[::1]");
+
   private final S3Client s3;
 
   public PlainBucket(URI endpoint, String user, String password) {
@@ -37,13 +48,23 @@ public class PlainBucket implements Bucket, AutoCloseable {
     builder.requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
     builder.responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     builder.defaultsMode(DefaultsMode.LEGACY).fipsEnabled(false).dualstackEnabled(false);
+    builder.httpClientBuilder(Apache5HttpClient.builder().proxyConfiguration(proxyFor(endpoint)));
     ProfileFile none = ProfileFile.aggregator().build();
     s3 = builder.overrideConfiguration(settings -> settings.defaultProfileFile(none)).build();
   }
 
+  /** Ignores the user's proxy for a server on this machine, which a proxy could not reach. */
+  private static ProxyConfiguration proxyFor(URI endpoint) {
+    boolean isRemote = !LOOPBACK.matcher(String.valueOf(endpoint.getHost())).matches();
+    return ProxyConfiguration.builder()
+        .useEnvironmentVariableValues(isRemote)
+        .useSystemPropertyValues(isRemote)
+        .build();
+  }
+
   @Override
   public int maxLength() {
-    return 4_096;
+    return MAX_LENGTH;
   }
 
   @Override

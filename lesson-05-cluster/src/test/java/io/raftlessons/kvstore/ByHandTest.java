@@ -57,6 +57,10 @@ class ByHandTest {
           .filter(first -> IntStream.range(first, first + 15).allMatch(FreePorts::isAvailable))
           .findFirst()
           .orElseThrow();
+
+  /** The port of a proxy that every process must ignore. It belongs to s6, which never runs. */
+  private final int deadProxyPort = port + 14;
+
   private final List<Process> processes = new ArrayList<>();
 
   ByHandTest(@TempDir Path data) {
@@ -79,9 +83,13 @@ class ByHandTest {
             "-Ddata=" + data,
             "-Dport=" + port,
             "-Dtick=30",
+            "-Dhttp.proxyHost=127.0.0.1",
+            "-Dhttp.proxyPort=" + deadProxyPort,
             "-Dmine=" + mine,
             mainClass);
     builder.command().addAll(List.of(arguments));
+    builder.environment().put("http_proxy", "http://127.0.0.1:" + deadProxyPort);
+    builder.environment().keySet().removeAll(List.of("no_proxy", "NO_PROXY"));
     builder
         .environment()
         .put(
