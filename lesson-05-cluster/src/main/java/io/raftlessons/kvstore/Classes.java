@@ -115,6 +115,10 @@ final class Classes {
     }
   }
 
+  /**
+   * Calls the constructor that has one parameter for each argument. A search by exact types would
+   * miss a student's constructor that declares a supertype, such as an earlier lesson's outside.
+   */
   private Object create(String kind, Object... arguments) {
     try {
       for (Constructor<?> constructor : type(kind).getDeclaredConstructors()) {

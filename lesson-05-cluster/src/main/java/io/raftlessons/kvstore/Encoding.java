@@ -10,17 +10,21 @@ import io.raftlessons.kvstore.wire.SnapshotHeader;
 import java.io.UncheckedIOException;
 import java.util.Base64;
 
-/** Converts protobuf messages to the texts that Raft takes as commands and snapshots, and back. */
+/**
+ * Converts protobuf messages to commands and snapshots, and back. The Raft of the course takes only
+ * text, so each message becomes a prefix and Base64.
+ */
 final class Encoding {
   /**
-   * The start of each command, which makes version 0.10 stop instead of losing writes. That version
-   * passes the text after "store" to its store, which cannot parse it. Without the word "store",
-   * that version would skip the entry.
+   * The start of each command, which tells it from Raft's own entries. These very words make a
+   * server of version 0.10 stop with an error, where other words would make it skip the write.
    */
   private static final String COMMAND_PREFIX = "store needs-version-0.11 ";
 
   /** The start of each snapshot, which tells it from a snapshot of version 0.10. */
   private static final String SNAPSHOT_PREFIX = "\0needs-version-0.11 ";
+
+  private static final Command NO_OP = Command.getDefaultInstance();
 
   /** The two parts of a snapshot. */
   record State(SnapshotHeader header, String storeSnapshot) {}
@@ -37,10 +41,10 @@ final class Encoding {
 
   /** Returns the command of an entry. Raft's own entries, such as configurations, become no-ops. */
   static Command decodeCommand(String text) {
-    if (!text.startsWith(COMMAND_PREFIX)) {
-      return OldFormat.decodeCommand(text).orElse(Command.getDefaultInstance());
+    if (text.startsWith(COMMAND_PREFIX)) {
+      return parse(Command.parser(), fromBase64(text.substring(COMMAND_PREFIX.length())));
     }
-    return parse(Command.parser(), fromBase64(text.substring(COMMAND_PREFIX.length())));
+    return OldFormat.isCommand(text) ? OldFormat.decodeCommand(text) : NO_OP;
   }
 
   static State decodeState(String text) {

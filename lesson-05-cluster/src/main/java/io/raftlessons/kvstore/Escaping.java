@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Turns any text into letters and digits, because a store expects nothing else. An escaped text is
- * a marker, its UTF-8 in hexadecimal, and "z". Plain words stay readable, and the long marker keeps
- * them apart from escaped ones, also in data that was written without this class.
+ * Turns any text into letters and digits, so that a store may use all other characters as
+ * separators. A plain word stays as it is. Any other text becomes a marker, its UTF-8 in
+ * hexadecimal, and "z": "a b" is stored as "Zq7utf8x612062z".
  */
 final class Escaping {
+  /** An arbitrary word, too unusual to occur in data that was written without this class. */
   private static final String MARKER = "Zq7utf8x";
   private static final Pattern ESCAPED = Pattern.compile(MARKER + "((?:[0-9a-f]{2})++)z");
   private static final Pattern PLAIN = Pattern.compile("[a-zA-Z0-9]*");

@@ -1,12 +1,10 @@
 package io.raftlessons.kvstore;
 
 import static io.raftlessons.emptypage.RaftServer.NOBODY;
-import static io.raftlessons.emptypage.members.MemberServer.MAX_SERVERS;
 
 import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.ingress.Ingress.Attempt;
 import io.raftlessons.emptypage.ingress.Ingress.Call;
-import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import io.raftlessons.emptypage.replica.Replica;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.kvstore.wire.NodeMessage;
@@ -14,20 +12,17 @@ import io.raftlessons.kvstore.wire.OpenSession;
 import io.raftlessons.kvstore.wire.Rejection;
 import io.raftlessons.kvstore.wire.Reply;
 import io.raftlessons.kvstore.wire.StoreRequest;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
  * Gives calls to the ingress, and carries its attempts to the {@link StoreServer} of any server.
  */
-final class Forwarder implements IngressOutside {
+final class Forwarder implements CancellableIngress.Listener {
   /** The number of attempts that are remembered. The reply to an older one is lost. */
   private static final int MAX_ATTEMPTS = 10_000;
 
@@ -35,15 +30,8 @@ final class Forwarder implements IngressOutside {
   private static final int RENEW_MILLIS = Sessions.LIFETIME_MILLIS / 2;
 
   /**
-   * A made-up answer, which stops the retries of a call that this class has ended. An ingress knows
-   * only answers and refusals, and retries after a refusal. No store answers with this character.
-   */
-  private static final String GIVE_UP = "?";
-
-  /**
    * A call without an outcome.
    *
-   * @param keyForIngress the idempotency key that the ingress has seen
    * @param deadlineMillis the time after which the call sends nothing. Its idempotency key may have
    *     expired by then, and the store would execute the call a second time
    * @param clients the store's client id for each session that the call has used. Our ingress uses
@@ -52,7 +40,6 @@ final class Forwarder implements IngressOutside {
    */
   private record OpenCall(
       Call call,
-      String keyForIngress,
       long deadlineMillis,
       CompletableFuture<Outcome> caller,
       Map<String, Integer> clients) {}
@@ -63,7 +50,7 @@ final class Forwarder implements IngressOutside {
   private final LongSupplier millis;
   private final PauseDetector pauses;
   private final SessionNames names;
-  private final Ingress ingress;
+  private final CancellableIngress ingress;
   private final Map<Integer, OpenCall> calls = new TreeMap<>();
 
   /** The attempts without a reply, by the ids of their messages. The oldest comes first. */
@@ -72,12 +59,8 @@ final class Forwarder implements IngressOutside {
   /** The sessions that further calls can use without asking the leader, by name. */
   private final Map<String, RecentSession> recentSessions = new TreeMap<>();
 
-  /** The replies for the next tick. An ingress that retries at once would otherwise starve Raft. */
-  private final List<Runnable> delayedReplies = new ArrayList<>();
-
   private long lastId; // begins at random, so that a reply to an earlier process matches nothing
   private int hintedLeader = NOBODY; // of the last refusal that has named a leader
-  private long giveUps; // the number of GIVE_UP answers
 
   Forwarder(
       Replica<?> replica, Ingress.Factory newIngress, RandomGenerator random, LongSupplier millis) {
@@ -86,7 +69,7 @@ final class Forwarder implements IngressOutside {
     names = new SessionNames(random);
     lastId = random.nextLong();
     pauses = new PauseDetector(millis);
-    ingress = newIngress.start(replica.me(), MAX_SERVERS, this);
+    ingress = new CancellableIngress(replica.me(), newIngress, names, this);
   }
 
   /** Starts a call. A caller that stops waiting completes the future itself. */
@@ -97,20 +80,8 @@ final class Forwarder implements IngressOutside {
       replica.answer(caller, Outcome.NOT_DONE);
       return;
     }
-    String key = keyForIngress(call.idempotencyKey());
-    calls.put(call.id(), new OpenCall(call, key, deadline, caller, new TreeMap<>()));
-    ingress.call(new Call(call.id(), key, call.method(), call.key(), call.value(), call.timeout()));
-  }
-
-  /**
-   * Returns the idempotency key that the ingress gets. An ingress may cache the answer for a key,
-   * and would then repeat a GIVE_UP for good. So every key looks new to the ingress after each
-   * GIVE_UP. The name of the session still comes from the caller's key.
-   */
-  private String keyForIngress(String idempotencyKey) {
-    return idempotencyKey.isEmpty() || giveUps == 0
-        ? idempotencyKey
-        : idempotencyKey + "/" + giveUps;
+    calls.put(call.id(), new OpenCall(call, deadline, caller, new TreeMap<>()));
+    ingress.call(call);
   }
 
   void tick() {
@@ -118,52 +89,21 @@ final class Forwarder implements IngressOutside {
     long now = millis.getAsLong();
     recentSessions.values().removeIf(session -> now - session.openedAtMillis() > RENEW_MILLIS);
     calls.values().removeIf(open -> open.caller().isDone());
-    names.keepOnly(
-        calls.values().stream().map(OpenCall::keyForIngress).collect(Collectors.toSet()));
-
-    List<Runnable> due = List.copyOf(delayedReplies);
-    delayedReplies.clear();
-    due.forEach(Runnable::run);
-    ingress.tick();
+    ingress.tick(calls.keySet());
   }
 
   // From the ingress to a server
 
   @Override
-  public int newClient() {
-    return names.newId();
-  }
-
-  @Override
-  public int clientOf(String idempotencyKey) {
-    return names.idOfKey(idempotencyKey);
-  }
-
-  @Override
   public void send(Attempt attempt) {
     OpenCall open = calls.get(attempt.call());
     if (open == null) {
-      replyWithoutCall(attempt);
+      ingress.discard(attempt, replica.leader());
     } else if (mayLead(attempt.server())) {
       forward(attempt, open);
     } else {
-      refuse(attempt);
+      ingress.refused(attempt, replica.leader());
     }
-  }
-
-  /** Stops the retries of an attempt for which no caller waits. */
-  private void replyWithoutCall(Attempt attempt) {
-    // The ingress takes the server that answers for the leader, so all other servers must refuse.
-    if (attempt.server() == replica.leader()) {
-      delay(() -> giveUp(attempt));
-    } else {
-      refuse(attempt);
-    }
-  }
-
-  /** Refuses an attempt whose request has not left this server. */
-  private void refuse(Attempt attempt) {
-    delay(() -> ingress.refused(attempt, replica.leader()));
   }
 
   /** Returns whether a server is worth an attempt. The ingress also tries unused server numbers. */
@@ -176,7 +116,7 @@ final class Forwarder implements IngressOutside {
   /** Sends the request of an attempt, or first asks for the client id of its session. */
   private void forward(Attempt attempt, OpenCall open) {
     if (millis.getAsLong() > open.deadlineMillis()) {
-      refuse(attempt);
+      ingress.refused(attempt, replica.leader());
       return;
     }
     String session = sessionOf(attempt, open);
@@ -240,7 +180,7 @@ final class Forwarder implements IngressOutside {
     if (leader != NOBODY) {
       hintedLeader = leader;
     }
-    delay(() -> ingress.refused(attempt, leader));
+    ingress.refused(attempt, leader);
   }
 
   private void onSessionOpened(Attempt attempt, int client) {
@@ -265,7 +205,7 @@ final class Forwarder implements IngressOutside {
     }
     recentSessions.remove(sessionOf(attempt, open));
     finish(attempt.call(), outcomeOf(rejection, open));
-    giveUp(attempt);
+    ingress.cancel(attempt);
   }
 
   private static Outcome outcomeOf(Rejection rejection, OpenCall open) {
@@ -278,29 +218,10 @@ final class Forwarder implements IngressOutside {
     };
   }
 
-  private void giveUp(Attempt attempt) {
-    giveUps++;
-    ingress.answered(attempt, GIVE_UP);
-  }
-
   // From the ingress to the caller
 
   @Override
-  public void done(int call, String value) {
-    finish(call, value.equals(GIVE_UP) ? Outcome.UNKNOWN : Outcome.done(value));
-  }
-
-  @Override
-  public void notDone(int call) {
-    finish(call, Outcome.NOT_DONE);
-  }
-
-  @Override
-  public void unknown(int call) {
-    finish(call, Outcome.UNKNOWN);
-  }
-
-  private void finish(int call, Outcome outcome) {
+  public void finish(int call, Outcome outcome) {
     OpenCall open = calls.remove(call);
     if (open != null) {
       replica.answer(open.caller(), outcome);
@@ -309,11 +230,5 @@ final class Forwarder implements IngressOutside {
 
   private String sessionOf(Attempt attempt, OpenCall open) {
     return names.nameOf(attempt.request().client(), open.call());
-  }
-
-  private void delay(Runnable reply) {
-    if (delayedReplies.size() < MAX_ATTEMPTS) {
-      delayedReplies.add(reply);
-    }
   }
 }

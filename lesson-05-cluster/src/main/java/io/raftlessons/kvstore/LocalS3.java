@@ -3,6 +3,7 @@ package io.raftlessons.kvstore;
 import io.raftlessons.cluster.s3.EmbeddedS3;
 import io.raftlessons.emptypage.archive.Bucket;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,9 +19,11 @@ record LocalS3(Path data, Ports ports) {
       System.out.println("S3 runs at " + s3.endpoint() + ", with its files in " + directory());
       Thread.currentThread().join();
     } catch (IOException e) {
-      // The server's own advice names the options of the production cluster.
-      throw new IOException(
-          String.valueOf(e.getMessage()).replaceFirst("port with .*", "-Dport"), e);
+      if (e.getCause() instanceof BindException cause) {
+        // The server's own advice names the options of the production cluster.
+        throw Ports.unusable("port " + ports.s3(), cause);
+      }
+      throw e;
     }
   }
 

@@ -13,25 +13,30 @@ final class PauseDetector {
   private static final int RECOVERY_MILLIS = 2_000;
 
   private final LongSupplier millis;
-  private long lastCheckMillis;
+  private long lastTickMillis;
   private long recoveredAtMillis = Long.MIN_VALUE;
 
   PauseDetector(LongSupplier millis) {
     this.millis = millis;
-    lastCheckMillis = millis.getAsLong();
+    lastTickMillis = millis.getAsLong();
   }
 
   void tick() {
     long now = millis.getAsLong();
-    if (now - lastCheckMillis > Sessions.LONGEST_CALL_MILLIS) {
+    if (isTickOverdue(now)) {
       recoveredAtMillis = now + RECOVERY_MILLIS;
     }
-    lastCheckMillis = now;
+    lastTickMillis = now;
   }
 
   /** Returns whether a long pause has just ended. */
   boolean wasJustPaused() {
-    tick(); // after a pause, the main loop runs the waiting calls before its first tick
-    return lastCheckMillis < recoveredAtMillis;
+    long now = millis.getAsLong();
+    // After a pause, the main loop runs the waiting calls before its first tick.
+    return isTickOverdue(now) || now < recoveredAtMillis;
+  }
+
+  private boolean isTickOverdue(long now) {
+    return now - lastTickMillis > Sessions.LONGEST_CALL_MILLIS;
   }
 }

@@ -1,6 +1,7 @@
 package io.raftlessons.kvstore;
 
 import io.raftlessons.emptypage.replica.LocalHttpServer;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
@@ -34,5 +35,10 @@ record Ports(int first) {
 
   URI s3Url() {
     return URI.create("http://" + LocalHttpServer.HOST + ":" + s3());
+  }
+
+  static IOException unusable(String ports, Exception cause) {
+    String problem = "cannot use the " + ports + ": " + cause.getMessage();
+    return new IOException(problem + ". Stop the other program, or choose another -Dport", cause);
   }
 }

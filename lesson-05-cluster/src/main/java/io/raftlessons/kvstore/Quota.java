@@ -21,7 +21,7 @@ final class Quota {
   /** The estimate for the numbers and separators around a session or a key. */
   private static final int OVERHEAD_BYTES = 32;
 
-  /** The length of each key's value, because only the store can read its own state. */
+  /** The length of each value. The cost of an APPEND depends on it, and a store cannot tell it. */
   private final Map<String, Integer> valueLengths = new TreeMap<>();
 
   /** The estimated size of a snapshot in bytes. Only a correction lowers it. */

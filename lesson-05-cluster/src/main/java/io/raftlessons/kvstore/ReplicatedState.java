@@ -23,7 +23,7 @@ final class ReplicatedState {
   private final Quota quota = new Quota();
   private final UncountedValues uncounted;
 
-  /** Whether the quota's estimate may be wrong. This flag only tells a leader when to measure. */
+  /** Whether the quota's estimate may be wrong. Without this flag, an idle log would grow. */
   private boolean sizeIsStale = true;
 
   ReplicatedState(Store store, Sessions sessions, UncountedValues uncounted) {
@@ -32,10 +32,11 @@ final class ReplicatedState {
     this.uncounted = uncounted;
   }
 
-  /** Returns the parts of a request that {@link #execute} needs. Only the leader calls this. */
-  Execute toExecute(Request request) {
+  /** Adds to a command the parts of its request that {@link #execute} checks on every server. */
+  Execute withRequest(String storeCommand, Request request) {
     String key = request.key();
     return Execute.newBuilder()
+        .setStoreCommand(storeCommand)
         .setClient(request.client())
         .setNumber(request.number())
         .setMethod(request.method())
@@ -70,7 +71,7 @@ final class ReplicatedState {
     }
     sizeIsStale = true;
     if (!quota.admitRequest(request)) {
-      sessions.reject(session, request.getNumber());
+      blockLateCopies(session, request.getNumber());
       return Optional.of(Rejection.STORE_FULL);
     }
     sessions.renew(session, request.getNumber());
@@ -80,6 +81,18 @@ final class ReplicatedState {
       removeKey(request.getKey());
     }
     return Optional.empty();
+  }
+
+  /** Makes sure that no late copy of a rejected request is executed when there is room again. */
+  private void blockLateCopies(Session session, int number) {
+    boolean isKnownToStore = session.getLastNumber() > 0;
+    if (isKnownToStore) {
+      sessions.markRejected(session, number);
+    } else {
+      // A mark would also block the caller's retry with the same idempotency key. Without the
+      // session, that retry gets a new client id, and the late copies count as expired.
+      sessions.remove(session);
+    }
   }
 
   /** Applies a command that belongs to no known request. A full store treats it as lost. */
@@ -107,6 +120,7 @@ final class ReplicatedState {
     if (clock.getFromMillis() != sessions.now()) {
       return; // another clock entry came first, and has counted the same time and the same bytes
     }
+    // The entry has a difference instead of a size, so writes after the measurement still count.
     quota.correct(clock.getSizeCorrection());
     sizeIsStale = clock.getSizeCorrection() != 0; // the leader measures until the estimate is right
     sessions.advanceTo(clock.getToMillis());
@@ -124,7 +138,7 @@ final class ReplicatedState {
    * Returns whether the store can remove a session. If it cannot, sessions never expire, because
    * the store would keep both the expired session and the one that replaces it.
    */
-  boolean canForget() {
+  private boolean canForget() {
     return store instanceof ShrinkableStore;
   }
 

@@ -90,13 +90,7 @@ final class Server {
       return classes.network(me, ports.grpcAddresses(), this::receive);
     } catch (BindException | UncheckedIOException e) {
       String both = ports.http(me) + " and " + ports.grpcAddresses().get(me).getPort();
-      throw new IOException(
-          "cannot use the ports "
-              + both
-              + ": "
-              + e.getMessage()
-              + ". Stop the program that uses them, or choose another -Dport",
-          e);
+      throw Ports.unusable("ports " + both, e);
     }
   }
 

@@ -7,30 +7,31 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Turns the client ids of one ingress into names of sessions, which all servers understand. The
- * ingress needs an id at once, but only the log can choose the id that the store sees.
+ * Names the sessions of one ingress, so that the leader can give each of them a client id.
+ *
+ * <p>The ingress demands an id at once, but the log needs time to choose one. So the ingress gets a
+ * <i>local id</i> as a placeholder, which never leaves this process.
  */
 final class SessionNames {
-  /** The ids from this one on belong to idempotency keys. */
-  private static final int FIRST_KEY_ID = 1_000_000_000;
-
   /** A random text that keeps the sessions of this process apart from all others. */
   private final String process;
 
   private final Map<String, Integer> idsOfOpenKeys = new TreeMap<>();
-  private int nextId = 1;
-  private int nextKeyId = FIRST_KEY_ID;
+
+  /** The last even id. A session with an idempotency key has an odd id, any other an even one. */
+  private int lastEvenId;
 
   SessionNames(RandomGenerator random) {
     process = Long.toHexString(random.nextLong());
   }
 
-  int newId() {
-    return nextId++;
+  int newLocalId() {
+    lastEvenId += 2;
+    return lastEvenId;
   }
 
-  int idOfKey(String idempotencyKey) {
-    return idsOfOpenKeys.computeIfAbsent(idempotencyKey, absent -> nextKeyId++);
+  int localIdOf(String idempotencyKey) {
+    return idsOfOpenKeys.computeIfAbsent(idempotencyKey, absent -> newLocalId() + 1);
   }
 
   /** Forgets the ids of the idempotency keys whose calls have ended. */
@@ -39,10 +40,11 @@ final class SessionNames {
   }
 
   /** Returns the name of the session that the ingress has chosen for a call. */
-  String nameOf(int id, Call call) {
-    if (id >= FIRST_KEY_ID) {
-      return "k" + call.idempotencyKey(); // from clientOf: all servers share this session
+  String nameOf(int localId, Call call) {
+    boolean belongsToKey = localId % 2 != 0;
+    if (belongsToKey) {
+      return "k" + call.idempotencyKey(); // all servers share this session
     }
-    return "n" + process + "." + id; // from newClient: only this process uses the session
+    return "n" + process + "." + localId; // only this process uses the session
   }
 }

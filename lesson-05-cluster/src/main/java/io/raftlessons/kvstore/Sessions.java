@@ -66,13 +66,8 @@ final class Sessions {
     put(session.toBuilder().setLastNumber(lastNumber).setLastUseMillis(now).build());
   }
 
-  /** Makes sure that no late copy of a rejected request is executed. */
-  void reject(Session session, int number) {
-    if (session.getLastNumber() == 0) {
-      remove(session); // a retry with the same idempotency key then begins with a new client id
-    } else {
-      put(session.toBuilder().setRejectedNumber(number).build());
-    }
+  void markRejected(Session session, int number) {
+    put(session.toBuilder().setRejectedNumber(number).build());
   }
 
   void put(Session session) {

@@ -17,26 +17,23 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the {@link Forwarder}s of all servers. On the leader, this class opens sessions, gives
  * requests to the store, and sends the replies. A follower refuses each attempt. On every server,
  * this class passes the committed commands to the {@link ReplicatedState}.
  */
-final class StoreServer implements StoreOutside {
+final class StoreServer {
   private record RequestId(int client, int number) {}
 
   private final Replica<?> replica;
   private final Sessions sessions;
+  private final ProposalCollector proposals;
   private final Store store;
   private final ReplicatedState state;
   private final Housekeeping housekeeping;
   private final WaitingList<String> waitingSessions = new WaitingList<>();
   private final WaitingList<RequestId> waitingRequests = new WaitingList<>();
-
-  /** The request that the store is handling; null outside of {@code store.request}. */
-  private @Nullable Execute requestInStore;
 
   /**
    * The bytes of answers that this tick may still send. Without a limit, many reads of a long value
@@ -51,7 +48,8 @@ final class StoreServer implements StoreOutside {
       LongSupplier millis) {
     this.replica = replica;
     this.sessions = sessions;
-    store = newStore.apply(this);
+    proposals = new ProposalCollector(replica, newStore, this::answer);
+    store = proposals.store();
     state = new ReplicatedState(store, sessions, new UncountedValues(store, newStore));
     housekeeping = new Housekeeping(replica, state, millis);
   }
@@ -88,9 +86,9 @@ final class StoreServer implements StoreOutside {
     // A repeated write waits for the entry of its first attempt. A repeated read goes to the store
     // again, because Raft does not repeat a lost probe.
     if (isFirst || request.method().equals("GET")) {
-      requestInStore = state.toExecute(request);
-      store.request(request);
-      requestInStore = null;
+      for (String command : proposals.askStore(request)) {
+        proposeEntry(Command.newBuilder().setExecute(state.withRequest(command, request)));
+      }
     }
   }
 
@@ -105,44 +103,8 @@ final class StoreServer implements StoreOutside {
     answerBudget = Quota.MAX_BYTES;
   }
 
-  // The methods that the store calls
-
-  @Override
-  public boolean isLeader() {
-    return replica.isLeader();
-  }
-
-  /** Proposes the command together with its request, so every server can check session and size. */
-  @Override
-  public void propose(String command) {
-    if (requestInStore != null) {
-      Execute.Builder execute = requestInStore.toBuilder().setStoreCommand(command);
-      proposeEntry(Command.newBuilder().setExecute(execute));
-    } else {
-      proposeWithoutRequest(command);
-    }
-  }
-
-  /**
-   * Proposes the command of a store that has first waited, for example for a read. The session of
-   * such a command is unknown, so this is safe only if sessions never expire.
-   */
-  private void proposeWithoutRequest(String command) {
-    if (state.canForget()) {
-      throw new IllegalStateException(
-          "a ShrinkableStore may call propose only in request, or a retry could outlive its session."
-              + " Move that call, or implement Store instead");
-    }
-    proposeEntry(Command.newBuilder().setStoreCommand(command));
-  }
-
-  @Override
-  public void read(int id) {
-    replica.read(id);
-  }
-
-  @Override
-  public void answer(int client, int number, String value) {
+  /** Sends an answer of the store to each attempt that waits for it. */
+  private void answer(int client, int number, String value) {
     housekeeping.storeAnswered(value);
     for (Sender sender : waitingRequests.remove(new RequestId(client, number))) {
       if (value.length() <= answerBudget) {

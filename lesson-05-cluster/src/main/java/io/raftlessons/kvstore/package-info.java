@@ -26,6 +26,10 @@
  * which is the same on all servers, and gets a <i>client id</i> through the log. The store sees
  * only that id.
  *
+ * <p>Each class in brackets may be a student's. {@code CancellableIngress}, {@code SessionNames},
+ * {@code ProposalCollector} and {@code Escaping} add what the students' interfaces lack, and you
+ * can follow a write without opening them. {@code docs/learn/kvstore.md} has an order of reading.
+ *
  * <h2>One write</h2>
  *
  * <ol>

@@ -3,7 +3,6 @@ package io.raftlessons.kvstore;
 import io.raftlessons.kvstore.wire.Command;
 import io.raftlessons.kvstore.wire.Session;
 import io.raftlessons.kvstore.wire.SnapshotHeader;
-import java.util.Optional;
 
 /** Reads the entries and snapshots of versions up to 0.10. A new cluster has none of them. */
 final class OldFormat {
@@ -14,14 +13,16 @@ final class OldFormat {
 
   private OldFormat() {}
 
-  static Optional<Command> decodeCommand(String text) {
+  static boolean isCommand(String text) {
+    return text.startsWith(STORE_PREFIX) || text.startsWith(SESSION_PREFIX);
+  }
+
+  static Command decodeCommand(String text) {
     Command.Builder command = Command.newBuilder();
     if (text.startsWith(STORE_PREFIX)) {
-      return Optional.of(command.setStoreCommand(text.substring(STORE_PREFIX.length())).build());
-    } else if (text.startsWith(SESSION_PREFIX)) {
-      return Optional.of(command.setOldSession(text.substring(SESSION_PREFIX.length())).build());
+      return command.setStoreCommand(text.substring(STORE_PREFIX.length())).build();
     }
-    return Optional.empty();
+    return command.setOldSession(text.substring(SESSION_PREFIX.length())).build();
   }
 
   /**
