@@ -44,8 +44,9 @@ final class Housekeeping {
     snapshotDueAt = Math.min(snapshotDueAt, millis.getAsLong() + SNAPSHOT_DELAY_MILLIS);
   }
 
-  void storeAnswered(String value) {
-    answerBytes += value.length();
+  /** Counts the answer to an applied command. The answer to a read takes no room in the state. */
+  void commandAnswered(long bytes) {
+    answerBytes += bytes;
   }
 
   void tick() {

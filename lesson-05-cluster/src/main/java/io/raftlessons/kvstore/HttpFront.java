@@ -39,6 +39,8 @@ final class HttpFront implements LocalHttpServer.Handler {
 
   private static final Pattern VOTER_PATH = Pattern.compile("/voters/([0-6])");
   private static final String STATUS_ADVICE = " If that fails too, check /status of each server";
+  private static final Response OVERLOADED =
+      new Response(503, "this server is overloaded. Retry in a second");
 
   private final MainLoop<Replica<Node>> loop;
   private final Ports ports;
@@ -106,8 +108,8 @@ final class HttpFront implements LocalHttpServer.Handler {
             timeouts.ticks());
 
     CompletableFuture<Outcome> caller = new CompletableFuture<>();
-    loop.offer(replica -> replica.machine().forwarder().call(call, caller));
-    Outcome outcome = await(caller, Outcome.UNKNOWN);
+    boolean isQueued = loop.tryOffer(replica -> replica.machine().forwarder().call(call, caller));
+    Outcome outcome = isQueued ? await(caller, Outcome.UNKNOWN) : Outcome.NOT_DONE;
 
     exchange.getResponseHeaders().set("Outcome", headerOf(outcome));
     return switch (outcome.kind()) {
@@ -147,14 +149,18 @@ final class HttpFront implements LocalHttpServer.Handler {
 
   private Response status() {
     CompletableFuture<Response> caller = new CompletableFuture<>();
-    loop.offer(replica -> replica.answer(caller, new Response(200, replica.status())));
+    if (!loop.tryOffer(replica -> replica.answer(caller, new Response(200, replica.status())))) {
+      return OVERLOADED;
+    }
     return await(caller, new Response(503, "the main loop does not answer. Restart this server"));
   }
 
   private Response changeVoter(Action action, int server, HttpExchange exchange) {
     CompletableFuture<Result> caller = new CompletableFuture<>();
     int timeout = timeouts.ticks();
-    loop.offer(replica -> replica.machine().membership().change(action, server, timeout, caller));
+    if (!loop.tryOffer(replica -> replica.machine().membership().change(action, server, timeout, caller))) {
+      return OVERLOADED;
+    }
     return switch (await(caller, Result.UNKNOWN)) {
       case DONE -> status();
       case NOT_LEADER -> redirectToLeader(exchange);
@@ -171,7 +177,9 @@ final class HttpFront implements LocalHttpServer.Handler {
 
   private Response redirectToLeader(HttpExchange exchange) {
     CompletableFuture<Integer> caller = new CompletableFuture<>();
-    loop.offer(replica -> replica.answer(caller, replica.leader()));
+    if (!loop.tryOffer(replica -> replica.answer(caller, replica.leader()))) {
+      return OVERLOADED;
+    }
     int leader = await(caller, NOBODY);
     if (leader == NOBODY) {
       return new Response(503, "this server knows no leader. Ask another one." + STATUS_ADVICE);

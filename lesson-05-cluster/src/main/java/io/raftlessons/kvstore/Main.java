@@ -94,7 +94,7 @@ public final class Main {
 
   private void run(int me) throws IOException, InterruptedException {
     SavedState disk = files.open(me);
-    Uploader uploader = new Uploader(classes.archive(s3.connect()));
+    Uploader uploader = new Uploader(classes.archive(s3.connect()), System.err);
     new Server(me, files.clusterId(), disk, uploader, options).run();
   }
 

@@ -41,6 +41,8 @@ final class StoreServer {
    */
   private int answerBudget = Quota.MAX_BYTES;
 
+  private long answeredBytes; // of all answers that the store has given
+
   StoreServer(
       Replica<?> replica,
       Sessions sessions,
@@ -105,7 +107,7 @@ final class StoreServer {
 
   /** Sends an answer of the store to each attempt that waits for it. */
   private void answer(int client, int number, String value) {
-    housekeeping.storeAnswered(value);
+    answeredBytes += value.length();
     for (Sender sender : waitingRequests.remove(new RequestId(client, number))) {
       if (value.length() <= answerBudget) {
         answerBudget -= value.length();
@@ -117,6 +119,7 @@ final class StoreServer {
   // The results of Raft. Every server gets them, but only the leader has waiting attempts.
 
   void apply(Command command) {
+    long answeredBefore = answeredBytes;
     switch (command.getKindCase()) {
       case OPEN_SESSION -> applyOpenSession(command.getOpenSession());
       case EXECUTE -> applyExecute(command.getExecute());
@@ -131,6 +134,7 @@ final class StoreServer {
       case OLD_SESSION -> OldFormat.addSession(sessions, command.getOldSession());
       case BARRIER, KIND_NOT_SET -> {}
     }
+    housekeeping.commandAnswered(answeredBytes - answeredBefore);
   }
 
   private void applyOpenSession(String name) {

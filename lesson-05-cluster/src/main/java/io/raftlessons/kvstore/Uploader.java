@@ -6,6 +6,7 @@ import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -15,14 +16,16 @@ final class Uploader {
   private static final int PAUSE_SECONDS = 3;
 
   private final Archive archive;
+  private final PrintStream errors;
 
   /** The snapshot for the next upload. Only the main loop writes this field. */
   private volatile Snapshot newest = SavedState.NO_SNAPSHOT;
 
   private int publishedIndex;
 
-  Uploader(Archive archive) {
+  Uploader(Archive archive, PrintStream errors) {
     this.archive = archive;
+    this.errors = errors;
   }
 
   void start() {
@@ -40,7 +43,7 @@ final class Uploader {
     newest = SavedState.NO_SNAPSHOT;
   }
 
-  private void publishNewest() {
+  void publishNewest() {
     Snapshot snapshot = newest;
     if (snapshot.index() <= publishedIndex) {
       return;
@@ -49,8 +52,9 @@ final class Uploader {
       archive.publish(toBackup(snapshot));
       publishedIndex = snapshot.index();
       System.out.println("The bucket has the snapshot up to entry " + publishedIndex);
-    } catch (IOException | RuntimeException e) { // an uncaught one would cancel all later uploads
-      System.err.println("The upload has failed, and is repeated: " + e);
+    } catch (IOException | RuntimeException | Error e) {
+      // The executor would hide an uncaught failure, and cancel all later uploads.
+      errors.println("The upload has failed, and is repeated: " + e);
     }
   }
 

@@ -118,6 +118,17 @@ class NodeLimitsTest {
   }
 
   @Test
+  void readsOfALongValueAddNoEntry() {
+    call("PUT", "k", LONG, "");
+    cluster.tick(5); // the next clock entry is then almost a second away
+    int lastIndex = cluster.server(leader).lastIndex();
+    for (int i = 0; i < 20; i++) {
+      assertThat(call("GET", "k", "", "").status()).isEqualTo(200);
+    }
+    assertThat(cluster.server(leader).lastIndex()).isEqualTo(lastIndex);
+  }
+
+  @Test
   void ingressGoesOnAfterItsIdleSessionHasExpired() {
     call("APPEND", "k", "a", "");
     cluster.tick(UNTIL_EXPIRY);

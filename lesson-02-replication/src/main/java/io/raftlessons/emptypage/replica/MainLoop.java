@@ -22,6 +22,11 @@ public final class MainLoop<S> {
     inbox.offer(task);
   }
 
+  /** Adds a task from any thread. Returns false if the inbox is full, so the task never runs. */
+  public boolean tryOffer(Consumer<S> task) {
+    return inbox.offer(task);
+  }
+
   /** Runs batches of tasks, each followed by a flush, until an exception ends the loop. */
   public void run(S server, Runnable tick, Runnable flush) throws InterruptedException {
     long nextTick = System.nanoTime();

@@ -169,17 +169,18 @@ public final class ServerProcess {
   private final class InboxBackend implements HttpApi.Backend {
     @Override
     public void submit(Request request, CallOptions options, CompletableFuture<Answer> answer) {
-      loop.offer(server -> server.submit(request, options, answer));
+      enqueue(answer, server -> server.submit(request, options, answer));
     }
 
     @Override
     public void status(CompletableFuture<Answer> answer) {
-      loop.offer(server -> server.status(answer));
+      enqueue(answer, server -> server.status(answer));
     }
 
     @Override
     public void snapshot(boolean take, CompletableFuture<Answer> answer) {
-      loop.offer(
+      enqueue(
+          answer,
           server -> {
             if (take && !server.compact()) {
               answer.complete(new Answer(500, "compact has not saved the snapshot"));
@@ -188,6 +189,12 @@ public final class ServerProcess {
             Snapshot saved = server.disk().snapshot();
             answer.completeAsync(() -> new Answer(200, SnapshotText.format(saved)));
           });
+    }
+
+    private void enqueue(CompletableFuture<Answer> answer, Consumer<LabServer> task) {
+      if (!loop.tryOffer(task)) {
+        answer.complete(Answer.NOT_DONE);
+      }
     }
   }
 

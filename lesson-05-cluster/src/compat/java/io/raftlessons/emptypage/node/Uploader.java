@@ -33,7 +33,8 @@ final class Uploader {
         publishedIndex = snapshot.index();
         System.out.println("The bucket has the snapshot up to entry " + publishedIndex);
       }
-    } catch (IOException | RuntimeException e) { // an uncaught one would cancel all later uploads
+    } catch (IOException | RuntimeException | Error e) {
+      // The executor would hide an uncaught failure, and cancel all later uploads.
       System.err.println("The upload has failed, and is repeated: " + e);
     }
   }

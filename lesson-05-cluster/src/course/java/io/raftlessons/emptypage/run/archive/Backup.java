@@ -158,7 +158,8 @@ public final class Backup implements Finale.Uploads {
         archive.publish(newest);
         failing = false;
       }
-    } catch (IOException | RuntimeException e) { // an uncaught one would cancel all later uploads
+    } catch (IOException | RuntimeException | Error e) {
+      // The executor would hide an uncaught failure, and cancel all later uploads.
       if (!failing && !thread.isShutdown()) {
         String reason = e instanceof IOException ? e.getMessage() : e.toString();
         out.println("Cannot upload a snapshot: " + reason + ". The upload is repeated.");
