@@ -2,6 +2,7 @@ package io.raftlessons.kvstore;
 
 import static io.raftlessons.emptypage.RaftServer.NOBODY;
 import static io.raftlessons.emptypage.members.MemberServer.MAX_SERVERS;
+import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -24,6 +25,9 @@ import java.util.stream.IntStream;
 /**
  * The directory of a cluster. A server gets new files only once: with empty files, a server that
  * has run before could vote twice in a term, and would forget entries that it has confirmed.
+ *
+ * <p>The cluster's id lies in this directory, and again in that of each server. Two clusters use
+ * the same indexes and terms for different entries, so Raft cannot recognize a foreign log.
  */
 record ClusterFiles(Path root, Classes classes) {
   private static final String ID_FILE = "cluster-id";
@@ -44,8 +48,9 @@ record ClusterFiles(Path root, Classes classes) {
 
   /** Creates the first voters of a new cluster. */
   void createCluster(Snapshot snapshot) throws IOException {
-    write(ID_FILE, UUID.randomUUID().toString());
+    write(root, ID_FILE, UUID.randomUUID().toString());
     for (int server : snapshot.voters()) {
+      writeId(server);
       load(server).save(new Saved(snapshot.term(), NOBODY, List.of()), snapshot);
     }
   }
@@ -56,8 +61,35 @@ record ClusterFiles(Path root, Classes classes) {
       throw new IOException(
           "s" + server + " was created before, and could vote twice. " + joinAdvice());
     }
-    write(joinFile(server), clusterId());
+    write(root, joinFile(server), clusterId());
+    writeId(server);
     load(server);
+  }
+
+  /** Refuses a directory of another cluster. Gives the id to a directory of an older version. */
+  void requireSameCluster(int server) throws IOException {
+    Path idFile = directoryOf(server).resolve(ID_FILE);
+    if (!Files.exists(idFile) && mayLackId(server)) {
+      writeId(server);
+    }
+    if (!hasClusterId(idFile)) {
+      throw new IOException(
+          directoryOf(server)
+              + " belongs to another cluster, for example to the one before the last init."
+              + " The command show prints its data. Move it away, and put back the server's own"
+              + " directory.\n"
+              + replaceAdvice(server));
+    }
+  }
+
+  /** Returns whether only versions up to 0.11 have run this server. They give a server no id. */
+  private boolean mayLackId(int server) throws IOException {
+    return isNumberUsed(server) && !hasClusterId(root.resolve(markFile(server)));
+  }
+
+  private void writeId(int server) throws IOException {
+    write(directoryOf(server), ID_FILE, clusterId());
+    write(root, markFile(server), clusterId());
   }
 
   /** Opens the files of a server that was created before. */
@@ -72,11 +104,21 @@ record ClusterFiles(Path root, Classes classes) {
       }
       return load(server);
     } catch (IOException | RuntimeException | AssertionError e) { // MapDB throws all three
-      String problem = "the files in " + filesOf(server) + " are in use or damaged: " + e;
-      throw new IOException(
-          problem + "\nCheck that s" + server + " does not run already. " + replaceAdvice(server),
-          e);
+      String problem = "cannot open the files in " + filesOf(server) + ": " + e;
+      long freeBytes = filesOf(server).toFile().getUsableSpace();
+      throw new IOException(problem + "\n" + adviceAfterFailure(server, freeBytes), e);
     }
+  }
+
+  /** Judges by the free space, because the text of an error depends on the system's language. */
+  String adviceAfterFailure(int server, long freeBytes) throws IOException {
+    if (freeBytes < MAX_PACKET_BYTES) { // a snapshot can be as large as a packet
+      return "The disk is full. Keep these files, free some space, and try again";
+    }
+    return "Check that s"
+        + server
+        + " does not run already, and that you can write there. Otherwise the files are damaged.\n"
+        + replaceAdvice(server);
   }
 
   private SavedState load(int server) throws IOException {
@@ -115,11 +157,20 @@ record ClusterFiles(Path root, Classes classes) {
   }
 
   private boolean wasCreated(int server) throws IOException {
-    if (server < Replica.FIRST_SERVERS || Files.exists(directoryOf(server))) {
-      return true;
-    }
-    Path file = root.resolve(joinFile(server));
+    return Files.exists(directoryOf(server)) || isNumberUsed(server);
+  }
+
+  private boolean isNumberUsed(int server) throws IOException {
+    return server < Replica.FIRST_SERVERS || hasClusterId(root.resolve(joinFile(server)));
+  }
+
+  private boolean hasClusterId(Path file) throws IOException {
     return Files.exists(file) && Files.readString(file).equals(clusterId());
+  }
+
+  /** Returns the file which proves that a server's own directory has the cluster's id. */
+  private static String markFile(int server) {
+    return "has-id-" + server;
   }
 
   /** Returns the file that outlasts a server's directory. It names the cluster of the server. */
@@ -141,8 +192,12 @@ record ClusterFiles(Path root, Classes classes) {
     return directoryOf(server).resolve(classes.fileFormat());
   }
 
-  private void write(String name, String text) throws IOException {
-    Files.writeString(root.resolve(name), text, CREATE, TRUNCATE_EXISTING, SYNC);
-    new RealDisk(root).syncDirectory("");
+  /** Writes a whole file or none, because half an id would look like that of another cluster. */
+  private static void write(Path directory, String name, String text) throws IOException {
+    Disk disk = new RealDisk(directory);
+    String temporary = name + ".tmp";
+    Files.writeString(directory.resolve(temporary), text, CREATE, TRUNCATE_EXISTING, SYNC);
+    disk.rename(temporary, name);
+    disk.syncDirectory("");
   }
 }

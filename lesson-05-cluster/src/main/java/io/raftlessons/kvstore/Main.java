@@ -2,7 +2,6 @@ package io.raftlessons.kvstore;
 
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
-import io.raftlessons.emptypage.archive.Archive;
 import io.raftlessons.emptypage.snapshots.SnapshotServer.Snapshot;
 import io.raftlessons.emptypage.storage.SavedState;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /** The commands of the key-value store. Chapter 15 shows how to use them. */
 public final class Main {
@@ -86,14 +84,15 @@ public final class Main {
 
   private void init() throws IOException {
     files.requireNoServer();
-    Optional<Archive.Snapshot> backup = classes.archive(s3.connect()).restore();
-    Snapshot snapshot = backup.map(Uploader::fromBackup).orElse(SavedState.NO_SNAPSHOT);
+    BackupReader backups = new BackupReader(classes::archive, classes::store, System.err);
+    Snapshot snapshot = backups.read(s3.connect());
     files.createCluster(snapshot);
     System.out.println("Created three servers with the state after entry " + snapshot.index());
   }
 
   private void run(int me) throws IOException, InterruptedException {
     SavedState disk = files.open(me);
+    files.requireSameCluster(me);
     Uploader uploader = new Uploader(classes.archive(s3.connect()), System.err);
     new Server(me, files.clusterId(), disk, uploader, options).run();
   }

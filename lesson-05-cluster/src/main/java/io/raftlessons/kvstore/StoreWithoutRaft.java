@@ -24,8 +24,8 @@ final class StoreWithoutRaft implements StoreOutside {
     store.restore(snapshot);
   }
 
-  String snapshot() {
-    return store.snapshot();
+  Store store() {
+    return store;
   }
 
   /** Executes a request without a value, and returns the answer. */

@@ -44,6 +44,12 @@ class ByHandTest {
    */
   private static final Path VERSION_0_10 = Path.of("src/test/resources/emptypage/by-hand-0.10");
 
+  /**
+   * The directory of a cluster of version 0.11, in which s3 has replaced s1. The bucket has "my
+   * key" and order 17. Order 18 is only in the logs.
+   */
+  private static final Path VERSION_0_11 = Path.of("src/test/resources/emptypage/by-hand-0.11");
+
   private static final Path OUR_INGRESS =
       Path.of("src/main/java/io/raftlessons/emptypage/lesson5/PlainIngress.java");
 
@@ -128,7 +134,7 @@ class ByHandTest {
 
   @Test
   void clusterOfVersion010ReplacesAServerAndComesBackFromTheBucket() throws Exception {
-    EmbeddedS3 s3 = startWithOldData();
+    EmbeddedS3 s3 = startWithOldData(VERSION_0_10, "s3");
     try (s3) {
       mainClass = OLD_MAIN;
       java("run", "0");
@@ -169,6 +175,7 @@ class ByHandTest {
       assertThat(call(1, "GET", "/kv/my-key")).isEqualTo("lastWrite");
 
       Files.writeString(data.resolve("cluster-id"), "another");
+      Files.writeString(data.resolve("s0/cluster-id"), "another");
       java("run", "0");
       await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains("s0 belongs to"));
     }
@@ -221,7 +228,7 @@ class ByHandTest {
 
   @Test
   void copyOfTheMainOfVersion010RestoresTheBucketOfThatVersion() throws Exception {
-    EmbeddedS3 s3 = startWithOldData();
+    EmbeddedS3 s3 = startWithOldData(VERSION_0_10, "s3");
     try (s3) {
       compile(Files.copy(VERSION_0_10.resolve("Main.java.txt"), data.resolve("Main.java")));
       mainClass = OLD_MAIN;
@@ -232,15 +239,41 @@ class ByHandTest {
     }
   }
 
-  private EmbeddedS3 startWithOldData() throws IOException {
-    try (FileSystem zip = FileSystems.newFileSystem(VERSION_0_10.resolve("data.zip"));
+  @Test
+  void serversOfVersion011RunInTheirClusterButNotInTheOneFromTheirBucket() throws Exception {
+    EmbeddedS3 s3 = startWithOldData(VERSION_0_11, "bucket");
+    String oldId = Files.readString(data.resolve("cluster-id"));
+    try (s3) {
+      lose("s0", "s2", "s3");
+      assertThat(java("init").waitFor()).as("%s", output()).isZero();
+      assertThat(java("show", "1").waitFor()).isZero();
+      assertThat(output()).contains("cart book;", "my key hello world;");
+    }
+    for (String name : List.of("s0", "s1", "s2")) {
+      Files.move(data.resolve(name), data.resolve("new-" + name));
+    }
+    for (String name : List.of("s0", "s3")) {
+      Files.move(data.resolve("lost-" + name), data.resolve(name));
+    }
+    assertThat(java("run", "0").onExit()).succeedsWithin(PATIENCE);
+    assertThat(output()).contains("s0 belongs to another cluster");
+
+    Files.writeString(data.resolve("cluster-id"), oldId);
+    java("run", "0");
+    java("run", "3");
+    assertThat(order(3, "book", "order-17")).isEqualTo("book");
+    assertThat(call(0, "GET", "/kv/cart")).isEqualTo("book & pen");
+  }
+
+  private EmbeddedS3 startWithOldData(Path version, String bucket) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(version.resolve("data.zip"));
         Stream<Path> files = Files.walk(zip.getPath("/"))) {
       for (Path file : files.skip(1).toList()) {
         Files.copy(file, data.resolve(file.toString().substring(1)));
       }
     }
     return EmbeddedS3.start(
-        data.resolve("s3"), port + 6, Optional.empty(), List.of(PlainBucket.NAME));
+        data.resolve(bucket), port + 6, Optional.empty(), List.of(PlainBucket.NAME));
   }
 
   private void awaitInBucket(EmbeddedS3 s3, String word) throws IOException {

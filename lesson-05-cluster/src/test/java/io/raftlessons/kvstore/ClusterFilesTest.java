@@ -32,6 +32,40 @@ class ClusterFilesTest {
   }
 
   @Test
+  void directoryWithoutAnIdJoinsItsClusterAndNoLaterOne() throws IOException {
+    Files.createDirectory(root.resolve("s0"));
+    files.requireSameCluster(0);
+    Files.writeString(root.resolve("cluster-id"), "second");
+    assertThatThrownBy(() -> files.requireSameCluster(0)).hasMessageContaining("another cluster");
+  }
+
+  @Test
+  void directoryWithoutAnIdCannotReplaceOneWithAnId() throws IOException {
+    Files.createDirectory(root.resolve("s0"));
+    files.requireSameCluster(0);
+    Files.move(root.resolve("s0"), root.resolve("aside"));
+    Files.createDirectory(root.resolve("s0"));
+    assertThatThrownBy(() -> files.requireSameCluster(0)).hasMessageContaining("another cluster");
+  }
+
+  @Test
+  void furtherServerWithoutAnIdRunsOnlyInTheClusterThatItHasJoined() throws IOException {
+    Files.createDirectory(root.resolve("s3"));
+    Files.writeString(root.resolve("joined-3"), "earlier");
+    assertThatThrownBy(() -> files.requireSameCluster(3)).hasMessageContaining("another cluster");
+    Files.writeString(root.resolve("joined-3"), "first");
+    files.requireSameCluster(3);
+  }
+
+  @Test
+  void fullDiskIsNoReasonToReplaceAServer() throws IOException {
+    assertThat(files.adviceAfterFailure(0, 4_096))
+        .contains("free some space")
+        .doesNotContain("damaged", "join", "init");
+    assertThat(files.adviceAfterFailure(0, 1L << 30)).contains("damaged", "join 3");
+  }
+
+  @Test
   void oldDirectoryOfTheBucketIsNoServer() throws IOException {
     Files.createDirectories(root.resolve("s3/objects"));
     files.requireNoServer();

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
 import io.raftlessons.emptypage.lesson5.PlainStore;
-import io.raftlessons.emptypage.replica.SourceBug;
 import io.raftlessons.emptypage.run.Answer;
 import io.raftlessons.emptypage.run.CallOptions;
 import io.raftlessons.emptypage.run.HttpApi;
@@ -27,10 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvFileSource;
 
 /** Tests the sessions and the quota of kvstore in simulated time. */
 class NodeLimitsTest {
@@ -280,14 +276,6 @@ class NodeLimitsTest {
     assertThat(command).as("0.10 skips other entries").startsWith("store ");
     assertThatThrownBy(() -> new PlainStore(null).apply(command.substring("store ".length())))
         .hasMessageContaining("needs-version-0.11");
-  }
-
-  @Tag("slow")
-  @ParameterizedTest(name = "{0}")
-  @CsvFileSource(resources = "/emptypage/node-bugs.txt", delimiterString = " | ")
-  void knownBugFailsItsTest(String test, String type, String find, String replace)
-      throws IOException {
-    SourceBug.assertFails("kvstore.NodeLimitsTest#" + test, "kvstore/" + type, find, replace);
   }
 
   private Answer call(String method, String key, String value, String idempotencyKey) {

@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.run;
 
+import static io.raftlessons.emptypage.network.Network.MAX_PACKET_BYTES;
+
 import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.emptypage.snapshotfile.SnapshotFile;
 import io.raftlessons.emptypage.storage.SavedState;
@@ -29,6 +31,9 @@ record DataDirectory(StorageFile log, SavedState state) implements AutoCloseable
     } catch (IOException | RuntimeException | AssertionError e) { // MapDB throws all three
       if (log != null) {
         log.close();
+      }
+      if (Files.exists(path) && path.toFile().getUsableSpace() < MAX_PACKET_BYTES) {
+        throw new IOException("the disk of " + path + " is full: " + e + ". Free some space", e);
       }
       throw new IOException("the files in " + path + " are damaged or in use: " + e, e);
     }
