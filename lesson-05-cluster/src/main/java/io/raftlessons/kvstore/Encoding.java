@@ -65,8 +65,8 @@ final class Encoding {
     Command command = decodeCommand(text);
     return switch (command.getKindCase()) {
       case OPEN_SESSION -> "session " + command.getOpenSession();
-      case EXECUTE -> "store " + command.getExecute().getStoreCommand();
-      case STORE_COMMAND -> "store " + command.getStoreCommand();
+      case EXECUTE -> "store " + Escaping.display(command.getExecute().getStoreCommand());
+      case STORE_COMMAND -> "store " + Escaping.display(command.getStoreCommand());
       case CLOCK -> "clock " + command.getClock().getToMillis() + " ms";
       case BARRIER -> "barrier";
       case OLD_SESSION, KIND_NOT_SET -> text;

@@ -2,6 +2,7 @@ package io.raftlessons.kvstore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.URLEncoder;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +17,7 @@ final class Escaping {
   private static final String MARKER = "Zq7utf8x";
   private static final Pattern ESCAPED = Pattern.compile(MARKER + "((?:[0-9a-f]{2})++)z");
   private static final Pattern PLAIN = Pattern.compile("[a-zA-Z0-9]*");
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
   private Escaping() {}
 
@@ -33,6 +35,13 @@ final class Escaping {
     return ESCAPED
         .matcher(stored)
         .replaceAll(part -> Matcher.quoteReplacement(fromHex(part.group(1))));
+  }
+
+  /** Unescapes all keys and values in a store's text, for one line in a terminal. */
+  static String display(String stored) {
+    return CONTROL
+        .matcher(unescapeValue(stored))
+        .replaceAll(control -> URLEncoder.encode(control.group(), UTF_8));
   }
 
   private static boolean isPlain(String text) {

@@ -105,7 +105,7 @@ public final class Main {
   private void show(int me) throws IOException {
     SavedState disk = files.open(me);
     Snapshot snapshot = disk.snapshot();
-    String store = Encoding.decodeState(snapshot.state()).storeSnapshot();
+    String store = Escaping.display(Encoding.decodeState(snapshot.state()).storeSnapshot());
     System.out.println(new Snapshot(snapshot.index(), snapshot.term(), snapshot.voters(), store));
 
     Saved saved = disk.saved();

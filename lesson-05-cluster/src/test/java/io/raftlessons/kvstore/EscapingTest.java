@@ -31,4 +31,10 @@ class EscapingTest {
     String escaped = Escaping.escapeKey("my-key");
     assertThat(Escaping.escapeKey(escaped)).matches("[a-zA-Z0-9]+").isNotEqualTo(escaped);
   }
+
+  @Test
+  void displayShowsTheTypedTextButNoControlCharacter() {
+    String stored = Escaping.escapeKey("my-key") + " " + Escaping.escapeValue("grün\n\033[2J");
+    assertThat(Escaping.display(stored)).isEqualTo("my-key grün%0A%1B[2J");
+  }
 }
