@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 final class Escaping {
   /** An arbitrary word, too unusual to occur in data that was written without this class. */
   private static final String MARKER = "Zq7utf8x";
+
   private static final Pattern ESCAPED = Pattern.compile(MARKER + "((?:[0-9a-f]{2})++)z");
   private static final Pattern PLAIN = Pattern.compile("[a-zA-Z0-9]*");
   private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");

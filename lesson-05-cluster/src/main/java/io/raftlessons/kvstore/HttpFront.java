@@ -158,7 +158,8 @@ final class HttpFront implements LocalHttpServer.Handler {
   private Response changeVoter(Action action, int server, HttpExchange exchange) {
     CompletableFuture<Result> caller = new CompletableFuture<>();
     int timeout = timeouts.ticks();
-    if (!loop.tryOffer(replica -> replica.machine().membership().change(action, server, timeout, caller))) {
+    if (!loop.tryOffer(
+        replica -> replica.machine().membership().change(action, server, timeout, caller))) {
       return OVERLOADED;
     }
     return switch (await(caller, Result.UNKNOWN)) {

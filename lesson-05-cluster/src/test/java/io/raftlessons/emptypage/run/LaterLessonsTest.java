@@ -241,7 +241,8 @@ class LaterLessonsTest {
 
   @Test
   void ingressThatThrowsOrNeverReportsIsNamedWithItsStage() throws Exception {
-    OneThreadCluster cluster = OneThreadCluster.withIngress((me, servers, outside) -> new MyIngress());
+    OneThreadCluster cluster =
+        OneThreadCluster.withIngress((me, servers, outside) -> new MyIngress());
     assertThat(appendAndLose(cluster, 0, 0).text()).contains("MyIngress", "./lab raft 7");
     assertThat(answer(cluster.request(0, new Request(7, 1, "PUT", "k", "v")))).isEqualTo(Answer.OK);
     Throwable failure = catchThrowable(() -> cluster.request(0, "GET", "boom", ""));
