@@ -219,14 +219,14 @@ final class EditorCheck {
   private void checkOwnRaftTest(Path lesson) throws Exception {
     String[] test = testCommand(lesson, OWN_RAFT_TEST);
     String output = finish(begin(lesson, test), 1);
-    require(output.contains("Broken rule"), "the starter failed without a story:\n" + output);
+    require(output.contains("next    step 1"), "the starter has no next step:\n" + output);
     Path mine = myRaft(lesson);
     String starter = Files.readString(mine);
     Path ours = lesson.resolve("src/main/java/io/raftlessons/emptypage/lesson1/PlainRaft.java");
     save(mine, Files.readString(ours).replace("PlainRaft", "MyRaft"));
     finish(begin(lesson, test), 0);
     save(mine, starter);
-    passed("OwnRaftTest tells the story of the starter, and passes with our election");
+    passed("OwnRaftTest names the starter's next step, and passes with our election");
   }
 
   private void checkTestFromEditor(Path election, Path lesson) throws Exception {

@@ -1,7 +1,7 @@
 package io.raftlessons.ownraft.lesson1;
 
 import io.raftlessons.course.exercise.OwnClass;
-import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.lab.OwnClassReport;
 import io.raftlessons.course.lab.OwnRaft;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +12,6 @@ import org.junit.jupiter.api.Test;
 class OwnNetworkTest {
   @Test
   void myNetworkPassesAllTests() throws IOException {
-    new OwnClassTests(OwnClass.NETWORK).assertPass();
+    new OwnClassReport(OwnClass.NETWORK).assertPass();
   }
 }

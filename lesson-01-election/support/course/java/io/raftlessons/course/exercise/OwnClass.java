@@ -7,6 +7,9 @@ import io.raftlessons.course.StudentImplementation;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.compiler.MutantCompiler;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.SolutionStates;
+import io.raftlessons.course.steps.SolutionText;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -25,19 +29,22 @@ import java.util.stream.Stream;
  * is one file that is compiled in memory, so a mistake in it cannot stop the build.
  */
 public enum OwnClass {
-  NETWORK(Chapter.NETWORK, "Network"),
-  STORAGE(Chapter.STORAGE, "Storage"),
-  SNAPSHOT_FILE(Chapter.SNAPSHOT_FILE, "SnapshotFile");
+  NETWORK(Chapter.NETWORK, "Network", "receive", "send", "survive failures"),
+  STORAGE(Chapter.STORAGE, "Storage", "save and load", "write only the changes", "detect damage"),
+  SNAPSHOT_FILE(
+      Chapter.SNAPSHOT_FILE, "SnapshotFile", "write and read", "detect damage", "survive a crash");
 
   /** The message of the exception that the constructor of a starter throws. */
   public static final String UNWRITTEN = "\"not written yet\"";
 
   private final Chapter chapter;
   private final String interfaceName;
+  private final List<String> stepTitles;
 
-  OwnClass(Chapter chapter, String interfaceName) {
+  OwnClass(Chapter chapter, String interfaceName, String... stepTitles) {
     this.chapter = chapter;
     this.interfaceName = interfaceName;
+    this.stepTitles = List.of(stepTitles);
   }
 
   /** Returns the class that a command of {@code ./lab} tests, such as {@code snapshot-file}. */
@@ -58,9 +65,16 @@ public enum OwnClass {
     return chapter;
   }
 
-  /** Returns the next hint for this class as text for the console. */
-  public String nextHint(Hints hints) throws IOException {
-    return hints.next(lesson(), command(), "My" + interfaceName + ": " + chapter.inWords() + ".");
+  public List<ChapterStep> steps() {
+    return IntStream.range(0, stepTitles.size())
+        .mapToObj(i -> new ChapterStep(chapter, i + 1, stepTitles.get(i)))
+        .toList();
+  }
+
+  public SolutionStates solutionStates() throws IOException {
+    Path repository = lesson().directory().resolveSibling("");
+    SolutionText finished = new SolutionText(TextFile.readString(solutionFile()));
+    return new SolutionStates(repository, new SolutionText(""), finished, steps());
   }
 
   public String packageName() {

@@ -31,15 +31,15 @@ final class CourseProgress {
   }
 
   /**
-   * Returns the report on the exercises with the stages, and with the next step of each track that
+   * Returns the stages and then the report on the exercises, with the next step of each track that
    * the student has begun. A new student is on the recommended track.
    *
    * @param hasBegunExercises whether the student has begun an exercise of this lesson
    */
   List<String> addTo(List<String> report, boolean hasBegunExercises) throws IOException {
     List<Integer> stages = stages();
-    List<String> lines = new ArrayList<>(report);
     if (!hasAnyResult() && (hasBegunExercises || hasBegunEarlierExercises())) {
+      List<String> lines = new ArrayList<>(report);
       lines.add(
           1,
           String.format(
@@ -48,22 +48,23 @@ final class CourseProgress {
               stages.get(0)));
       return lines;
     }
-    if (!hasBegunExercises) {
-      lines.removeIf(line -> line.startsWith("Next: "));
-      lines.add(
-          "  This score is for the exercises, the second pass. They begin with ./lab "
-              + number
-              + ".1");
-    }
+    List<String> lines = new ArrayList<>();
     lines.add("Your own Raft, as ./lab raft last graded it:");
     for (int stage : stages) {
       lines.add("  Stage " + stage + ": " + state(stage));
     }
     lines.add((hasBegunExercises ? "Next for your own Raft: " : "Next: ") + nextStep(stages));
+    lines.add("");
+    if (hasBegunExercises) {
+      lines.addAll(report);
+    } else {
+      lines.add("The exercises are the second pass. They begin with ./lab " + number + ".1");
+      report.stream().filter(line -> !line.startsWith("Next: ")).forEach(lines::add);
+    }
     return lines;
   }
 
-  /** Returns the stages of this lesson, and the earlier stages that its Raft has failed. */
+  /** Returns the stages of this lesson, and the earlier stages that its Raft does not pass. */
   private List<Integer> stages() throws IOException {
     List<Integer> stages = new ArrayList<>();
     for (Chapter chapter : STAGED) {
@@ -81,10 +82,11 @@ final class CourseProgress {
       return "no result yet";
     }
     Result result = last.get();
+    String notPassed = result.nextStep().isEmpty() ? "failed" : "unfinished";
     return String.format(
             Locale.ROOT,
             "%s, %d of %d points",
-            result.passed() ? "passed" : "failed",
+            result.passed() ? "passed" : notPassed,
             result.points(),
             result.max())
         + (isStale(stage) ? ", but your files have changed" : "");
@@ -98,6 +100,14 @@ final class CourseProgress {
             Locale.ROOT,
             "%s. ./lab raft %d grades your code.",
             firstChapter(stage).inWords(),
+            stage);
+      }
+      if (!last.get().nextStep().isEmpty()) {
+        return String.format(
+            Locale.ROOT,
+            "%s.%n  ./lab watch raft %d checks this step whenever you save. ./lab hint raft %d helps.",
+            last.get().nextStep(),
+            stage,
             stage);
       }
       if (!last.get().passed()) {

@@ -78,7 +78,10 @@ public final class Lab {
       case "solution":
         return solution(args.get(1), args.contains("--now"));
       case "hint":
-        System.out.print(hint(args.get(1), args.subList(2, args.size())));
+        System.out.print(
+            args.size() == 1
+                ? hint(commandOfOpenStep(), List.of())
+                : hint(args.get(1), args.subList(2, args.size())));
         return true;
       case "bug":
         bugs.bug(args.get(1), args.subList(2, args.size()));
@@ -132,10 +135,22 @@ public final class Lab {
     Hints hints = Hints.in(Lesson.current().directory().resolve("target/hints"));
     Optional<OwnClass> own = OwnClass.ofCommand(name);
     if (own.isPresent()) {
-      return own.get().nextHint(hints);
+      return new OwnClassHints(own.get()).next(args, hints);
     }
     Optional<LessonCommand> command = LessonCommand.named(name);
     return command.isPresent() ? command.get().hint(args, hints) : hints.next(exercise(name));
+  }
+
+  /** Returns "raft", unless the student's last saved file is an unfinished {@link OwnClass}. */
+  private static String commandOfOpenStep() throws IOException {
+    Optional<Path> lastSaved = new SavedFiles(Lesson.current()).newest();
+    for (OwnClass own : OwnClass.values()) {
+      boolean isCurrent = lastSaved.equals(Optional.of(own.file())) && own.isWritten();
+      if (isCurrent && new OwnClassHints(own).openStep().isPresent()) {
+        return own.command();
+      }
+    }
+    return "raft";
   }
 
   private static Assignment exercise(String id) throws IOException {
@@ -168,12 +183,19 @@ public final class Lab {
   private static void watch(List<String> args) throws IOException, InterruptedException {
     SavedFiles files = new SavedFiles(Lesson.current());
     PrintStream out = System.out; // after an endless test, System.out stays captured
+    boolean isFirstRun = true;
     do {
       try {
         grade(new ArrayList<>(args), out);
       } catch (CompilerErrors e) {
         System.out.println(e.getMessage());
+      } catch (UsageException e) {
+        if (isFirstRun) {
+          throw e; // Only the first run can reveal a wrong argument.
+        }
+        out.println("lab: " + e.getMessage());
       }
+      isFirstRun = false;
       out.println("\nWaiting until you save a file. Press Ctrl-C to stop.");
     } while (files.await() && !GradeRun.hasStoppedATest() && !STORY.isStuck());
   }
@@ -202,7 +224,7 @@ public final class Lab {
       if (args.size() > 1) {
         throw new UsageException(args.get(0) + " takes no arguments. Run ./lab " + args.get(0));
       }
-      return new OwnClassTests(own.get()).check(out::println);
+      return new OwnClassReport(own.get()).check(out::println);
     }
     System.setProperty("raft.impl", "mine");
     if (!args.isEmpty() && Character.isDigit(args.get(0).charAt(0))) {

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import org.junit.jupiter.api.DynamicTest;
 
 /**
  * A command of {@code ./lab} that a later lesson adds. The lesson names its public class in the
@@ -36,6 +37,11 @@ public interface LessonCommand {
    */
   default String hint(List<String> args, Hints hints) throws IOException, InterruptedException {
     throw new UsageException(name() + " has no hints");
+  }
+
+  /** Returns the checks of this command as tests for the editor of a lesson from 1 to 5. */
+  default List<DynamicTest> editorTests(int lessonNumber) {
+    return List.of();
   }
 
   /** Returns the commands of this lesson and of the lessons before it. */

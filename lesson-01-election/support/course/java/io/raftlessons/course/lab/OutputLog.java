@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Handler;
@@ -33,7 +34,7 @@ final class OutputLog implements Closeable {
   private final StudentPrints prints;
 
   OutputLog(Path path) throws IOException {
-    file = Files.newBufferedWriter(path);
+    file = Files.newBufferedWriter(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     prints = new StudentPrints();
     grpc.setUseParentHandlers(false);
     grpc.addHandler(grpcPrinter);

@@ -1,21 +1,19 @@
 package io.raftlessons.course.lab;
 
-import io.raftlessons.course.Lesson;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.InStep;
 import io.raftlessons.course.testrun.Outcome;
 import io.raftlessons.course.testrun.TestRun;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.platform.commons.annotation.Testable;
@@ -38,56 +36,22 @@ public record OwnClassTests(OwnClass own) {
     return type.cast(OwnClass.construct(replacesOurs ? tested : ours, arguments));
   }
 
-  /** Tests the student's class for an editor, and throws the report if a test fails. */
-  public void assertPass() throws IOException {
-    List<String> report = new ArrayList<>();
-    if (!check(report::add)) {
-      throw new AssertionError(String.join("\n", report));
-    }
-    report.forEach(System.out::println);
-  }
-
-  /** Runs our tests and then the student's on the student's class. Returns whether all pass. */
-  public boolean check(Consumer<String> out) throws IOException {
-    if (!own.isWritten()) {
-      out.accept("Write " + own.file() + " first.");
-      out.accept("Begin by removing the exception " + OwnClass.UNWRITTEN + ".");
-      return false;
-    }
-    out.accept("Your file: " + own.file());
-    Class<?> mine = OwnClass.load(compile(), own.myName());
-    boolean passed;
-    Path log = Lesson.current().directory().resolve("target/" + own.command() + ".log");
-    try (OutputLog output = new OutputLog(log)) {
-      passed = passesInOrder(ourTest(), mine, output, out);
-      if (Files.exists(own.testFile())) {
-        out.accept("Your test: " + own.testFile());
-        Class<?> test = OwnClass.load(compile(own.testFile()), own.myName() + "Test");
-        passed &= passesInOrder(test, mine, output, out);
-      } else if (passed) {
-        out.accept("You have no " + own.testFile().getFileName() + " beside your file yet.");
-      }
-    }
-    if (Files.size(log) > 0) {
-      out.accept("The printed output is in " + log);
-    }
-    if (passed) {
-      out.accept("All tests pass.");
-      out.accept("Next: " + own.chapter().next().orElseThrow().inWords() + ".");
-    } else {
-      out.accept("For a hint: ./lab hint " + own.command());
-    }
-    return passed;
+  /** Returns our tests of a step, the simplest first. */
+  public List<Method> of(ChapterStep step) {
+    return testMethods(ourTest()).stream()
+        .filter(test -> test.getAnnotation(InStep.class).number() == step.number())
+        .toList();
   }
 
   /** Runs the named tests on a class, or all if none is named, and returns the failure messages. */
   public List<String> failures(Class<?> tested, String... methods) {
-    List<String> names = methods.length == 0 ? testMethods(ourTest()) : List.of(methods);
+    List<String> all = testMethods(ourTest()).stream().map(Method::getName).toList();
+    List<String> names = methods.length == 0 ? all : List.of(methods);
     return names.stream().flatMap(name -> failure(ourTest(), name, tested).stream()).toList();
   }
 
   /** A class may stop its server after a disk error, but must not stop the JVM of the tests. */
-  private Map<String, byte[]> compile(Path... others) throws IOException {
+  Map<String, byte[]> compile(Path... others) throws IOException {
     String substitute = OwnClassTests.class.getName() + ".exit(";
     return own.compile(text -> EXIT.matcher(text).replaceAll(substitute), others);
   }
@@ -101,26 +65,7 @@ public record OwnClassTests(OwnClass own) {
     return OwnClass.load(Map.of(), own.testName());
   }
 
-  /** Stops at the first failure, because a harder test would blame a plain mistake on a crash. */
-  private static boolean passesInOrder(
-      Class<?> test, Class<?> tested, OutputLog output, Consumer<String> out) throws IOException {
-    List<String> methods = testMethods(test);
-    for (int i = 0; i < methods.size(); i++) {
-      String method = methods.get(i);
-      Optional<String> failure = failure(test, method, tested);
-      List<String> printed = output.endTest(method);
-      if (failure.isPresent()) {
-        out.accept("FAILED  " + method + " (test " + (i + 1) + " of " + methods.size() + ")");
-        out.accept(failure.get().indent(8).stripTrailing());
-        printed.forEach(line -> out.accept("        printed: " + line));
-        return false;
-      }
-      out.accept("passed  " + method);
-    }
-    return true;
-  }
-
-  private static Optional<String> failure(Class<?> test, String method, Class<?> tested) {
+  static Optional<String> failure(Class<?> test, String method, Class<?> tested) {
     UNDER_TEST.set(tested);
     try {
       String name = test.getName().replace("io.raftlessons.", "") + "#" + method;
@@ -133,8 +78,8 @@ public record OwnClassTests(OwnClass own) {
     }
   }
 
-  /** Returns the names of the tests by their {@link Order}, which begins with the simplest. */
-  private static List<String> testMethods(Class<?> test) {
+  /** Returns the tests by their {@link Order}, which begins with the simplest. */
+  static List<Method> testMethods(Class<?> test) {
     List<Method> methods =
         AnnotationSupport.findAnnotatedMethods(
             test, Testable.class, HierarchyTraversalMode.TOP_DOWN);
@@ -143,7 +88,6 @@ public record OwnClassTests(OwnClass own) {
     }
     return methods.stream()
         .sorted(Comparator.comparingInt(OwnClassTests::order).thenComparing(Method::getName))
-        .map(Method::getName)
         .toList();
   }
 

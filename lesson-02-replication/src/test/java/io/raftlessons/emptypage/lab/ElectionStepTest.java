@@ -118,7 +118,7 @@ class ElectionStepTest {
   @Test
   void testForTheEditorPassesOrFailsWithTheStoryOrTheCompilersError() throws Exception {
     OwnRaft.assertPassesStage(1);
-    edit(first, "votedFor = from;", "");
+    edit(first, "|| votedFor == from", "|| me == 2");
     assertThatThrownBy(() -> OwnRaft.assertPassesStage(1))
         .isInstanceOf(AssertionError.class)
         .hasMessageContainingAll("Your file: " + first, "Broken rule", " 1. ");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.steps.InStep;
 import io.raftlessons.course.testrun.Failure;
 import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.RaftServer.Saved;
@@ -52,6 +53,10 @@ class StorageTest {
 
   @Test
   @Order(1)
+  @InStep(
+      number = 1,
+      check = "A server loads a new file, saves three entries, and restarts.",
+      expected = "load returns nothing at first, and then the saved state.")
   void realFileKeepsTheStateAcrossARestart(@TempDir Path directory) throws IOException {
     Disk disk = new RealDisk(directory);
     assertThat(load(disk)).as("A lost file would pass for a saved state").isEmpty();
@@ -61,6 +66,10 @@ class StorageTest {
 
   @Test
   @Order(2)
+  @InStep(
+      number = 1,
+      check = "A server saves commands with colons, line breaks and no text, and restarts.",
+      expected = "load returns the same commands.")
   void commandMayBeAnyText() throws IOException {
     assertSurvives(
         "A restart changes a command. Storage.format and Storage.parse keep every entry",
@@ -69,6 +78,10 @@ class StorageTest {
 
   @Test
   @Order(3)
+  @InStep(
+      number = 1,
+      check = "A server saves a new term or a new vote. Then the power fails.",
+      expected = "load returns the state of the last save (rule 1).")
   void savedTermAndVoteSurviveAPowerCut() throws IOException {
     assertSurvives("A new server cannot restart: its first save is lost", state(0, NOBODY));
     assertSurvives("The server would obey a deposed leader", state(1, NOBODY), state(2, NOBODY));
@@ -78,6 +91,10 @@ class StorageTest {
 
   @Test
   @Order(4)
+  @InStep(
+      number = 1,
+      check = "A server adds, deletes or replaces entries. Then the power fails.",
+      expected = "load returns the log of the last save, in the order of its indexes.")
   void savedLogSurvivesAPowerCut() throws IOException {
     assertSurvives(
         "Confirmed entries are lost or out of order", entries(1, 2, 1), entries(1, 20, 1));
@@ -88,6 +105,10 @@ class StorageTest {
 
   @Test
   @Order(5)
+  @InStep(
+      number = 1,
+      check = "A server saves a log with a higher snapshotIndex. Then the power fails.",
+      expected = "load returns that snapshotIndex, and only the entries after it (rule 3).")
   void logMayBeginAfterASnapshot() throws IOException {
     String harm = "After a snapshot, entries are lost or have wrong indexes";
     assertSurvives(harm, OLD, new Stored(2, state(1, 0, "1:c", "1:d").saved()));
@@ -100,21 +121,104 @@ class StorageTest {
 
   @Test
   @Order(6)
-  void saveWritesOnlyWhatHasChanged() throws IOException {
-    try (DB db = MapDbVolume.open(machine.disk, FILE)) {
-      DataOutput2 written = new DataOutput2();
-      Storage storage = start(copyingWrites(db, written));
-      storage.save(entries(1, 1000, KILOBYTE));
-      int before = written.pos;
-      storage.save(entries(1, 1001, KILOBYTE));
-      assertThat(written.pos - before)
-          .as("Each command gets slower as the log grows. Bytes written for entry 1,001")
-          .isLessThan(200 * KILOBYTE);
-    }
+  @InStep(
+      number = 1,
+      check = "The power fails during a save that changes the term and replaces entries.",
+      expected = "load returns the whole old state or the whole new one (rule 1).")
+  void crashDuringASaveLeavesTheOldStateOrTheNewOne() throws IOException {
+    new PowerCuts("A crash leaves half a save", 4)
+        .afterEachOperation(
+            disk -> save(disk, OLD),
+            disk -> save(disk, NEW),
+            disk -> assertThat(load(disk)).get().isIn(OLD, NEW));
   }
 
   @Test
   @Order(7)
+  @InStep(
+      number = 1,
+      check = "The power fails during a save that raises snapshotIndex.",
+      expected = "load returns the whole old state or the whole new one (rule 1).")
+  void crashWhileTheLogIsShortenedLeavesTheOldStateOrTheNewOne() throws IOException {
+    Stored shortened = new Stored(2, state(1, 0, "1:c").saved());
+    new PowerCuts("A crash leaves half a save", 1)
+        .afterEachOperation(
+            disk -> save(disk, OLD),
+            disk -> save(disk, shortened),
+            disk -> assertThat(load(disk)).get().isIn(OLD, shortened));
+  }
+
+  @Test
+  @Order(8)
+  @InStep(
+      number = 1,
+      check = "The disk reports an error during a save.",
+      expected = "save throws, unless the state is durable (rule 5).")
+  void failedSaveIsReported() throws IOException {
+    new DiskErrors("The server confirms entries that it has not saved. save() must throw")
+        .inEachOperation(
+            disk -> {
+              Storage storage = start(MapDbVolume.open(disk, FILE));
+              storage.save(OLD);
+              return () -> storage.save(NEW);
+            },
+            (disk, hasThrown) -> {
+              if (!hasThrown) {
+                assertThat(load(disk)).as("save() has returned").contains(NEW);
+              }
+            });
+  }
+
+  @Test
+  @Order(9)
+  @InStep(
+      number = 1,
+      check = "The disk reports an error during a load.",
+      expected = "load throws, or returns the saved state (rule 5).")
+  void failedLoadIsReported() throws IOException {
+    new DiskErrors("The server forgets its vote or its log. load() must throw")
+        .inEachOperation(
+            disk -> {
+              save(disk, OLD);
+              Storage storage = create(withoutCache(MapDbVolume.open(disk, FILE), disk.open(FILE)));
+              return () -> assertThat(storage.load()).contains(OLD);
+            });
+  }
+
+  @Test
+  @Order(10)
+  @InStep(
+      number = 2,
+      check = "A server saves 1,000 entries of 1,000 bytes, and then adds one entry.",
+      expected = "The second save puts only the new entry (rule 2).")
+  void saveWritesOnlyWhatHasChanged() throws IOException {
+    int bytes = bytesWrittenFor(entries(1, 1001, KILOBYTE));
+    assertThat(bytes)
+        .withFailMessage(
+            "The save writes %s bytes, so each command gets slower as the log grows.", bytes)
+        .isLessThan(200 * KILOBYTE);
+  }
+
+  @Test
+  @Order(11)
+  @InStep(
+      number = 2,
+      check = "A server saves 1,000 entries, and then drops the first and the last one.",
+      expected = "The other entries keep their keys, and are not put again (rules 2 and 3).")
+  void shorterLogIsNotWrittenAgain() throws IOException {
+    int bytes = bytesWrittenFor(entries(2, 999, KILOBYTE));
+    assertThat(bytes)
+        .withFailMessage(
+            "The save writes %s bytes, so a snapshot or a conflict stalls the server.", bytes)
+        .isLessThan(200 * KILOBYTE);
+  }
+
+  @Test
+  @Order(12)
+  @InStep(
+      number = 2,
+      check = "A server saves 6,000 entries, and snapshots replace all but 500 of them.",
+      expected = "The replaced entries are removed from the file (rule 2).")
   void entriesBeforeTheSnapshotFreeTheirSpace() throws IOException {
     for (int first = 1; first < 6000; first += 500) {
       save(machine.disk, entries(first, first + 499, KILOBYTE));
@@ -125,25 +229,26 @@ class StorageTest {
   }
 
   @Test
-  @Order(8)
+  @Order(13)
+  @InStep(
+      number = 3,
+      check = "The letters of a saved command change in the file.",
+      expected = "load throws an IOException (rule 4).")
   void damagedCommandIsReported(@TempDir Path directory) throws IOException {
     Disk disk = new RealDisk(directory);
     save(disk, state(1, 0, "1:" + "q".repeat(100)));
-    byte[] bytes = Files.readAllBytes(directory.resolve(FILE));
-    for (int i = 0; i < bytes.length - 4; i++) {
-      // MapDB sets the highest bit of a letter.
-      if ((bytes[i] & 0x7f) == 'q' && bytes[i + 2] == bytes[i] && bytes[i + 4] == bytes[i]) {
-        bytes[i]++;
-      }
-    }
-    Files.write(directory.resolve(FILE), bytes);
+    damageRepeated('q', directory.resolve(FILE));
     assertThatCode(() -> load(disk))
         .withFailMessage("The server would use a damaged log. load() must throw an IOException")
         .isInstanceOf(IOException.class);
   }
 
   @Test
-  @Order(9)
+  @Order(14)
+  @InStep(
+      number = 3,
+      check = "The saved term or the saved vote changes in the file.",
+      expected = "load throws, because the checksum covers the whole state (rule 4).")
   void damagedTermOrVoteIsReported() throws IOException {
     // The number is so large that no other bytes in the file equal it.
     int number = 1_234_567_891;
@@ -164,53 +269,32 @@ class StorageTest {
   }
 
   @Test
-  @Order(10)
-  void crashDuringASaveLeavesTheOldStateOrTheNewOne() throws IOException {
-    new PowerCuts("A crash leaves half a save", 4)
-        .afterEachOperation(
-            disk -> save(disk, OLD),
-            disk -> save(disk, NEW),
-            disk -> assertThat(load(disk)).get().isIn(OLD, NEW));
+  @Order(15)
+  @InStep(
+      number = 3,
+      check = "The term of a saved entry changes in the file.",
+      expected = "load throws, because the checksum covers the whole state (rule 4).")
+  void damagedTermOfAnEntryIsReported(@TempDir Path directory) throws IOException {
+    Disk disk = new RealDisk(directory);
+    Stored state = state(777_777_777, 0, "777777777:a");
+    save(disk, state);
+    damageRepeated('7', directory.resolve(FILE));
+    assertNoDamageIsLoaded(
+        disk, state, "An entry is loaded with another term, which breaks Log Matching");
   }
 
   @Test
-  @Order(11)
-  void crashWhileTheLogIsShortenedLeavesTheOldStateOrTheNewOne() throws IOException {
-    Stored shortened = new Stored(2, state(1, 0, "1:c").saved());
-    new PowerCuts("A crash leaves half a save", 1)
-        .afterEachOperation(
-            disk -> save(disk, OLD),
-            disk -> save(disk, shortened),
-            disk -> assertThat(load(disk)).get().isIn(OLD, shortened));
-  }
-
-  @Test
-  @Order(12)
-  void failedSaveIsReported() throws IOException {
-    new DiskErrors("The server confirms entries that it has not saved. save() must throw")
-        .inEachOperation(
-            disk -> {
-              Storage storage = start(MapDbVolume.open(disk, FILE));
-              storage.save(OLD);
-              return () -> storage.save(NEW);
-            },
-            (disk, hasThrown) -> {
-              if (!hasThrown) {
-                assertThat(load(disk)).as("save() has returned").contains(NEW);
-              }
-            });
-  }
-
-  @Test
-  @Order(13)
-  void failedLoadIsReported() throws IOException {
-    new DiskErrors("The server forgets its vote or its log. load() must throw")
-        .inEachOperation(
-            disk -> {
-              save(disk, OLD);
-              Storage storage = create(withoutCache(MapDbVolume.open(disk, FILE), disk.open(FILE)));
-              return () -> assertThat(storage.load()).contains(OLD);
-            });
+  @Order(16)
+  @InStep(
+      number = 3,
+      check = "The saved snapshotIndex changes in the file.",
+      expected = "load throws, because the checksum covers the whole state (rule 4).")
+  void damagedSnapshotIndexIsReported() throws IOException {
+    int index = 74_565;
+    Stored state = new Stored(index, state(1, 0).saved());
+    save(machine.disk, state);
+    replaceInFile(machine.disk, index, index ^ 0b11);
+    assertNoDamageIsLoaded(machine.disk, state, "The log is loaded with wrong indexes");
   }
 
   /** Saves the states in order and cuts the power, first without and then with restarts between. */
@@ -232,6 +316,38 @@ class StorageTest {
       assertThat(load(disk)).as(harm).contains(expected);
     } catch (IOException | RuntimeException e) {
       throw new AssertionError(harm + ". load() throws\n" + new Failure(e).text(Map.of()), e);
+    }
+  }
+
+  /** Asserts that load throws, or that the damage has missed a class with another encoding. */
+  private static void assertNoDamageIsLoaded(Disk disk, Stored saved, String harm)
+      throws IOException {
+    if (catchThrowable(() -> load(disk)) == null) {
+      assertThat(load(disk)).withFailMessage(harm).contains(saved);
+    }
+  }
+
+  /** Changes a character wherever the file has it several times in a row. */
+  private static void damageRepeated(char character, Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    for (int i = 0; i < bytes.length - 4; i++) {
+      // MapDB sets the highest bit of a character.
+      if ((bytes[i] & 0x7f) == character && bytes[i + 2] == bytes[i] && bytes[i + 4] == bytes[i]) {
+        bytes[i]++;
+      }
+    }
+    Files.write(file, bytes);
+  }
+
+  /** Returns the bytes that a save writes when the file holds 1,000 entries of a kilobyte. */
+  private int bytesWrittenFor(Stored next) throws IOException {
+    try (DB db = MapDbVolume.open(machine.disk, FILE)) {
+      DataOutput2 written = new DataOutput2();
+      Storage storage = start(copyingWrites(db, written));
+      storage.save(entries(1, 1000, KILOBYTE));
+      int before = written.pos;
+      storage.save(next);
+      return written.pos - before;
     }
   }
 

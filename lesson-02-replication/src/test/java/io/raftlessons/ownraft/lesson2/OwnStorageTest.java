@@ -1,7 +1,7 @@
 package io.raftlessons.ownraft.lesson2;
 
 import io.raftlessons.course.exercise.OwnClass;
-import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.lab.OwnClassReport;
 import io.raftlessons.course.lab.OwnRaft;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,6 +11,6 @@ import org.junit.jupiter.api.Test;
 class OwnStorageTest {
   @Test
   void myStoragePassesAllTests() throws Exception {
-    new OwnClassTests(OwnClass.STORAGE).assertPass();
+    new OwnClassReport(OwnClass.STORAGE).assertPass();
   }
 }

@@ -3,12 +3,14 @@ package io.raftlessons.emptypage.lab;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
+import io.raftlessons.course.Chapter;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.exercise.CompilerErrors;
 import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.grading.StageResults;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.lab.LessonCommand;
+import io.raftlessons.course.lab.TestSequence;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;
 import io.raftlessons.emptypage.check.Goal;
@@ -20,6 +22,7 @@ import io.raftlessons.emptypage.run.RunCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.DynamicTest;
 
 /** Runs {@code ./lab raft}. */
 public final class RaftCommand implements LessonCommand {
@@ -280,7 +284,31 @@ public final class RaftCommand implements LessonCommand {
     };
   }
 
+  @Override
+  public List<DynamicTest> editorTests(int lessonNumber) {
+    List<DynamicTest> tests = new ArrayList<>();
+    for (RaftLesson part : lesson.parts()) {
+      TestSequence sequence = new TestSequence();
+      part.goals().stream()
+          .filter(goal -> Chapter.ofStage(goal.number()).lesson() <= lessonNumber)
+          .forEach(goal -> new EditorStage(this, part, goal).addTo(sequence));
+      tests.addAll(sequence.tests());
+    }
+    return tests;
+  }
+
+  Optional<Grading> gradeStage(Goal goal, PrintStream out)
+      throws IOException, InterruptedException {
+    return report(List.of(goal), View.STEPS, out);
+  }
+
   private boolean grade(List<Goal> goals, View view, PrintStream out)
+      throws IOException, InterruptedException {
+    return report(goals, view, out).filter(Grading::passed).isPresent();
+  }
+
+  /** Prints the report on some stages. Returns no grading if the class is incomplete. */
+  private Optional<Grading> report(List<Goal> goals, View view, PrintStream out)
       throws IOException, InterruptedException {
     RaftLesson part = partOf(goals.get(0));
     Map<String, byte[]> classes = compile(part, out);
@@ -300,7 +328,7 @@ public final class RaftCommand implements LessonCommand {
       }
       // Every fresh copy is incomplete, and an exception would end ./lab watch raft.
       out.println(incomplete.getMessage());
-      return false;
+      return Optional.empty();
     }
     if (part.hasRaft()) {
       lastStory.delete();
@@ -314,7 +342,7 @@ public final class RaftCommand implements LessonCommand {
     if (refusal.isPresent() && UnrepeatableCalls.startThread(part, classes.values())) {
       // The walks create thousands of servers, and nothing would end their threads.
       grading.printScore();
-      return false;
+      return Optional.of(grading);
     }
     grading.grade(solution);
     // Without its steps, an unfinished stage would be recorded as a failed one.
@@ -337,7 +365,7 @@ public final class RaftCommand implements LessonCommand {
     if (refusal.isEmpty()) {
       NextStep.after(grading).forEach(out::println);
     }
-    return grading.passed();
+    return Optional.of(grading);
   }
 
   private static Map<String, byte[]> compile(RaftLesson part, PrintStream out) throws IOException {

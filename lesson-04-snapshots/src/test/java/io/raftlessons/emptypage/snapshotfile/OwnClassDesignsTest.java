@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.compiler.MutantCompiler;
-import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.lab.OwnClassReport;
 import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -45,20 +49,20 @@ class OwnClassDesignsTest {
 
   @ParameterizedTest
   @EnumSource
-  void mistakesFailWithTheirHarmAndOtherDesignsPass(OwnClass own) throws Exception {
+  void mistakesFailWithTheirHarmButOtherDesignsAndRightStepsPass(OwnClass own) throws Exception {
     String text = TextFile.readString(Variant.directory(4).resolve(own.command() + ".txt"));
     List<String> blocks = new ArrayList<>(Stream.of(text.split("(?m)^== ")).skip(1).toList());
     // macOS has only one loopback address, so no test there can reach a server on a second one.
     blocks.removeIf(block -> OS.MAC.isCurrentOs() && block.startsWith("allInterfaces"));
     List<Callable<Object>> mistakes = new ArrayList<>();
     OwnClassTests tests = new OwnClassTests(own);
+    Map<String, Variant> earlier = new HashMap<>();
     try (MutantCompiler compiler = new MutantCompiler()) {
       for (String block : blocks) {
         String ours = Variant.oneLine(TextFile.readString(own.solutionFile()));
-        String source = Variant.parse(RaftLesson.FIGURE_2, block, Map.of()).edit(ours);
-        var files = Map.of(own.solutionFile().getFileName().toString(), source);
-        var type =
-            OwnClass.load(compiler.compile(files, IllegalStateException::new), own.plainName());
+        Variant variant = Variant.parse(RaftLesson.FIGURE_2, block, earlier);
+        earlier.put(variant.name(), variant);
+        Class<?> type = compile(own, variant.edit(ours), compiler);
         Matcher fails = Pattern.compile("(?m)^fails (\\w+): (.+)").matcher(block);
         if (fails.find()) {
           mistakes.add(
@@ -70,8 +74,15 @@ class OwnClassDesignsTest {
           assertThat(tests.failures(type)).as(block).isEmpty();
         }
       }
+      assertThat(mistakes).hasSizeBetween(6, blocks.size() - 2);
+      for (ChapterStep step : own.steps().subList(0, own.steps().size() - 1)) {
+        Class<?> type = compile(own, own.solutionStates().after(step).files().get(0), compiler);
+        String[] soFar = testsOf(own, own.steps().subList(0, step.number()));
+        assertThat(tests.failures(type, soFar)).as("our solution after %s", step).isEmpty();
+        String next = testsOf(own, own.steps())[soFar.length];
+        mistakes.add(() -> assertThat(tests.failures(type, next)).as(next).isNotEmpty());
+      }
     }
-    assertThat(mistakes).hasSizeBetween(6, blocks.size() - 2);
     for (Future<?> run : threads.invokeAll(mistakes)) {
       run.get();
     }
@@ -81,7 +92,7 @@ class OwnClassDesignsTest {
   void studentPassesOurTestsAndTheTestOfChapter3(@TempDir Path root) throws IOException {
     System.setProperty("raft.exercises", root.toString());
     OwnClass own = OwnClass.NETWORK;
-    OwnClassTests tests = new OwnClassTests(own);
+    OwnClassReport tests = new OwnClassReport(own);
     Files.createDirectories(own.file().getParent());
     Files.writeString(own.file(), "throw new UnsupportedOperationException(" + OwnClass.UNWRITTEN);
     assertThatThrownBy(tests::assertPass).hasMessageContaining("MyNetwork.java first");
@@ -94,15 +105,16 @@ class OwnClassDesignsTest {
     List<String> report = new ArrayList<>();
     assertThat(tests.check(report::add)).as("%s", report).isTrue();
     assertThat(report).contains("passed  stoppedLeaderIsReplaced");
-    assertThat(report).last().asString().startsWith("Next: chapter 4,");
+    assertThat(report).last().asString().startsWith("Chapter 3 is complete. Next: chapter 4,");
   }
 
   @Test
   void plainMistakeFailsOnlyTheSimplestTest(@TempDir Path root) throws IOException {
     assertThat(reportAfterEdit(root, OwnClass.SNAPSHOT_FILE, "header.flip()", "header"))
-        .containsOnlyOnce("FAILED")
-        .contains("(test 1 of", "in MySnapshotFile.java, line", "./lab hint snapshot-file")
-        .doesNotContain("crash");
+        .containsOnlyOnce("Seen:")
+        .contains(
+            "next    step 1", "(1 of", "in MySnapshotFile.java, line", "./lab hint snapshot-file")
+        .doesNotContain("power");
   }
 
   @Test
@@ -115,7 +127,7 @@ class OwnClassDesignsTest {
         """;
     String report = reportAfterEdit(root, OwnClass.NETWORK, "inbox.accept(packet);", noisy);
     assertThat(report).containsOnlyOnce("printed by the student").containsOnlyOnce("gRPC: logged");
-    assertThat(report.lines()).hasSizeLessThan(15);
+    assertThat(report.lines()).hasSizeLessThan(22);
   }
 
   @Test
@@ -127,8 +139,36 @@ class OwnClassDesignsTest {
 
   @ParameterizedTest
   @EnumSource
-  void eachClassHasHints(OwnClass own, @TempDir Path seen) throws IOException {
-    assertThat(own.nextHint(Hints.in(seen))).contains(own.chapter().path(), "Hint 1 of 3");
+  void eachMethodAndRuleHasATestThatAMistakeFails(OwnClass own) throws IOException {
+    String text = TextFile.readString(Variant.directory(4).resolve(own.command() + ".txt"));
+    String table = text.substring(0, text.indexOf("== "));
+    String chapter = TextFile.readString(Variant.ROOT.resolve(own.chapter().path()));
+    Class<?> contract = OwnClass.load(Map.of(), own.plainName()).getInterfaces()[0];
+    List<String> subjects = new ArrayList<>(matches("^(\\d)\\. ", chapter));
+    Stream.of(contract.getMethods())
+        .filter(method -> Modifier.isAbstract(method.getModifiers()))
+        .forEach(method -> subjects.add(method.getName()));
+    assertThat(matches("^(\\w+)", table)).containsAll(subjects);
+    assertThat(matches("\\| (\\w+)", table)).containsOnly(testsOf(own, own.steps()));
+    assertThat(matches("^fails (\\w+)", text)).containsOnly(testsOf(own, own.steps()));
+  }
+
+  private static List<String> matches(String regex, String text) {
+    Matcher matcher = Pattern.compile(regex, Pattern.MULTILINE).matcher(text);
+    return matcher.results().map(match -> match.group(1)).toList();
+  }
+
+  private static String[] testsOf(OwnClass own, List<ChapterStep> steps) {
+    return steps.stream()
+        .flatMap(step -> new OwnClassTests(own).of(step).stream())
+        .map(Method::getName)
+        .toArray(String[]::new);
+  }
+
+  private static Class<?> compile(OwnClass own, String source, MutantCompiler compiler)
+      throws IOException {
+    var files = Map.of(own.solutionFile().getFileName().toString(), source);
+    return OwnClass.load(compiler.compile(files, IllegalStateException::new), own.plainName());
   }
 
   private static String reportAfterEdit(Path root, OwnClass own, String find, String replace)
@@ -138,7 +178,7 @@ class OwnClassDesignsTest {
     String ours = TextFile.readString(own.solutionFile());
     Files.writeString(own.file(), ours.replaceAll("\\bPlain", "My").replace(find, replace));
     List<String> report = new ArrayList<>();
-    boolean passed = new OwnClassTests(own).check(report::add);
+    boolean passed = new OwnClassReport(own).check(report::add);
     assertThat(passed).isEqualTo(report.contains("All tests pass."));
     return String.join("\n", report);
   }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.steps.InStep;
 import io.raftlessons.course.testrun.Failure;
 import io.raftlessons.emptypage.storage.DiskErrors;
 import io.raftlessons.emptypage.storage.PowerCuts;
 import io.raftlessons.runtime.Disk;
 import io.raftlessons.runtime.RealDisk;
 import io.raftlessons.sim.ProbedDisk;
+import io.raftlessons.sim.SimDisk;
 import io.raftlessons.sim.SimDisk.CrashMode;
 import io.raftlessons.sim.TestDisk;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -41,6 +44,10 @@ class SnapshotFileTest {
 
   @Test
   @Order(1)
+  @InStep(
+      number = 1,
+      check = "A new server reads. Then it writes long and short snapshots, with restarts.",
+      expected = "read returns nothing at first, and then the newest one. shortenLog runs once.")
   void realFileKeepsTheNewestSnapshot(@TempDir Path directory) throws IOException {
     Disk disk = new RealDisk(directory);
     disk.open("log").close();
@@ -59,6 +66,10 @@ class SnapshotFileTest {
 
   @Test
   @Order(2)
+  @InStep(
+      number = 1,
+      check = "One object of your class writes three snapshots. The last two are equal.",
+      expected = "Each write runs shortenLog once, and read returns the newest snapshot.")
   void oneObjectWritesSeveralSnapshots() throws IOException {
     String harm = "No server can restart: a field keeps data of an earlier call";
     write(machine.disk, OLD);
@@ -67,12 +78,17 @@ class SnapshotFileTest {
     for (String state : List.of(NEW, OLD, OLD)) {
       write(file, state);
       assertReads(open(machine.disk), state, harm);
+      assertReads(file, state, "read() returns an older snapshot from a field");
       assertThat(shortened).as("The log grows forever unless shortenLog runs once").hasValue(1);
     }
   }
 
   @Test
   @Order(3)
+  @InStep(
+      number = 1,
+      check = "A server writes ten snapshots.",
+      expected = "Each write closes the files that it opens.")
   void writeClosesItsFiles() throws IOException {
     ProbedDisk disk = new ProbedDisk(machine.disk, machine.faults);
     SnapshotFile file = open(disk);
@@ -86,6 +102,43 @@ class SnapshotFileTest {
 
   @Test
   @Order(4)
+  @InStep(
+      number = 1,
+      check = "shortenLog throws an exception.",
+      expected = "write throws too (rule 3).")
+  void failureOfShortenLogIsReported() throws IOException {
+    SnapshotFile file = open(machine.disk);
+    Runnable failing =
+        () -> {
+          throw new UncheckedIOException(new IOException("the log cannot be saved"));
+        };
+    assertThatCode(() -> file.write(new byte[1], failing))
+        .withFailMessage(
+            "The server relies on an unsaved log. If shortenLog throws, write() must too")
+        .isInstanceOf(Exception.class);
+  }
+
+  @Test
+  @Order(5)
+  @InStep(
+      number = 1,
+      check = "The disk reports an error during a read.",
+      expected = "read throws, or returns the snapshot (rule 4).")
+  void failedReadIsReported() throws IOException {
+    new DiskErrors("A disk error passes for a missing snapshot. read() must throw")
+        .inEachOperation(
+            disk -> {
+              write(disk, OLD);
+              return () -> assertThat(read(disk)).contains(OLD);
+            });
+  }
+
+  @Test
+  @Order(6)
+  @InStep(
+      number = 2,
+      check = "One byte of the file changes, or the file loses its end.",
+      expected = "read throws an IOException (rule 4).")
   void changedOrTruncatedFileIsReported() throws IOException {
     write(machine.disk, NEW);
     assertThat(machine.disk.list("")).as("No snapshot is in the disk's root").isNotEmpty();
@@ -102,7 +155,32 @@ class SnapshotFileTest {
   }
 
   @Test
-  @Order(5)
+  @Order(7)
+  @InStep(
+      number = 2,
+      check = "One byte changes in a snapshot of 200,000 bytes.",
+      expected = "read throws an IOException, because the checksum covers all bytes (rule 4).")
+  void damageInALargeSnapshotIsReported() throws IOException {
+    byte[] snapshot = new byte[200_000];
+    new Random(1).nextBytes(snapshot);
+    open(machine.disk).write(snapshot, () -> {});
+    for (String name : machine.disk.list("")) {
+      byte[] intact = machine.content(name);
+      for (int i = 50_000; i < intact.length; i += 50_000) {
+        byte[] changed = intact.clone();
+        changed[i]++;
+        assertReported(name, changed, "a changed byte at position " + i);
+      }
+      overwrite(name, intact);
+    }
+  }
+
+  @Test
+  @Order(8)
+  @InStep(
+      number = 3,
+      check = "The power fails while a server replaces its snapshot.",
+      expected = "read returns the old snapshot or the new one (rules 1 and 2).")
   void crashDuringAWriteLeavesTheOldSnapshotOrTheNewOne() throws IOException {
     new PowerCuts("A crash destroys the only snapshot", 50)
         .afterEachOperation(
@@ -112,7 +190,11 @@ class SnapshotFileTest {
   }
 
   @Test
-  @Order(6)
+  @Order(9)
+  @InStep(
+      number = 3,
+      check = "The power fails while a server replaces its snapshot.",
+      expected = "If shortenLog has run, read returns the new snapshot (rules 2 and 3).")
   void logIsShortenedOnlyWhenTheSnapshotIsDurable() throws IOException {
     new PowerCuts("Entries are in neither the log nor the snapshot", 50)
         .afterEachOperation(
@@ -126,7 +208,23 @@ class SnapshotFileTest {
   }
 
   @Test
-  @Order(7)
+  @Order(10)
+  @InStep(
+      number = 3,
+      check = "A new server writes its first snapshot. Then the power fails.",
+      expected = "read returns that snapshot (rule 2).")
+  void firstSnapshotSurvivesAPowerCut() throws IOException {
+    write(machine.disk, NEW);
+    machine.crash(CrashMode.DROP_ALL);
+    assertReads(open(machine.disk), NEW, "A power cut loses the first snapshot of a server");
+  }
+
+  @Test
+  @Order(11)
+  @InStep(
+      number = 3,
+      check = "One object of your class writes two snapshots. Then the power fails.",
+      expected = "read returns the second snapshot (rule 2).")
   void laterSnapshotOfOneObjectSurvivesAPowerCut() throws IOException {
     SnapshotFile file = open(machine.disk);
     write(file, OLD);
@@ -136,7 +234,11 @@ class SnapshotFileTest {
   }
 
   @Test
-  @Order(8)
+  @Order(12)
+  @InStep(
+      number = 3,
+      check = "The power fails during a write. The server restarts, and writes fewer bytes.",
+      expected = "The restart succeeds, and read then returns the short snapshot (rule 1).")
   void leftoversOfACrashDoNoHarm() throws IOException {
     new PowerCuts("An unfinished write spoils the restart or the next snapshot", 50)
         .afterEachOperation(
@@ -150,7 +252,33 @@ class SnapshotFileTest {
   }
 
   @Test
-  @Order(9)
+  @Order(13)
+  @InStep(
+      number = 3,
+      check = "Ten times, a server is killed during a write, restarts, and writes again.",
+      expected = "The files of the unfinished writes are reused or deleted (rule 1).")
+  void leftoversOfManyCrashesDoNotFillTheDisk() throws IOException {
+    boolean finished = false;
+    for (int operation = 1; !finished; operation++) {
+      for (int crash = 0; crash < 10; crash++) {
+        finished = finishesWriteBefore(operation);
+        SnapshotFile restarted = open(machine.disk);
+        restarted.read();
+        write(restarted, OLD);
+      }
+      List<String> files = machine.disk.list("");
+      assertThat(files)
+          .withFailMessage("Each crash leaves a file, so the disk fills up: %s", files)
+          .hasSizeLessThan(5);
+    }
+  }
+
+  @Test
+  @Order(14)
+  @InStep(
+      number = 3,
+      check = "The disk reports an error during a write.",
+      expected = "write throws and keeps the log, unless the new snapshot is durable (rule 3).")
   void failedWriteIsReportedAndKeepsTheLog() throws IOException {
     new DiskErrors("The server relies on a snapshot although the write has failed")
         .inEachOperation(
@@ -170,29 +298,21 @@ class SnapshotFileTest {
             });
   }
 
-  @Test
-  @Order(10)
-  void failureOfShortenLogIsReported() throws IOException {
+  /**
+   * Writes a snapshot, and kills the server before a disk operation unless the write ends first.
+   */
+  private boolean finishesWriteBefore(int operation) throws IOException {
     SnapshotFile file = open(machine.disk);
-    Runnable failing =
-        () -> {
-          throw new UncheckedIOException(new IOException("the log cannot be saved"));
-        };
-    assertThatCode(() -> file.write(new byte[1], failing))
-        .withFailMessage(
-            "The server relies on an unsaved log. If shortenLog throws, write() must too")
-        .isInstanceOf(Exception.class);
-  }
-
-  @Test
-  @Order(11)
-  void failedReadIsReported() throws IOException {
-    new DiskErrors("A disk error passes for a missing snapshot. read() must throw")
-        .inEachOperation(
-            disk -> {
-              write(disk, OLD);
-              return () -> assertThat(read(disk)).contains(OLD);
-            });
+    file.read();
+    machine.disk.crashAt(machine.disk.operations() + operation, SimDisk.CrashPoint.BEFORE);
+    try {
+      write(file, NEW);
+      return true;
+    } catch (SimDisk.Crash killed) {
+      return false;
+    } finally {
+      machine.crash(CrashMode.KEEP_ALL);
+    }
   }
 
   private static void assertReads(SnapshotFile file, String expected, String harm) {

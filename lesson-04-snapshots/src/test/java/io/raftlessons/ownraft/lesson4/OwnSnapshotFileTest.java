@@ -1,7 +1,7 @@
 package io.raftlessons.ownraft.lesson4;
 
 import io.raftlessons.course.exercise.OwnClass;
-import io.raftlessons.course.lab.OwnClassTests;
+import io.raftlessons.course.lab.OwnClassReport;
 import io.raftlessons.course.lab.OwnRaft;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,6 +11,6 @@ import org.junit.jupiter.api.Test;
 class OwnSnapshotFileTest {
   @Test
   void mySnapshotFilePassesAllTests() throws Exception {
-    new OwnClassTests(OwnClass.SNAPSHOT_FILE).assertPass();
+    new OwnClassReport(OwnClass.SNAPSHOT_FILE).assertPass();
   }
 }

@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests your classes in a simulated cluster, as {@code ./lab raft} does. Save your files, then
- * press Run or Debug. The message of a failure tells step by step what has happened.
+ * press Run or Debug. A test fails until its whole stage passes. {@link OwnStepsTest} tests each
+ * step.
  *
  * <p>Before the first run, {@code ./lab raft start} copies your Raft from lesson 4.
  */

@@ -117,11 +117,11 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
   private Path owner() throws IOException {
     switch (name()) {
       case "hint", "start", "solution":
-        require(
-            words.size() >= 2, "name an exercise: ./lab %s %s.3".formatted(name(), number(lesson)));
-        if (name().equals("hint") && word(1).equals(RAFT)) {
+        if (name().equals("hint") && (words.size() == 1 || word(1).equals(RAFT))) {
           return ofRaft();
         }
+        require(
+            words.size() >= 2, "name an exercise: ./lab %s %s.3".formatted(name(), number(lesson)));
         if (name().equals("hint") && OWN_CLASS_LESSONS.containsKey(word(1))) {
           return numbered(OWN_CLASS_LESSONS.get(word(1)));
         }
@@ -199,7 +199,8 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
    * last lesson.
    */
   private Path ofRaft() throws IOException {
-    String stage = word(words.indexOf(RAFT) + 1);
+    int next = words.indexOf(RAFT) + 1;
+    String stage = word(word(next).equals("story") ? next + 1 : next);
     List<Path> lessons = allLessons(lesson);
     Optional<String> advice = ChapterAdvice.about(stage, lessons);
     if (advice.isPresent() && !stage.matches("[1-8]")) {

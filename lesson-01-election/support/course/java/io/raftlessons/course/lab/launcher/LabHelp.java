@@ -13,11 +13,19 @@ final class LabHelp {
       """
       Usage: ./lab [COMMAND]
 
-        ./lab raft             grades your own Raft, ingress and archive. ./lab raft --help says more
-        ./lab network          tests your MyNetwork of chapter 3
-        ./lab storage          tests your MyStorage of chapter 7
-        ./lab snapshot-file    tests your MySnapshotFile of chapter 10
-        ./lab                  grades all exercises of this lesson, and shows your progress and next step
+        ./lab                  shows your progress and your next step, and grades this lesson's exercises
+        ./lab raft             checks your own Raft, ingress and archive. ./lab raft --help says more
+        ./lab watch raft       does so whenever you save a file, until you press Ctrl-C
+        ./lab hint             prints the next of three hints for your open step. The last has our lines
+        ./lab raft story 1     tells a counterexample of stage 1, even while a step is open
+        ./lab network          checks your MyNetwork of chapter 3
+        ./lab storage          checks your MyStorage of chapter 7
+        ./lab snapshot-file    checks your MySnapshotFile of chapter 10
+        ./lab watch storage    checks one of these three classes whenever you save a file
+        ./lab hint storage [2] prints a hint for the open step of such a class, or for its step 2
+
+      The exercises, which are the second pass:
+
         ./lab #.3              says which method to write in exercise #.3, and then grades it
         ./lab start #.3        puts this method into your file. start --all adds those of all exercises
         ./lab solution #.3     prints the reference's method when yours passes, or with --now
@@ -26,7 +34,6 @@ final class LabHelp {
         ./lab duplicateVotesCountOnce
                                runs only this graded test, and shows all that your code printed
         ./lab hint #.3         prints the next of three hints
-        ./lab hint network     does the same for chapter 3, and so do hint storage and hint snapshot-file
         ./lab bug E10          puts a known bug into the reference and shows the first test that fails
         ./lab bug E10 --all    runs every test that detects the bug, and shows each failure in full
         ./lab bug E10 --diff   also shows the changed lines. Warning: they may solve an exercise
@@ -52,8 +59,9 @@ final class LabHelp {
 
   private static final String EXIT_CODES =
       """
-      The exit code is 0 if nothing failed, 1 if a test failed or your files do not compile, and 2 if the
-      command is wrong. In bug and hunt, tests are meant to fail, and do not change the exit code.
+      The exit code is 0 if nothing failed, 1 if a class is unfinished, a test failed or your files
+      do not compile, and 2 if the command is wrong. In bug and hunt, tests are meant to fail,
+      and do not change the exit code.
       """;
 
   private LabHelp() {}

@@ -48,8 +48,8 @@ class CourseProgressTest {
   @Test
   void newStudentIsSentToTheFirstChapter() throws IOException {
     assertThat(lab(1, false))
-        .startsWith(SCORE)
-        .contains("./lab 1.1", "Next: chapter 1,")
+        .startsWith("Your own Raft")
+        .containsSubsequence("Next: chapter 1,", "./lab 1.1", SCORE)
         .doesNotContain(NEXT_EXERCISE);
   }
 
@@ -73,6 +73,16 @@ class CourseProgressTest {
     assertThat(lab(5, false)).doesNotContain("changed");
     write(5, "emptypage.lesson5", "Helper", "int retries;");
     assertThat(lab(5, false)).contains("30 of 30 points, but your files have changed");
+  }
+
+  @Test
+  void unfinishedStageNamesItsNextStepBeforeTheExercises() throws IOException {
+    String step = "Chapter 5, step 2: followers apply";
+    StageResults results = new StageResults(lesson(2));
+    results.save(2, new StageResults.Result(false, 9, 40, results.fingerprint(2), step));
+    assertThat(lab(2, true))
+        .containsSubsequence("Stage 2: unfinished, 9 of 40", step, "./lab watch raft 2", SCORE)
+        .doesNotContain("failed");
   }
 
   @Test

@@ -149,7 +149,7 @@ class LabScriptTest {
   @Test
   void launcherWorksWithoutABuildAndFollowsItsSources() throws Exception {
     write("mvnw", "#!/bin/sh\n[ \"$1\" = -v ] || { echo '[ERROR] no pom'; exit 1; }");
-    assertThat(lab("hint")).isEqualTo(new Run(2, "lab: name an exercise: ./lab hint 1.3\n"));
+    assertThat(lab("start")).isEqualTo(new Run(2, "lab: name an exercise: ./lab start 1.3\n"));
     for (int call = 0; call < 2; call++) {
       Run run = lab();
       assertThat(run.status()).isEqualTo(2);

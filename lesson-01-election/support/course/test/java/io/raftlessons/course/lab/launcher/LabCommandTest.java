@@ -50,6 +50,12 @@ class LabCommandTest {
     "raft 1, 2",
     "gradescope --track own_raft, 2",
     "raft 4, 3",
+    "raft story, 2",
+    "raft story 4, 3",
+    "watch raft story 8, 5",
+    "watch snapshot-file, 4",
+    "hint, 2",
+    "hint raft, 2",
     "raft 99, 2",
     "hint raft 5, 4",
     "watch raft 6, 5",
@@ -79,7 +85,7 @@ class LabCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "hint, name an exercise: ./lab hint 1.3",
+    "start, name an exercise: ./lab start 1.3",
     "bug, name a bug",
     "bug --all, name a bug",
     "bug E10 --full, bug has no option",

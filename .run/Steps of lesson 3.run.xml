@@ -1,0 +1,12 @@
+<component name="ProjectRunConfigurationManager">
+  <configuration default="false" name="Steps of lesson 3" type="JUnit" factoryName="JUnit">
+    <module name="lesson-03-membership" />
+    <option name="MAIN_CLASS_NAME" value="io.raftlessons.ownraft.lesson3.OwnStepsTest" />
+    <option name="TEST_OBJECT" value="class" />
+    <option name="VM_PARAMETERS" value="-ea" />
+    <option name="WORKING_DIRECTORY" value="$PROJECT_DIR$/lesson-03-membership" />
+    <method v="2">
+      <option name="Make" enabled="true" />
+    </method>
+  </configuration>
+</component>

@@ -1,0 +1,172 @@
+package io.raftlessons.course.lab;
+
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.InStep;
+import io.raftlessons.course.steps.StepList;
+import io.raftlessons.course.steps.StepResult;
+import io.raftlessons.course.steps.StepResult.State;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
+
+/** Checks the steps of the student's {@link OwnClass}, for a terminal or for an editor. */
+public final class OwnClassReport {
+  private static final int LABEL_WIDTH = "Expected: ".length();
+
+  /** A check that writes its report, and returns whether it has passed. */
+  private interface Check {
+    boolean run(Consumer<String> out) throws IOException;
+  }
+
+  private final OwnClass own;
+  private final OwnClassTests tests;
+  private final Path log;
+
+  /** The student's class; null until a test needs it. */
+  private @Nullable Class<?> compiled;
+
+  public OwnClassReport(OwnClass own) {
+    this.own = own;
+    tests = new OwnClassTests(own);
+    log = Lesson.current().directory().resolve("target/" + own.command() + ".log");
+  }
+
+  /** Runs our tests and then the student's on the student's class. Returns whether all pass. */
+  public boolean check(Consumer<String> out) throws IOException {
+    out.accept("Your file: " + own.file());
+    List<StepResult> steps =
+        checkSteps(step -> out.accept("Checking step " + step.number() + " ..."));
+    out.accept("");
+    StepList.lines(steps).forEach(out);
+    out.accept("");
+    boolean hasAllSteps = StepResult.open(steps).isEmpty();
+    boolean passed = hasAllSteps;
+    if (own.isWritten() && Files.exists(own.testFile())) {
+      passed &= checkOwnTest(out);
+    } else if (passed) {
+      out.accept("You have no " + own.testFile().getFileName() + " beside your file yet.");
+    }
+    if (Files.exists(log) && Files.size(log) > 0) {
+      out.accept("The printed output is in " + log);
+    }
+    if (passed) {
+      out.accept("All tests pass.");
+      out.accept(StepList.success(own.chapter()));
+    } else if (!hasAllSteps) {
+      out.accept("For a hint about this step: ./lab hint " + own.command());
+    }
+    return passed;
+  }
+
+  /** Throws the report unless all steps and the student's own tests pass. */
+  public void assertPass() throws IOException {
+    assertPass(this::check);
+  }
+
+  private static void assertPass(Check check) throws IOException {
+    List<String> report = new ArrayList<>();
+    if (!check.run(report::add)) {
+      throw new AssertionError(String.join("\n", report));
+    }
+    report.forEach(System.out::println);
+  }
+
+  /** Returns a test for each step, and one that runs the student's own tests if there are any. */
+  public List<DynamicTest> editorTests() throws IOException {
+    Files.deleteIfExists(log);
+    TestSequence sequence = new TestSequence();
+    own.steps().forEach(step -> sequence.addStep(step, () -> checkStep(step)));
+    if (own.isWritten() && Files.exists(own.testFile())) {
+      sequence.add("Your test", () -> assertPass(this::checkOwnTest));
+    }
+    return sequence.tests();
+  }
+
+  /** Checks the steps up to the first open one, and records that step for the hints. */
+  List<StepResult> checkSteps(Consumer<ChapterStep> progress) throws IOException {
+    Files.deleteIfExists(log);
+    OpenStepFile record = new OpenStepFile(own);
+    List<StepResult> results = new ArrayList<>();
+    for (ChapterStep step : own.steps()) {
+      if (StepResult.open(results).isPresent()) {
+        results.add(new StepResult(step, State.LATER));
+      } else {
+        progress.accept(step);
+        results.add(checkStep(step));
+      }
+    }
+    record.save(StepResult.open(results).map(StepResult::step));
+    return results;
+  }
+
+  /** Stops at the first failure, because a harder test would blame a plain mistake on a crash. */
+  private StepResult checkStep(ChapterStep step) throws IOException {
+    if (!own.isWritten()) {
+      List<String> howToBegin =
+          List.of(
+              "Write " + own.file().getFileName() + " first.",
+              "Begin by removing the exception " + OwnClass.UNWRITTEN + ".");
+      return new StepResult(step, State.NEXT, howToBegin);
+    }
+    List<Method> methods = tests.of(step);
+    for (Method method : methods) {
+      List<String> failure = failure(method.getDeclaringClass(), method);
+      if (!failure.isEmpty()) {
+        InStep texts = method.getAnnotation(InStep.class);
+        String position = " (" + (methods.indexOf(method) + 1) + " of " + methods.size() + ")";
+        List<String> details = new ArrayList<>(labelled("Test:", method.getName() + position));
+        details.addAll(labelled("Check:", texts.check()));
+        details.addAll(labelled("Expected:", texts.expected()));
+        details.addAll(failure);
+        return new StepResult(step, State.NEXT, details);
+      }
+    }
+    return new StepResult(step, State.PASSED);
+  }
+
+  private boolean checkOwnTest(Consumer<String> out) throws IOException {
+    out.accept("Your test: " + own.testFile());
+    Class<?> test = OwnClass.load(tests.compile(own.testFile()), own.myName() + "Test");
+    for (Method method : OwnClassTests.testMethods(test)) {
+      List<String> failure = failure(test, method);
+      if (!failure.isEmpty()) {
+        out.accept("FAILED  " + method.getName());
+        failure.forEach(line -> out.accept("        " + line));
+        return false;
+      }
+      out.accept("passed  " + method.getName());
+    }
+    return true;
+  }
+
+  /** Runs a test. Returns its message and its first printed lines, or nothing if it passes. */
+  private List<String> failure(Class<?> test, Method method) throws IOException {
+    if (compiled == null) {
+      compiled = OwnClass.load(tests.compile(), own.myName());
+    }
+    List<String> lines = new ArrayList<>();
+    try (OutputLog output = new OutputLog(log)) {
+      Optional<String> failure = OwnClassTests.failure(test, method.getName(), compiled);
+      List<String> printed = output.endTest(method.getName());
+      if (failure.isPresent()) {
+        lines.addAll(labelled("Seen:", failure.get()));
+        printed.forEach(line -> lines.addAll(labelled("Printed:", line)));
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> labelled(String label, String text) {
+    String indented = (text + "\n").indent(LABEL_WIDTH);
+    return (label + indented.substring(label.length())).lines().toList();
+  }
+}
