@@ -20,13 +20,13 @@ class SlowCodeTest {
   private static final String TICK = "ticksSinceLeader++;";
   private static final String EACH_UNCOMMITTED_ENTRY = "int wanted = index;";
 
-  /** A walk of stage 3 in which a leader has hundreds of uncommitted entries. */
+  /** A walk of stage 3 in which a leader has a long log of uncommitted entries. */
   private static final int LONG_LOG = 1_624;
 
   @Test
-  void commitLoopThatSearchesTheLogForEachVoterPassesALongLog() throws IOException {
+  void commitLoopThatSearchesTheLogTwiceForEachServerPassesALongLog() throws IOException {
     Implementation raft =
-        adding(EACH_UNCOMMITTED_ENTRY, "findVoters(); voters.forEach(voter -> findVoters());");
+        adding(EACH_UNCOMMITTED_ENTRY, "for (int i = 0; i < 2 * MAX_SERVERS; i++) findVoters();");
 
     assertThat(WalkResult.play(raft, Goal.CRASHES, LONG_LOG).broken()).isNull();
   }
@@ -48,21 +48,27 @@ class SlowCodeTest {
   }
 
   @Test
-  void endlessLoopInALongLogIsReplayedOnlyAFewTimes() throws IOException {
-    AtomicInteger unfinishedCalls = new AtomicInteger();
-    Implementation raft =
-        adding(EACH_UNCOMMITTED_ENTRY, "while (index > commitIndex + 200) {}")
-            .guardedBy(
-                call -> {
-                  unfinishedCalls.incrementAndGet();
-                  call.run();
-                  unfinishedCalls.decrementAndGet();
-                });
+  void slowCodeWithABugIsReplayedFarLessOftenThanFastCode() throws IOException {
+    String neverCommits = "Arrays.fill(matchIndex, 0);";
+    String slowly = "if (index == log.size()) for (int i = 0; i < 50_000; i++) {}";
 
-    Story story = Checker.check(raft, Goal.CRASHES, LONG_LOG).story().orElseThrow();
+    int fastCalls = callsUntilStory(adding(EACH_UNCOMMITTED_ENTRY, neverCommits));
+    int slowCalls = callsUntilStory(adding(EACH_UNCOMMITTED_ENTRY, neverCommits + slowly));
 
-    assertThat(story.seen()).contains("endless loop in advanceCommitIndex");
-    assertThat(unfinishedCalls).hasValueLessThan(100);
+    assertThat(slowCalls).isLessThan(fastCalls / 2);
+  }
+
+  private static int callsUntilStory(Implementation raft) {
+    AtomicInteger calls = new AtomicInteger();
+    Implementation counted =
+        raft.guardedBy(
+            call -> {
+              calls.incrementAndGet();
+              call.run();
+            });
+    Story story = Checker.check(counted, Goal.REPLICATION).story().orElseThrow();
+    assertThat(story.rule()).isEqualTo(Rule.COMMANDS_ARE_APPLIED);
+    return calls.get();
   }
 
   private static Implementation adding(String place, String code) throws IOException {
