@@ -9,6 +9,7 @@ import io.raftlessons.emptypage.check.Story;
 import io.raftlessons.emptypage.check.Verdict;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.Variant;
+import io.raftlessons.emptypage.lab.VariantSample;
 import io.raftlessons.emptypage.lab.VariantsContract;
 import java.io.IOException;
 import java.util.Set;
@@ -30,7 +31,7 @@ public abstract class TrialVariantsContract extends VariantsContract {
   }
 
   private static Rule expectedRule(Variant variant) {
-    return Rule.valueOf(variant.comment().replaceFirst("Breaks (\\w+)\\..*", "$1"));
+    return VariantSample.namedRule(variant).orElseThrow();
   }
 
   @ParameterizedTest
@@ -46,7 +47,7 @@ public abstract class TrialVariantsContract extends VariantsContract {
   }
 
   @Test
-  protected void eachRuleOfTheStageIsBrokenByAVariant() {
-    assertThat(wrong().map(TrialVariantsContract::expectedRule)).containsAll(rules);
+  protected void eachRuleOfTheStageIsBrokenByAVariantOfTheSample() {
+    assertThat(sampleOfWrong().map(TrialVariantsContract::expectedRule)).containsAll(rules);
   }
 }

@@ -47,6 +47,7 @@ public abstract class RaftVariantsContract extends VariantsContract {
     assertThat(told).as("a story").isPresent();
     Story story = told.orElseThrow();
     assertThat(story.rule().onlyCostsTime()).isEqualTo(variant.onlyCostsTime());
+    VariantSample.assertBreaksNamedRule(variant, story);
     assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
     StoryPlay play = new StoryPlay(implementation, failed);
     String answer =

@@ -46,7 +46,7 @@ public abstract class VariantsContract {
   }
 
   protected Stream<Variant> sampleOfWrong() {
-    return VariantSample.of(wrong());
+    return VariantSample.ofWrong(wrong());
   }
 
   protected Implementation load(String name) {

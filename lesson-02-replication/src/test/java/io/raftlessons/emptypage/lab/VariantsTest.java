@@ -58,7 +58,7 @@ class VariantsTest {
   }
 
   static Stream<Variant> sampleOfWrong() throws IOException {
-    return VariantSample.of(wrong());
+    return VariantSample.ofWrong(wrong());
   }
 
   private static Implementation implementation(Variant variant) {
@@ -142,6 +142,7 @@ class VariantsTest {
     Verdict verdict = Checker.check(implementation, goal);
     assertThat(verdict.story()).as("a story").isPresent();
     Story story = verdict.story().orElseThrow();
+    VariantSample.assertBreaksNamedRule(variant, story);
     assertThat(story.moves()).hasSizeBetween(1, Story.MAX_MOVES);
     assertThat(verdict.points()).isEqualTo(variant.onlyCostsTime() ? goal.points() - 5 : 0);
     if (variant.onlyCostsTime()) {
