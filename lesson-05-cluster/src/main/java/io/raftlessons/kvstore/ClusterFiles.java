@@ -196,7 +196,12 @@ record ClusterFiles(Path root, Classes classes) {
   private static void write(Path directory, String name, String text) throws IOException {
     Disk disk = new RealDisk(directory);
     String temporary = name + ".tmp";
-    Files.writeString(directory.resolve(temporary), text, CREATE, TRUNCATE_EXISTING, SYNC);
+    try {
+      Files.writeString(directory.resolve(temporary), text, CREATE, TRUNCATE_EXISTING, SYNC);
+    } catch (IOException e) {
+      String problem = "cannot write in " + directory + ": " + e;
+      throw new IOException(problem + ". Check the free space and the permissions", e);
+    }
     disk.rename(temporary, name);
     disk.syncDirectory("");
   }

@@ -19,8 +19,8 @@ final class RunManual {
       takes effect once, whichever servers receive it. Any other request goes through the ingress of
       its server, and may have these headers:
         Idempotency-Key: order-17   Writes with this key count once. It has up to 128 characters.
-                                    The key counts for at least a minute after its last use. So long,
-                                    the key and its answer count towards the limit of the state.
+                                    For at least a minute after its first attempt, the key is kept:
+                                    it and its answer count towards the limit of the state.
         Lose-Answers: 2             The store's first 2 answers are lost, and the timeout is 1 second.
       The header Outcome of the response is done, not-done or unknown. curl -i shows it.
       """;
