@@ -190,8 +190,10 @@ record Workbench(
           task.equals(described.get(0))
               && Addresses.isExerciseText(text.path())
               && !Addresses.anchorPrefix(text.path()).isEmpty();
+      // The heading of a stage follows its steps, which the link must not skip.
+      Heading start = task.steps().isEmpty() ? section : text.heading("Your turn").orElse(section);
       text.insertBefore(
-          opensChapter ? text.heading("").orElseThrow() : section,
+          opensChapter ? text.heading("").orElseThrow() : start,
           "<div id=\"%s\"></div>".formatted(task.anchor()));
       text.appendTo(
           section,

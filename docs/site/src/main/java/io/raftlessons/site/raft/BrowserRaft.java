@@ -8,8 +8,10 @@ import io.raftlessons.emptypage.check.HarmStory;
 import io.raftlessons.emptypage.check.Implementation;
 import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.lab.StartingFiles;
+import io.raftlessons.site.interpreter.Problem;
 import io.raftlessons.site.interpreter.Programs;
 import io.raftlessons.site.worker.Page;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,10 +78,13 @@ public final class BrowserRaft {
   public static String load(String[] names, String[] texts, String[] types, String[] base64) {
     Map<String, byte[]> compiled = Page.classes(types, base64);
     InterpretedSolution solution = new InterpretedSolution(lessonOf(names), compiled);
-    List<Map<String, Object>> errors =
-        solution.problems().stream()
-            .map(problem -> Page.error(problem.file(), problem.line(), problem.message(), names))
-            .toList();
+    List<Map<String, Object>> errors = new ArrayList<>();
+    solution.problems().forEach(problem -> errors.add(error(problem, names)));
+    for (Problem part : solution.missingParts()) {
+      Map<String, Object> error = new TreeMap<>(error(part, names));
+      error.put("isMissingPart", true);
+      errors.add(error);
+    }
     if (errors.isEmpty()) {
       classes = compiled;
       lesson = solution.lesson();
@@ -87,6 +92,10 @@ public final class BrowserRaft {
       plays = new StagePlays(goal -> servers);
     }
     return Json.text(Map.of("errors", errors, "open", List.of(), "warnings", List.of()));
+  }
+
+  private static Map<String, Object> error(Problem problem, String[] paths) {
+    return Page.error(problem.file(), problem.line(), problem.message(), paths);
   }
 
   private static RaftLesson lessonOf(String[] paths) {

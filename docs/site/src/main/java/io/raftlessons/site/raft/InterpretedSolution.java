@@ -60,9 +60,14 @@ final class InterpretedSolution {
     return lesson;
   }
 
-  /** Returns what the browser cannot run in these classes, and each missing part of a class. */
+  /** Returns what the browser cannot run in these classes. */
   List<Problem> problems() {
-    List<Problem> problems = new ArrayList<>(interpreter.problems());
+    return interpreter.problems();
+  }
+
+  /** Returns a problem for each class that lacks the interface or the constructor of its lesson. */
+  List<Problem> missingParts() {
+    List<Problem> problems = new ArrayList<>();
     boolean hasInterface = isSubtype(main, SolutionRules.mainInterface(lesson));
     boolean hasConstructor = mainParameters().isPresent();
     if (!hasInterface || !hasConstructor) {
@@ -119,7 +124,7 @@ final class InterpretedSolution {
             });
   }
 
-  /** Returns the constructors of the student's classes. There must be no {@link #problems}. */
+  /** Returns the constructors of the student's classes, which must have no problem. */
   Implementation implementation() {
     Implementation limited = withMainClass().guardedBy(LoopLimit::run);
     return lesson.hasStore()

@@ -337,6 +337,10 @@ class SiteBrowserTest {
     click("Run Stage 2");
     assertThat(page.locator(".step-details")).containsText("throws in termAt (MyRaft.java:");
     assertThat(page.locator(".printed")).containsText(Pattern.compile("prevLogIndex=4.*$"));
+
+    write(wrong);
+    click("Run Stage 2");
+    assertThat(verdict()).containsText("Step 2 is still next.");
   }
 
   @ParameterizedTest
@@ -496,6 +500,7 @@ class SiteBrowserTest {
     assertThat(editorText()).isEqualTo(started);
     click("Run Stage 4");
     assertThat(page.locator("#panel-result")).containsText("implements MemberServer");
+    assertThat(page.locator(FAILURES + ", .error-line")).hasCount(0);
 
     String methods = "public void addVoter(int server) {} public void removeServer(int server) {}";
     write(replaced(started, "implements RaftServer {", "implements MemberServer {" + methods));

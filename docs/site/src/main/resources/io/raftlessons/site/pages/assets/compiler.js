@@ -8,6 +8,7 @@
  * @property {number} from the offset in the text, or -1
  * @property {number} to the offset after the error, or -1
  * @property {string} message
+ * @property {boolean} [isMissingPart] whether the class compiles, but lacks the interface or the constructor of its lesson
  *
  * @typedef {object} Compiled
  * @property {CompilerError[]} errors

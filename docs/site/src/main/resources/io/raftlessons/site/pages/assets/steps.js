@@ -17,6 +17,9 @@
  */
 
 class Steps {
+  /** The stored states when the latest run began, by the ids of the steps. @type {Record<string, StepState>} */
+  #before = {};
+
   /** @param {Workbench} bench */
   constructor(bench) {
     this.bench = bench;
@@ -27,6 +30,11 @@ class Steps {
       }
     }
     progress.show();
+  }
+
+  /** Remembers the states, so that the result can tell progress from a step that stays open. */
+  beginRun() {
+    this.#before = progress.of(this.bench.name).steps ?? {};
   }
 
   /**
@@ -75,6 +83,9 @@ class Steps {
       const link = el('a', {className: 'button primary to-text', href: `#${next.article}`}, `Next: chapter ${next.chapter}`);
       return {tone: 'good', headline: `Chapter ${completed} is complete.`, link};
     }
+    // A green headline would suggest that the student's last change was right.
+    if (this.#before[next.id] === 'next') return {tone: '', headline: `Step ${next.number} is still next. Compare "Expected" with "Seen".`};
+    if (this.#before[next.id] === 'passed') return {tone: '', headline: `${next.name} is open again.`};
     const passed = steps.findLast(({chapter, state}) => chapter === next.chapter && state === 'passed');
     return passed
       ? {tone: 'good', headline: `Step ${passed.number} has passed. Step ${next.number} is next.`}

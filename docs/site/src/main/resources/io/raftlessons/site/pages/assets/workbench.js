@@ -114,6 +114,7 @@ class Workbench {
   /** Notes that the next result describes the present code. The student may type while the tests run. */
   #beginResult() {
     this.#tested = progress.codeOf(this.files.map(file => file.name));
+    this.steps.beginRun();
     this.#markOldResults();
   }
 
@@ -256,7 +257,8 @@ class Workbench {
     try {
       // A check must not replace the classes in the grader while a run uses them.
       const [{errors}] = await Promise.all([this.runner.load(() => !this.runner.busy), this.completion.load()]);
-      if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(this.startBar?.emptyFiles.length ? [] : errors);
+      const mistakes = errors.filter(error => !error.isMissingPart);
+      if (checked === JSON.stringify(textsOf(this.files))) this.editor.showErrors(this.startBar?.emptyFiles.length ? [] : mistakes);
     } catch (failure) {
       if (failure instanceof Stopped) this.#checkLater();
       else fill($('errors'), el('li', {}, `Your code could not be checked. ${failure.message}`));
