@@ -100,13 +100,12 @@ public final class Submissions {
     return chosen;
   }
 
-  /** Returns our solution after the steps of a stage. The sample lacks only the last step. */
+  /** Returns our solution after the steps of a stage. The sample has only first steps. */
   private List<Submission> unfinished(Goal goal) throws IOException {
     List<ChapterStep> steps = OurSteps.of(goal);
     List<Submission> chosen = new ArrayList<>();
-    for (int i = 0; i < steps.size() - 1; i++) {
-      if (all || i == steps.size() - 2) {
-        ChapterStep step = steps.get(i);
+    for (ChapterStep step : steps.subList(0, steps.size() - 1)) {
+      if (all || step.number() == 1) {
         chosen.add(new Submission(step.id(), after(step), Integer.toString(goal.number()), false));
       }
     }
