@@ -1,6 +1,9 @@
 /**
  * Lesson 3: servers are added and removed while the group works (paper section 6, thesis chapter
  * 4).
+ *
+ * <p>This package is the production code, whose rules are in {@code ReferenceMembership}. The
+ * package {@code emptypage.lesson3} has the Raft of the chapters, in one class.
  */
 @NullMarked
 package io.raftlessons.membership;

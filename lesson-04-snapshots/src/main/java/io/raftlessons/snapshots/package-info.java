@@ -1,6 +1,9 @@
 /**
  * Lesson 4: servers store their state in snapshots and delete old log entries (paper section 7).
  *
+ * <p>This package is the production code, whose rules are in {@link ReferenceSnapshots}. The
+ * package {@code emptypage.lesson4} has the Raft of the chapters, in one class.
+ *
  * <p>A follower that needs deleted entries receives a snapshot instead (Figure 13). Three event
  * loops, each on a thread, take part. The raft loop makes every decision, the snapshot loop reads
  * and writes the chunks, and the apply loop calls the state machine. A snapshot takes this way from

@@ -176,6 +176,7 @@ final class Forwarder implements CancellableIngress.Listener {
     }
   }
 
+  /** Lets the ingress try again, because the attempt's server does not lead. */
   private void onRefusal(Attempt attempt, int leader) {
     if (leader != NOBODY) {
       hintedLeader = leader;
@@ -197,7 +198,7 @@ final class Forwarder implements CancellableIngress.Listener {
     forward(attempt, open);
   }
 
-  /** Ends a call that no retry can help. */
+  /** Ends a call that no further attempt can help: the store is full, or the session expired. */
   private void onRejection(Attempt attempt, Rejection rejection) {
     OpenCall open = calls.get(attempt.call());
     if (open == null) {

@@ -97,11 +97,11 @@ final class HttpFront implements LocalHttpServer.Handler {
 
   private Response call(String method, String key, String value, HttpExchange exchange) {
     String given = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-    boolean hasKey = given != null && !given.isEmpty() && !method.equals("GET");
+    boolean hasIdempotencyKey = given != null && !given.isEmpty() && !method.equals("GET");
     Call call =
         new Call(
             lastCall.incrementAndGet(),
-            hasKey ? digest(given, method, key, value) : "",
+            hasIdempotencyKey ? digest(given, method, key, value) : "",
             method,
             Escaping.escapeKey(key),
             Escaping.escapeValue(value),

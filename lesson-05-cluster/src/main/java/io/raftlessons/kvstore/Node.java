@@ -5,7 +5,7 @@ import io.raftlessons.emptypage.replica.StateMachine;
 import io.raftlessons.kvstore.wire.Command;
 import io.raftlessons.kvstore.wire.NodeMessage;
 
-/** The state machine of one server. It only passes each call on to one of its three parts. */
+/** The state machine of one server. It only hands messages and entries to its three parts. */
 record Node(Forwarder forwarder, StoreServer storeServer, Membership membership)
     implements StateMachine {
   void tick() {

@@ -21,9 +21,11 @@ final class ReplicatedState {
   private final Store store;
   private final Sessions sessions;
   private final Quota quota = new Quota();
+
+  /** The values whose writes the quota has not seen. A new cluster with our store has none. */
   private final UncountedValues uncounted;
 
-  /** Whether the quota's estimate may be wrong. Without this flag, an idle log would grow. */
+  /** Whether the quota's estimate may be wrong, so that the leader must measure the state. */
   private boolean sizeIsStale = true;
 
   ReplicatedState(Store store, Sessions sessions, UncountedValues uncounted) {
@@ -67,7 +69,7 @@ final class ReplicatedState {
       return Optional.empty();
     }
     if (request.getNumber() <= session.getRejectedNumber()) {
-      return Optional.of(Rejection.STORE_FULL);
+      return Optional.of(Rejection.STORE_FULL); // a late copy: its caller may have heard "not done"
     }
     sizeIsStale = true;
     if (!quota.admitRequest(request)) {

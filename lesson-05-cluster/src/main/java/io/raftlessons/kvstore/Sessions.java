@@ -12,6 +12,9 @@ import java.util.TreeMap;
 /**
  * The open sessions (thesis 6.3). Only entries change them, and only entries let time pass, so a
  * session expires at the same place in the log on every server. A client id is never used again.
+ *
+ * <p>The store keeps the last answer of each session, and repeats that answer for a retry. This
+ * class adds the names and the expiry, of which a store knows nothing.
  */
 final class Sessions {
   /** The time for which an unused session, and so an idempotency key, counts at least. */

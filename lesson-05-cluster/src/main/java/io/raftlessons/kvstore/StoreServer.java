@@ -41,7 +41,8 @@ final class StoreServer {
    */
   private int answerBudget = Quota.MAX_BYTES;
 
-  private long answeredBytes; // of all answers that the store has given
+  /** The bytes of all answers. Only those given during {@link #apply} take room in a session. */
+  private long answeredBytes;
 
   StoreServer(
       Replica<?> replica,
@@ -86,7 +87,7 @@ final class StoreServer {
     boolean isFirst =
         waitingRequests.add(new RequestId(request.client(), request.number()), sender);
     // A repeated write waits for the entry of its first attempt. A repeated read goes to the store
-    // again, because Raft does not repeat a lost probe.
+    // again, because Raft does not repeat a lost probe, the heartbeat of ReadIndex.
     if (isFirst || request.method().equals("GET")) {
       for (String command : proposals.askStore(request)) {
         proposeEntry(Command.newBuilder().setExecute(state.withRequest(command, request)));
@@ -128,6 +129,7 @@ final class StoreServer {
         housekeeping.clockApplied();
       }
       case STORE_COMMAND -> {
+        // Only version 0.10, or a store that proposes outside of a request, writes this kind.
         state.executeUncounted(command.getStoreCommand());
         housekeeping.storeChanged();
       }
