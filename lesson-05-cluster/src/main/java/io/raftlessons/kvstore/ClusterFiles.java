@@ -77,8 +77,11 @@ record ClusterFiles(Path root, Classes classes) {
           directoryOf(server)
               + " belongs to another cluster, for example to the one before the last init."
               + " The command show prints its data. Move it away, and put back the server's own"
-              + " directory.\n"
+              + " directory. To undo an init, see docs/learn/kvstore.md.\n"
               + replaceAdvice(server));
+    }
+    if (!hasClusterId(root.resolve(markFile(server)))) {
+      writeId(server); // a crash has come between the two files
     }
   }
 

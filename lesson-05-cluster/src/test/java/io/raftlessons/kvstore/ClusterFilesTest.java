@@ -59,6 +59,15 @@ class ClusterFilesTest {
   }
 
   @Test
+  void oldDirectoryRunsAgainWithItsOwnIdBesideIt() throws IOException {
+    Files.writeString(root.resolve("has-id-0"), "first");
+    Files.writeString(Files.createDirectory(root.resolve("s0")).resolve("cluster-id"), "old");
+    Files.writeString(root.resolve("cluster-id"), "old");
+    files.requireSameCluster(0);
+    assertThat(root.resolve("has-id-0")).hasContent("old");
+  }
+
+  @Test
   void fullDiskIsNoReasonToReplaceAServer() throws IOException {
     assertThat(files.adviceAfterFailure(0, 4_096))
         .contains("free some space")

@@ -52,9 +52,13 @@ final class SavedFiles {
     }
   }
 
-  /** Returns the file that the student has saved last. */
+  /** Returns the file that the student has saved last. A ZIP file can have times in the future. */
   Optional<Path> newest() {
-    return exercises.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    long now = System.currentTimeMillis();
+    return exercises.entrySet().stream()
+        .filter(file -> file.getValue() <= now)
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey);
   }
 
   /** Includes the earlier lessons, because lesson 2 also grades the Raft of lesson 1. */

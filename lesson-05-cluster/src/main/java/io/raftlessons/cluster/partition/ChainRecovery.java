@@ -126,6 +126,9 @@ public final class ChainRecovery {
         .thenCompose(
             text -> {
               if (text.isEmpty()) {
+                log.warn(
+                    "partition {} has no log, so any records after its snapshot are lost",
+                    partition);
                 return CompletableFuture.completedFuture(new Rest(key, text, Chain.EMPTY, 0));
               }
               Chain stored = Chain.parse(text.get());
