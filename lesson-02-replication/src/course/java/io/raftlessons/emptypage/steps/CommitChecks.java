@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.steps;
 
-
 import io.raftlessons.course.Chapter;
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
 import io.raftlessons.emptypage.RaftServer.AppendEntriesReply;
