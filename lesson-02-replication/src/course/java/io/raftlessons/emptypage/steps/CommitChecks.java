@@ -38,6 +38,7 @@ public final class CommitChecks implements ChapterChecks {
             "the leader commits",
             this::commitsWithOneFollowerOfTwo,
             this::waitsForAMajority,
+            this::countsAFollowerThatIsAhead,
             this::commitsOldEntriesOnlyWithANewOne,
             this::countsNoCopiesOfAnEarlierTerm),
         step(
@@ -98,6 +99,20 @@ public final class CommitChecks implements ChapterChecks {
     s0.exchangeWith(s1);
     s0.expectApplied(List.of(), "s0 waits, because two copies of four are no majority (rule 1).");
     s1.expectApplied(List.of(), "leaderCommit stays 0, so s1 waits too (rule 2).");
+  }
+
+  private void countsAFollowerThatIsAhead(Scene scene) {
+    ScriptedServer s0 = ScriptedServer.start(scene, 5);
+    s0.winElection();
+    s0.propose("a");
+    s0.propose("b");
+    s0.tick(10);
+    s0.receive(1, new AppendEntriesReply(1, true, 0, 2, 0, 1));
+    s0.receive(2, new AppendEntriesReply(1, true, 0, 1, 0, 1));
+    scene.expect(
+        s0.outside().lastApplied() == 1,
+        "s0 applies only entry 1, which s0, s1 and s2 have (rule 1).",
+        s0.outside().appliedInWords());
   }
 
   /** Plays the panels (c) and (e) of Figure 8. */

@@ -94,7 +94,7 @@ public final class ElectionChecks implements ChapterChecks {
     scene.expect(
         lengths.size() > 1 && lengths.first() > LONGEST_PAUSE,
         "Each timeout has a new random length of 15 to 60 ticks (rule 3).",
-        "The timeouts have the lengths " + lengths + ".");
+        "The timeouts range from " + lengths.first() + " to " + lengths.last() + " ticks.");
   }
 
   // Step 2

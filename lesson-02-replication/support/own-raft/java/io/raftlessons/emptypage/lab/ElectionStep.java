@@ -38,7 +38,7 @@ public final class ElectionStep {
         && Files.getLastModifiedTime(first).compareTo(Files.getLastModifiedTime(file)) > 0) {
       return List.of(
           line,
-          "Lesson 1's MyRaft.java is newer, but it counts only until you change that of lesson 2.");
+          "Lesson 1's MyRaft.java is newer, but only that of lesson 2 counts. Make your change there.");
     }
     return List.of(line);
   }

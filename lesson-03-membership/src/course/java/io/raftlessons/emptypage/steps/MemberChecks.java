@@ -321,6 +321,8 @@ public final class MemberChecks implements ChapterChecks {
         s0.isLeader() && s0.term() == term,
         "s0 keeps leading, because s0 and s1 are a majority (rule 15).",
         "s0 has stepped down.");
+    s0.tick(3 * LONGEST_TIMEOUT);
+    scene.skipUnless(!s0.isLeader(), "Your leader still leads 300 ticks after the last reply.");
   }
 
   /** Makes s0 a leader that may change the voters. */

@@ -3,6 +3,7 @@ package io.raftlessons.emptypage.snapshotfile;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftlessons.course.lab.OwnClassTests;
 import io.raftlessons.course.steps.InStep;
@@ -325,11 +326,16 @@ class SnapshotFileTest {
 
   private void assertReported(String name, byte[] content, String damage) throws IOException {
     overwrite(name, content);
-    assertThatCode(() -> read(machine.disk))
+    Throwable thrown = catchThrowable(() -> read(machine.disk));
+    String instead =
+        thrown instanceof RuntimeException
+            ? ", but throws\n" + new Failure(thrown).text(Map.of())
+            : "";
+    assertThat(thrown)
         .withFailMessage(
             "Damage is not reported, so a replica may start from a wrong state."
-                + " read() must throw an IOException for a file with %s",
-            damage)
+                + " read() must throw an IOException for a file with %s%s",
+            damage, instead)
         .isInstanceOf(IOException.class);
   }
 

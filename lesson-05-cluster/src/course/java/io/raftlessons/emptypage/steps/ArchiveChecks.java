@@ -76,7 +76,7 @@ public final class ArchiveChecks implements ChapterChecks {
     List<String> sizes = new ArrayList<>();
     upload
         .objects()
-        .forEach((name, content) -> sizes.add(name + " has " + content.length() + " characters."));
+        .forEach((name, content) -> sizes.add(name + " has the length " + content.length() + "."));
     scene.expect(
         hasAllCharacters(String.join("", upload.objects().values()), upload.states()),
         "The bucket has each state in unchanged parts, under names that contain the index.",
@@ -103,7 +103,7 @@ public final class ArchiveChecks implements ChapterChecks {
 
   private void restoresTheNewest(Scene scene) {
     String expected =
-        "restore reads all pages of the list, and returns the snapshot with the highest index.";
+        "restore reads all pages of the list, and takes the highest index that has a manifest.";
     expect(scene, runs(scene, SHORT).play(), expected);
     expect(scene, runs(scene, RETRYING).play(), expected);
     expect(scene, runs(scene, IDLE).play(), expected);

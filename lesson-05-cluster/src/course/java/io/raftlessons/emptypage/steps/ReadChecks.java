@@ -4,6 +4,7 @@ import static io.raftlessons.emptypage.steps.StoreChecks.expectAnswer;
 import static io.raftlessons.emptypage.steps.StoreChecks.expectNoAnswer;
 
 import io.raftlessons.emptypage.RaftServer.AppendEntries;
+import io.raftlessons.emptypage.RaftServer.Entry;
 import io.raftlessons.emptypage.check.StoreGroup;
 import io.raftlessons.emptypage.store.ReadServer;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
@@ -99,6 +100,7 @@ final class ReadChecks {
 
   static void waitsForItsNoOp(Scene scene) {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
+    s0.receive(2, new AppendEntries(1, 0, 0, List.of(new Entry(1, "")), 1));
     s0.winElection();
     read(scene, s0, 7);
     replyToProbe(s0).ifPresent(reply -> s0.receive(1, reply));
