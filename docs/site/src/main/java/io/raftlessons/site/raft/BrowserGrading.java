@@ -10,6 +10,7 @@ import io.raftlessons.emptypage.cost.CostTable;
 import io.raftlessons.emptypage.cost.Costs;
 import io.raftlessons.emptypage.lab.Grading;
 import io.raftlessons.emptypage.lab.NextStep;
+import io.raftlessons.emptypage.lab.RaftLesson;
 import io.raftlessons.emptypage.steps.ChapterChecks;
 import io.raftlessons.emptypage.steps.StepCheck;
 import io.raftlessons.site.worker.Page;
@@ -103,6 +104,10 @@ final class BrowserGrading implements Grading.Solution {
     report.addAll(nextStep);
     Map<String, Object> result = result(grading.score(), nextStep);
     grading.whenPointsCome().ifPresent(sentences -> result.put("whenPointsCome", sentences));
+    if (grading.passed() && grading.steps().results().isEmpty()) {
+      // The student has asked for a story. The page records each pass, and needs its steps.
+      result.put("steps", checkOwnSteps());
+    }
     if (grading.told().isPresent()) {
       result.put("story", story(grading.told().orElseThrow()));
     } else if (solution.lesson().hasRaft()) {
@@ -122,6 +127,16 @@ final class BrowserGrading implements Grading.Solution {
       result.put("printed", prints.take());
     }
     return result;
+  }
+
+  private List<Map<String, Object>> checkOwnSteps() {
+    List<Map<String, Object>> steps = new ArrayList<>();
+    for (Verdict verdict : grading.verdicts()) {
+      if (RaftLesson.of(verdict.goal()) == solution.lesson()) {
+        checkSteps(verdict).forEach(result -> steps.add(step(result)));
+      }
+    }
+    return steps;
   }
 
   /** Repeats the checks, and keeps only the prints of the script that the result describes. */

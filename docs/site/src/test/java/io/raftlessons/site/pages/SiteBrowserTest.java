@@ -329,6 +329,49 @@ class SiteBrowserTest {
   }
 
   @Test
+  void requestForAStoryRecordsAPassWithItsSteps() throws IOException {
+    open(page, ELECTION);
+    click("Run Stage 1");
+    assertThat(verdict()).hasText("Step 1 is next.");
+
+    write(plainRaft());
+    page.click("#panel-result button:text-is('Show the story')");
+    assertThat(page.locator(".verdict.good")).isVisible();
+    assertThat(page.locator(".chip").getAttribute("data-state")).isEqualTo("passed");
+    assertThat(stepMarks().allTextContents()).containsOnly("passed");
+  }
+
+  @Test
+  void mistakeAfterAPassThatVersion011HasStoredOpensItsStepAgain() throws IOException {
+    open(page, ELECTION);
+    page.evaluate("progress.save(workbench.name, {tasks: {1: 'passed'}})");
+    write(replaced(plainRaft(), "votedFor == NOBODY || votedFor == from", "true"));
+    click("Run Stage 1");
+    assertThat(verdict().textContent()).endsWith("is open again.");
+  }
+
+  @Test
+  void wrongOptionalStepGetsNoPraiseAndAStoryLeadsToTheHintsOfItsStage() throws IOException {
+    open(page, emptyPage(RaftLesson.STORE));
+    click("Start from our lesson 4");
+    page.evaluate(
+        "progress.save(workbench.name, {tasks: {6: 'passed'}, steps: {'step-12.4': 'optional'}})");
+    click("MyRaft.java");
+    write(Submissions.ours(RaftLesson.STORE, "Raft"));
+    click("MyStore.java");
+    String store = Submissions.ours(RaftLesson.STORE, "Store");
+    write(replaced(store, "outside.read(lastRead)", "readable(lastRead)"));
+    click("Show the story");
+    assertThat(page.locator(".story")).containsText("Broken rule");
+    page.click("#panel-result button:text-is('Show a hint')");
+    assertThat(page.locator("#panel-hints").textContent()).startsWith("Hint 1 of 3");
+
+    write(replaced(store, "sessions.remove(client)", "sessions.clear()"));
+    click("Run Stage 6");
+    assertThat(verdict().textContent()).isEqualTo("Step 4 is next.");
+  }
+
+  @Test
   void openStepNamesTheLineOfAnExceptionAndShowsThePrintsOfItsCheck() throws IOException {
     String receive = "public void receive(int from, Message message) {";
     String wrong = replaced(afterStepOfChapter4(2), "prev <= log.size() && ", "");
@@ -500,6 +543,7 @@ class SiteBrowserTest {
     assertThat(editorText()).isEqualTo(started);
     click("Run Stage 4");
     assertThat(page.locator("#panel-result")).containsText("implements MemberServer");
+    page.evaluate("workbench.check()");
     assertThat(page.locator(FAILURES + ", .error-line")).hasCount(0);
 
     String methods = "public void addVoter(int server) {} public void removeServer(int server) {}";

@@ -81,7 +81,7 @@ class Results {
     const items = errors.map(error => this.bench.editor.errorItem(error));
     // A fresh copy of the lesson before is right so far, although it lacks the interface of this lesson.
     if (errors.every(error => error.isMissingPart)) {
-      this.say('', 'Your class needs the interface of this chapter first.', el('ul', {className: 'errors'}, items));
+      this.say('', 'Your class needs the interface and the constructor of this chapter first.', el('ul', {className: 'errors'}, items));
       return;
     }
     this.say('bad', `Your code has ${errors.length === 1 ? 'an error' : `${errors.length} errors`}.`, el('ul', {className: 'errors'}, items));

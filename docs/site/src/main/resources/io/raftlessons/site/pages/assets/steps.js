@@ -17,7 +17,7 @@
  */
 
 class Steps {
-  /** The stored states when the latest run began, by the ids of the steps. @type {Record<string, StepState>} */
+  /** The stored states when the latest run began, by the ids of the steps. @type {Record<string, StepState | undefined>} */
   #before = {};
 
   /** @param {Workbench} bench */
@@ -34,7 +34,9 @@ class Steps {
 
   /** Remembers the states, so that the result can tell progress from a step that stays open. */
   beginRun() {
-    this.#before = progress.of(this.bench.name).steps ?? {};
+    for (const stage of this.bench.tasks) {
+      for (const {id} of stage.steps) this.#before[id] = progress.ofStep(this.bench.name, stage.id, id);
+    }
   }
 
   /**
@@ -46,8 +48,9 @@ class Steps {
     const verdicts = progress.of(this.bench.name).tasks;
     const first = state => task.steps.find(step => progress.ofStep(this.bench.name, task.id, step.id) === state);
     if (first('next')) return first('next');
+    // A mistake in the stage matters more than an optional step.
+    if (verdicts[task.id] === 'failed' || this.bench.results.storyStage === task.id) return task;
     if (verdicts[task.id] === 'passed') return first('optional') ?? task;
-    if (verdicts[task.id] === 'failed') return task;
     const unsolved = this.bench.tasks.find(({id}) => verdicts[id] !== 'passed');
     if (first('later') && unsolved !== task) return this.subjectOfHints(unsolved);
     return task.steps[0] ?? task;
@@ -87,7 +90,7 @@ class Steps {
     if (this.#before[next.id] === 'next') return {tone: '', headline: `Step ${next.number} is still next. Compare "Expected" with "Seen".`};
     if (this.#before[next.id] === 'passed') return {tone: '', headline: `${next.name} is open again.`};
     const passed = steps.findLast(({chapter, state}) => chapter === next.chapter && state === 'passed');
-    return passed
+    return passed && this.#before[passed.id] !== 'passed'
       ? {tone: 'good', headline: `Step ${passed.number} has passed. Step ${next.number} is next.`}
       : {tone: '', headline: `Step ${next.number} is next.`};
   }

@@ -177,11 +177,12 @@ class Workbench {
    * @param {string[]} open the ids of the exercises that are not written
    */
   onVerdict(args, result, open) {
-    if (args.startsWith(Workbench.STORY)) {
+    if (args.startsWith(Workbench.STORY) && !result.passed) {
       // Without its steps, an unfinished stage would be recorded as a failed one.
-      this.results.show(result, result.passed ? this.#nextSteps(this.task(args.slice(Workbench.STORY.length))) : []);
+      this.results.show(result, []);
       return;
     }
+    if (args.startsWith(Workbench.STORY)) args = args.slice(Workbench.STORY.length);
     const task = this.task(args);
     const states = {};
     if (args === '' || this.program === 'raft') {
