@@ -6,13 +6,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the length of a value whose writes {@link Quota} has not seen, as in data of version 0.10.
- * The leader sends a GET to a copy of its store, because a GET may change a store's sessions.
+ * Finds the length of a value whose writes {@link Quota} has not seen. Such values come from
+ * version 0.10, or from a store that proposes outside of a request, as that version allows. The
+ * leader sends a GET to a copy of its store, because a GET may change a store's sessions.
  */
 final class UncountedValues {
   private final Store store;
   private final Function<StoreOutside, Store> newStore;
-  private boolean exist; // false in a new cluster
+  private boolean exist; // false in a new cluster with our store
   private @Nullable StoreWithoutRaft copy; // null until a length is needed
 
   UncountedValues(Store store, Function<StoreOutside, Store> newStore) {

@@ -43,22 +43,20 @@ final class OldStates {
     return keys.table();
   }
 
-  /** Returns the limits in an earlier version, for a log that has not reached the newest one. */
-  static Limits limits(Limits newest, int version) {
-    return version > 0
-        ? newest
-        : new Limits(
-            newest.maxMessageBytes(),
-            Integer.MAX_VALUE,
-            newest.maxObjectBytes(),
-            Long.MAX_VALUE / 2,
-            newest.maxJournalEntries(),
-            newest.maxJournalBytes(),
-            2 * newest.maxOutputBytes(),
-            newest.maxDeployments(),
-            newest.outputRetentionMillis(),
-            newest.keyedRetentionMillis(),
-            newest.inputTimeoutMillis(),
-            newest.maxKeys());
+  /** Returns the limits in their first version, for a log that has not reached the newest one. */
+  static Limits firstLimits(Limits newest) {
+    return new Limits(
+        newest.maxMessageBytes(),
+        Integer.MAX_VALUE,
+        newest.maxObjectBytes(),
+        Long.MAX_VALUE / 2,
+        newest.maxJournalEntries(),
+        newest.maxJournalBytes(),
+        2 * newest.maxOutputBytes(),
+        newest.maxDeployments(),
+        newest.outputRetentionMillis(),
+        newest.keyedRetentionMillis(),
+        newest.inputTimeoutMillis(),
+        newest.maxKeys());
   }
 }

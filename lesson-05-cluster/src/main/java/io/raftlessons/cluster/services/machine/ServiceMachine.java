@@ -91,7 +91,8 @@ public final class ServiceMachine {
   private void install(MachineState state) {
     limitsVersion = state.limits();
     heap = state.heap();
-    limits = OldStates.limits(newestLimits, limitsVersion).forHeap(heap);
+    Limits ofVersion = limitsVersion > 0 ? newestLimits : OldStates.firstLimits(newestLimits);
+    limits = ofVersion.forHeap(heap);
     epoch = state.epoch();
     placement = state.placement();
     place = state.place();
