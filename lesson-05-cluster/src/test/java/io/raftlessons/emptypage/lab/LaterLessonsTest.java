@@ -308,8 +308,9 @@ class LaterLessonsTest {
   @Test
   void lastLessonHasTheHintsOfAllStages() throws Exception {
     for (Goal goal : Goal.values()) {
+      String subject = goal.lesson() == 5 ? OurSteps.of(goal).get(0).title() : goal.title();
       assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
-          .contains("Hint 1 of 3");
+          .contains(subject, "Hint 1 of 3");
     }
   }
 
