@@ -16,8 +16,8 @@ import java.util.Base64;
  */
 final class Encoding {
   /**
-   * The start of each command, which tells it from Raft's own entries. These very words make a
-   * server of version 0.10 stop with an error, where other words would make it skip the write.
+   * The start of each command, which tells it from Raft's own entries. A server of version 0.10
+   * stops at this prefix with an error, instead of skipping the write.
    */
   private static final String COMMAND_PREFIX = "store needs-version-0.11 ";
 

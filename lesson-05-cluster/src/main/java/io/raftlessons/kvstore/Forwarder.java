@@ -116,6 +116,7 @@ final class Forwarder implements CancellableIngress.Listener {
   /** Sends the request of an attempt, or first asks for the client id of its session. */
   private void forward(Attempt attempt, OpenCall open) {
     if (millis.getAsLong() > open.deadlineMillis()) {
+      // Like a refused attempt, an unsent one cannot take effect.
       ingress.refused(attempt, replica.leader());
       return;
     }

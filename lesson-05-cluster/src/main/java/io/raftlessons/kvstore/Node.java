@@ -5,7 +5,10 @@ import io.raftlessons.emptypage.replica.StateMachine;
 import io.raftlessons.kvstore.wire.Command;
 import io.raftlessons.kvstore.wire.NodeMessage;
 
-/** The state machine of one server. It only hands messages and entries to its three parts. */
+/**
+ * Passes Raft's entries and the other servers' messages to the three parts of one server. Only the
+ * {@link ReplicatedState} inside the store server is the same on all servers.
+ */
 record Node(Forwarder forwarder, StoreServer storeServer, Membership membership)
     implements StateMachine {
   void tick() {

@@ -37,6 +37,8 @@ final class ReplicatedState {
   /** Adds to a command the parts of its request that {@link #execute} checks on every server. */
   Execute withRequest(String storeCommand, Request request) {
     String key = request.key();
+    // The length is 0, unless the key has a value that the quota has never counted.
+    int uncountedLength = quota.knows(key) ? 0 : uncounted.lengthOf(key);
     return Execute.newBuilder()
         .setStoreCommand(storeCommand)
         .setClient(request.client())
@@ -44,7 +46,7 @@ final class ReplicatedState {
         .setMethod(request.method())
         .setKey(key)
         .setValueLength(request.value().length())
-        .setUncountedLength(quota.knows(key) ? 0 : uncounted.lengthOf(key))
+        .setUncountedLength(uncountedLength)
         .build();
   }
 

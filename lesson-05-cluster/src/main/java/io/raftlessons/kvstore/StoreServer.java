@@ -41,7 +41,7 @@ final class StoreServer {
    */
   private int answerBudget = Quota.MAX_BYTES;
 
-  /** The bytes of all answers. Only those given during {@link #apply} take room in a session. */
+  /** The bytes of the answers after the start of the latest {@link #apply}. */
   private long answeredBytes;
 
   StoreServer(
@@ -120,7 +120,7 @@ final class StoreServer {
   // The results of Raft. Every server gets them, but only the leader has waiting attempts.
 
   void apply(Command command) {
-    long answeredBefore = answeredBytes;
+    answeredBytes = 0; // only the answer to a command takes room in a session
     switch (command.getKindCase()) {
       case OPEN_SESSION -> applyOpenSession(command.getOpenSession());
       case EXECUTE -> applyExecute(command.getExecute());
@@ -136,7 +136,7 @@ final class StoreServer {
       case OLD_SESSION -> OldFormat.addSession(sessions, command.getOldSession());
       case BARRIER, KIND_NOT_SET -> {}
     }
-    housekeeping.commandAnswered(answeredBytes - answeredBefore);
+    housekeeping.commandAnswered(answeredBytes);
   }
 
   private void applyOpenSession(String name) {
@@ -155,7 +155,7 @@ final class StoreServer {
       RequestId id = new RequestId(request.getClient(), request.getNumber());
       reply(waitingRequests.remove(id), Reply.newBuilder().setRejection(rejection.get()));
     } else {
-      housekeeping.storeChanged();
+      housekeeping.storeChanged(); // the store has already replied, through answer()
     }
   }
 

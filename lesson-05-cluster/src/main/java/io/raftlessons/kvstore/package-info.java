@@ -17,14 +17,15 @@
  *                       |                      Uploader -- [Archive] -- S3
  * }</pre>
  *
- * <p>Every server has all parts. The class {@code Server} creates them, and {@code Node}, the state
- * machine, passes each message of {@code kvstore.proto} to its part. Only HTTP, the network and the
- * uploader have threads of their own. All other code runs on the {@code MainLoop}.
+ * <p>Every server has all parts. The class {@code Server} creates them, and {@code Node} passes
+ * each message of {@code kvstore.proto} to its part. Only HTTP, the network and the uploader have
+ * threads of their own. All other code runs on the {@code MainLoop}.
  *
  * <p>A <i>call</i> is one HTTP request. The ingress turns it into a numbered <i>request</i> of a
  * <i>session</i>, and each sending of that request is an <i>attempt</i>. A session has a name,
  * which is the same on all servers, and gets a <i>client id</i> through the log. The store sees
- * only that id.
+ * only that id. A server that does not lead <i>refuses</i> an attempt, and the ingress retries. A
+ * <i>rejection</i>, such as that of a full store, ends the call.
  *
  * <p>Each class in brackets may be a student's. {@code CancellableIngress}, {@code SessionNames},
  * {@code ProposalCollector} and {@code Escaping} add what the students' interfaces lack, and you
@@ -34,7 +35,8 @@
  *
  * <ol>
  *   <li>{@code HttpFront} checks and escapes the call, hands it to the main loop, and waits.
- *   <li>The ingress chooses a session and a server, and retries until it has an answer.
+ *   <li>{@code Forwarder} gives the call to the ingress. The ingress chooses a session and a
+ *       server, and retries until it has an answer.
  *   <li>{@code Forwarder} carries each attempt to that server. If the session has no client id yet,
  *       the forwarder first asks the leader for one.
  *   <li>The leader's {@code StoreServer} gives the request to the store, which proposes a command.
