@@ -259,15 +259,14 @@ final class EditorCheck {
 
   /** Returns the student's Raft. From lesson 3 on, {@code ./lab} must first create the file. */
   private Path myRaft(Path lesson) throws Exception {
-    Path directory = lesson.resolve("src/exercise/java/io/raftlessons/emptypage");
+    int number = list(root, "lesson-0.*").indexOf(lesson) + 1;
+    String subpackage = number == 2 ? "" : "lesson" + number;
+    Path directory = lesson.resolve("src/exercise/java/io/raftlessons/emptypage/" + subpackage);
     if (!Files.exists(directory)) {
       finish(begin(lesson, "sh", "lab", "raft", "start", "--reference"), 0);
-      directory = list(directory, "lesson.").get(0);
       for (Path file : list(directory, ".*\\.java")) {
         server.fileChanged(file, LanguageServer.CREATED);
       }
-    } else if (Files.exists(directory.resolve("lesson1"))) {
-      directory = directory.resolve("lesson1");
     }
     return directory.resolve("MyRaft.java");
   }
