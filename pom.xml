@@ -901,8 +901,11 @@
         <groups>slow &amp; !(alias | zoo)</groups>
         <format.phase>verify</format.phase>
         <tools.skipTests>false</tools.skipTests>
-        <!-- On two busy cores, the cluster tests of lesson 5 come close to the usual limit. -->
-        <surefire.timeout>2400</surefire.timeout>
+        <!--
+          The limit must only end a test that hangs. On two busy cores, the cluster tests of
+          lesson 5 take about 45 minutes with the upgrades from all releases.
+        -->
+        <surefire.timeout>7200</surefire.timeout>
       </properties>
     </profile>
     <profile>
