@@ -16,7 +16,7 @@ import java.util.Base64;
  */
 final class Encoding {
   /**
-   * The start of each command, which tells it from Raft's own entries. A server of version 0.10
+   * The prefix that distinguishes our commands from Raft's own entries. A server of version 0.10
    * stops at this prefix with an error, instead of skipping the write.
    */
   private static final String COMMAND_PREFIX = "store needs-version-0.11 ";

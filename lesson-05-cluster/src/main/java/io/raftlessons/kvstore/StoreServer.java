@@ -41,7 +41,7 @@ final class StoreServer {
    */
   private int answerBudget = Quota.MAX_BYTES;
 
-  /** The bytes of the answers after the start of the latest {@link #apply}. */
+  /** The total size of the store's answers in bytes. {@link #apply} resets it for each command. */
   private long answeredBytes;
 
   StoreServer(

@@ -105,7 +105,7 @@ final class BrowserGrading implements Grading.Solution {
     Map<String, Object> result = result(grading.score(), nextStep);
     grading.whenPointsCome().ifPresent(sentences -> result.put("whenPointsCome", sentences));
     if (grading.passed() && grading.steps().results().isEmpty()) {
-      // The student has asked for a story. The page records each pass, and needs its steps.
+      // "Show the story" checks no steps, but the page stores their states with each passed stage.
       result.put("steps", checkOwnSteps());
     }
     if (grading.told().isPresent()) {

@@ -43,7 +43,7 @@ final class OldStates {
     return keys.table();
   }
 
-  /** Returns the limits in their first version, for a log that has not reached the newest one. */
+  /** Returns the original limits, which apply until the log switches to the newest limits. */
   static Limits firstLimits(Limits newest) {
     return new Limits(
         newest.maxMessageBytes(),
