@@ -54,7 +54,7 @@ jobs:
       - name: Build the image
         run: |
           (cd ../.. && ./mvnw -Pimage package -DskipTests)
-          docker load --input ../target/raft-lessons-0.12.0-image.tar
+          docker load --input ../target/raft-lessons-0.13.0-image.tar
       - name: Start the cluster
         run: |
           ../cluster certs certs
