@@ -73,7 +73,7 @@ public enum OwnClass {
 
   public SolutionStates solutionStates() throws IOException {
     Path repository = lesson().directory().resolveSibling("");
-    SolutionText finished = new SolutionText(TextFile.readString(solutionFile()));
+    SolutionText finished = SolutionText.read(List.of(solutionFile()));
     return new SolutionStates(repository, new SolutionText(""), finished, steps());
   }
 

@@ -8,9 +8,14 @@ import io.raftlessons.course.Chapter;
  * @param number the position in the chapter, from 1
  */
 public record ChapterStep(Chapter chapter, int number, String title) {
+  /** Returns the numbers by which a command names this step, such as {@code 4.2}. */
+  public String label() {
+    return chapter.number() + "." + number;
+  }
+
   /** Returns a name such as {@code step-4.2}, which is also the name of the step's hints. */
   public String id() {
-    return "step-" + chapter.number() + "." + number;
+    return "step-" + label();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.lab;
 
-import io.raftlessons.course.TextFile;
 import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.steps.SolutionStates;
 import io.raftlessons.course.steps.SolutionText;
@@ -10,6 +9,7 @@ import io.raftlessons.emptypage.steps.StepCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Finds our solution for a step of a chapter that leads to a stage. */
@@ -34,7 +34,12 @@ public final class OurSteps {
     return states(step).after(step).files();
   }
 
-  private static SolutionStates states(ChapterStep step) throws IOException {
+  /** Returns our files after a step as the student's, by names such as {@code MyRaft.java}. */
+  public static Map<String, String> studentFilesAfter(ChapterStep step) throws IOException {
+    return states(step).studentFilesAfter(step, RaftLesson.of(goalOf(step)).packageName());
+  }
+
+  static SolutionStates states(ChapterStep step) throws IOException {
     RaftLesson part = RaftLesson.of(goalOf(step));
     int lesson = step.chapter().lesson();
     List<ChapterStep> steps =
@@ -44,14 +49,9 @@ public final class OurSteps {
             .toList();
     List<Path> start = part.hasRaft() && lesson > 1 ? Variant.solutionFiles(lesson - 1) : List.of();
     return new SolutionStates(
-        Variant.ROOT, read(start), read(Variant.solutionFiles(part, lesson)), steps);
-  }
-
-  private static SolutionText read(List<Path> files) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (Path file : files) {
-      text.append(TextFile.readString(file));
-    }
-    return new SolutionText(text.toString());
+        Variant.ROOT,
+        SolutionText.read(start),
+        SolutionText.read(Variant.solutionFiles(part, lesson)),
+        steps);
   }
 }
