@@ -83,7 +83,7 @@ final class DifferenceWords {
       return "receive "
           + line.substring(line.indexOf(" < ") + 3).replaceFirst("(\\S+)  (.*)", "$2 from $1");
     }
-    return "come to the step \"" + line + '"';
+    return "come to the event \"" + line + '"';
   }
 
   private static String send(String to, String message) {

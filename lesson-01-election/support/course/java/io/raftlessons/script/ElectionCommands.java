@@ -48,7 +48,7 @@ public final class ElectionCommands {
             ElectionCommands::heartbeats)
         .add(
             "elect SERVER [VOTER...]",
-            "lets the server's election timeout expire and delivers the election messages between it and the voters (by default all servers) until it is the leader. The trace shows only the last step. All other election messages are lost",
+            "lets the server's election timeout expire and delivers the election messages between it and the voters (by default all servers) until it is the leader. The trace shows only the last event. All other election messages are lost",
             1,
             Commands.ANY,
             ElectionCommands::elect)
@@ -60,7 +60,7 @@ public final class ElectionCommands {
             (stage, c) -> stage.pass(c.number(0)))
         .add(
             "run MILLISECONDS",
-            "lets time run: each timer expires when it is due, and each message arrives 20 ms after it was sent. The trace shows only the steps that change something",
+            "lets time run: each timer expires when it is due, and each message arrives 20 ms after it was sent. The trace shows only the events that change something",
             1,
             1,
             Stage::run)

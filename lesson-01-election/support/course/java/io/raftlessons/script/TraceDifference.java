@@ -100,7 +100,7 @@ final class TraceDifference {
   private void add(String what, List<String> trace, int at) {
     int head = stepOf(trace, at);
     if (head < at && !trace.get(head).equals(step)) {
-      text.append("  step:     ").append(trace.get(head)).append('\n');
+      text.append("  event:    ").append(trace.get(head)).append('\n');
     }
     step = trace.get(head);
     text.append(what).append(trace.get(at)).append('\n');

@@ -160,7 +160,7 @@ class TracePageBrowserTest {
     String first = where();
     page.keyboard().press("ArrowDown");
     assertThat(where()).isNotEqualTo(first);
-    assertThat(page.textContent("#live")).startsWith("Step ");
+    assertThat(page.textContent("#live")).startsWith("Event ");
     page.keyboard().press("k");
     assertThat(where()).isEqualTo(first);
     page.keyboard().press("/");

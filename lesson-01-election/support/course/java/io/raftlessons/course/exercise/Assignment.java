@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param rules the rules that the code must obey, such as {@code RV-2}, separated by commas
  * @param minutes the time that the exercise takes, approximately
  * @param stars the difficulty, from 1 to 3
- * @param place where the lesson's text describes the exercise, such as {@code README, step 4}
+ * @param place where the lesson's text describes the exercise, such as {@code exercises/README.md}
  */
 public record Assignment(
     String id,
@@ -112,11 +112,13 @@ public record Assignment(
     return assignment;
   }
 
-  /** Returns the chapter, if the exercise has an own one, or its step in exercises/README.md. */
+  /** Returns the exercise's own page, or else the page that the lesson's exercises share. */
   private static String place(Fields fields) {
-    return fields.has("chapter")
-        ? MovedChapters.currentPath(fields.take("chapter"))
-        : "README, step " + number(fields, "step");
+    if (fields.has("chapter")) {
+      return MovedChapters.currentPath(fields.take("chapter"));
+    }
+    number(fields, "step"); // released files have this key, but the id finds the section
+    return "exercises/README.md";
   }
 
   private static int number(Fields fields, String key) {
@@ -152,8 +154,7 @@ public record Assignment(
 
   /** Returns the rules, the place and the time in one line. */
   String summary() {
-    String page = place.startsWith("README") ? "exercises/" + place : place;
-    return String.format(Locale.ROOT, "%s. %s; about %d minutes.", rules, page, minutes);
+    return String.format(Locale.ROOT, "%s. %s; about %d minutes.", rules, place, minutes);
   }
 
   /** Returns whether these lines of a source file contain a method of the solution. */

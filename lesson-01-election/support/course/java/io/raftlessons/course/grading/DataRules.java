@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /** Finds out whether a failed test shows that a rule which protects data is broken. */
 final class DataRules {
-  /** Matches the failure of a simulation: the seed, the step, and the check that failed. */
-  private static final Pattern CHECK = Pattern.compile("(?s)seed \\d+ step \\d+: ([A-Z]\\w*): .*");
+  /** Matches the failure of a simulation: the seed, the event, and the check that failed. */
+  private static final Pattern CHECK = Pattern.compile("(?s)seed \\d+ event \\d+: ([A-Z]\\w*): .*");
 
   /** The checks of a simulation whose failure does not mean that data is lost or wrong. */
   private static final Set<String> HARMLESS =

@@ -29,7 +29,7 @@ final class NextExercise {
           (next.get() + " " + score.title(next.get())).strip(), next.get());
     }
     if (!details.red().isEmpty()) {
-      return "Next: the first red test above. Each single step is right, so check the order of the steps";
+      return "Next: the first red test above. Each single action is right, so check their order";
     }
     return score.complete()
         ? "Next: find bugs with your own tests. Run them with ./lab hunt"

@@ -64,7 +64,7 @@ public final class PlayAnswers {
     }
     List<String> lines = request.subList(1, request.size());
     if (lines.size() > MAX_LINES) {
-      return refused("a play has at most " + MAX_LINES + " steps. Start a new one");
+      return refused("a play has at most " + MAX_LINES + " moves. Start a new one");
     }
     Optional<LessonPlay> lesson = lessons.apply(first.group(1), first.group(3));
     if (lesson.isEmpty()) {

@@ -90,7 +90,7 @@ public final class PlayCommand {
             .resolve(place.name() + ".script");
     if (!Files.exists(file) || !place.lesson().equals(lesson.lesson())) {
       throw new UsageException(
-          name + " cannot be played by hand. './lab trace " + name + "' shows it step by step");
+          name + " cannot be played by hand. './lab trace " + name + "' shows it event by event");
     }
     return PlayStart.of(lesson, Script.parse(place.name() + ".script", TextFile.readString(file)));
   }

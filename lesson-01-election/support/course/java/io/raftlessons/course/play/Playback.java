@@ -126,7 +126,7 @@ final class Playback {
       stop =
           new Stop(
               line,
-              "this step needs exercise " + notStarted.exercise() + ", which you have not started");
+              "this move needs exercise " + notStarted.exercise() + ", which you have not started");
     } catch (ScriptException wrong) {
       stop = new Stop(line, wrong.reason());
     } catch (RuntimeException | AssertionError failure) {

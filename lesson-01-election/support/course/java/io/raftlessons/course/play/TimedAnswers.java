@@ -25,7 +25,7 @@ record TimedAnswers(UnaryOperator<String> answers, Duration limit)
       return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return PlayAnswers.refused(
-          "the servers did not finish this step within "
+          "the servers did not finish this move within "
               + limit.toSeconds()
               + " s. Start ./lab play again");
     } catch (ExecutionException e) {

@@ -70,7 +70,8 @@ public final class Failure {
     Throwable violation = cause("io.raftlessons.sim.Violation");
     String where = "";
     if (said.containsKey(SharedCredit.SEED)) {
-      where = "seed " + said.get(SharedCredit.SEED) + " step " + said.get(SharedCredit.STEP) + ": ";
+      where =
+          "seed " + said.get(SharedCredit.SEED) + " event " + said.get(SharedCredit.STEP) + ": ";
     }
     return where + String.join("\n", lines(violation == null ? named(thrown) : message(violation)));
   }

@@ -92,11 +92,11 @@ public final class Figure {
     if (spec.from() < 0 || spec.from() > spec.to() || spec.to() >= run.size()) {
       throw new IllegalArgumentException(
           spec.name()
-              + ": there are no steps "
+              + ": there are no events "
               + spec.from()
               + "-"
               + spec.to()
-              + "; the last step is "
+              + "; the last event is "
               + (run.size() - 1));
     }
     return new Figure(run, spec, List.of()).draw();
@@ -125,7 +125,7 @@ public final class Figure {
             + " patternTransform=\"rotate(45)\"><line class=\"hatchline\" x1=\"0\" y1=\"0\""
             + " x2=\"0\" y2=\"7\"/></pattern></defs>");
     line("<rect class=\"paper\" width=\"%d\" height=\"%d\" rx=\"6\"/>", WIDTH, whole);
-    text("dim", 6, 20, moves.isEmpty() ? "step" : "move");
+    text("dim", 6, 20, moves.isEmpty() ? "event" : "move");
     for (String lane : lanes) {
       text("head", x(lane) - 4 * lane.length(), 20, lane);
     }
@@ -135,7 +135,7 @@ public final class Figure {
     rows.forEach((number, y) -> event(run.events.get(number), y));
     if (!logs.isEmpty()) {
       int y = diagram + 24;
-      text("dim", 6, y - 4, "logs after step " + spec.to() + "; solid: committed");
+      text("dim", 6, y - 4, "logs after event " + spec.to() + "; solid: committed");
       for (String log : logs) {
         line("<g transform=\"translate(0 %d)\">%s</g>", y, log);
         y += CELL - 4;

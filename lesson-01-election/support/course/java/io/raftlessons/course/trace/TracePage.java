@@ -75,7 +75,7 @@ public final class TracePage {
   private static String table(Recording run, RunDescription about) {
     StringBuilder out = new StringBuilder("<h1>" + escape(about.text()) + "</h1>\n<table>");
     out.append("<caption>").append(escape(about.repeat())).append("</caption>\n");
-    out.append("<tr><th>step<th>ms<th>server<th>message<th>event</tr>\n");
+    out.append("<tr><th>event<th>ms<th>server<th>message<th>what happened</tr>\n");
     List<Event> events = run.events;
     for (Event event :
         events.subList(Math.max(0, events.size() - ROWS_WITHOUT_SCRIPT), events.size())) {

@@ -8,7 +8,7 @@ const choices = id => current.broken ? [] : current.choices.filter(c => c.server
 
 function button(label, command, hint) {
   const isNext = command === marked();
-  return el('button', {'data-command': command, class: isNext ? 'next' : undefined, 'aria-label': hint && hint + (isNext ? ' (next step)' : ''), title: command}, label);
+  return el('button', {'data-command': command, class: isNext ? 'next' : undefined, 'aria-label': hint && hint + (isNext ? ' (next move)' : ''), title: command}, label);
 }
 
 function role(server) {

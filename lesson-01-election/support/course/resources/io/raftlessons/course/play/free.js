@@ -33,7 +33,7 @@ function settings(play, lesson) {
 
 /* Returns the paragraphs that suggest what to try. */
 function ideas(play, lesson, bug) {
-  if (play.seed) return paragraphs(`Messages arrive in any order, some are lost, and servers crash. Click **Next step**, or any other button to continue in your own way.${inPage ? ' The address of this page leads back to this play.' : ''}`);
+  if (play.seed) return paragraphs(`Messages arrive in any order, some are lost, and servers crash. Click **Next move**, or any other button to continue in your own way.${inPage ? ' The address of this page leads back to this play.' : ''}`);
   return bug ? [el('p', {}, 'These servers contain a bug: ', el('b', {}, bug.title), '. Can you make them break a rule?'), ...(ahead() ? [] : [el('p', {}, el('button', {id: 'solve'}, 'Show me how'))])] : paragraphs(lesson.ideas);
 }
 

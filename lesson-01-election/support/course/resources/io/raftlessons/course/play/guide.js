@@ -56,7 +56,7 @@ function sceneTexts(scene, moved) {
     el('div', {class: 'buttons'},
       // On a narrow screen, the marked button is far below the text.
       choice || message ? el('button', {id: 'shortcut', 'data-does': scene.next}, message ? `${message.to}: Deliver “${nameOf(message)}”` : (choice.server && choice.server + ': ') + choice.label) : '',
-      !ended && moved ? el('button', {id: 'again', class: choice || message ? undefined : 'next'}, 'Try this step again') : '')];
+      !ended && moved ? el('button', {id: 'again', class: choice || message ? undefined : 'next'}, 'Try this move again') : '')];
 }
 
 /* Returns the author's comments on the last step. Without comments, returns ideas for free play. */
@@ -67,7 +67,7 @@ function story() {
   while (begin > 0 && isComment(play.lines[begin - 1])) begin--;
   const texts = play.lines.slice(begin, end).map(line => line.slice(1));
   const bug = P.impl.startsWith('bug:') && !texts.length ? paragraphs(`These servers contain the bug ${P.impl.slice(4)}. Can you make them break a rule? \`./lab bug ${P.impl.slice(4)}\` explains the bug.`) : [];
-  const next = ahead() && !current.broken ? [el('p', {}, el('button', {id: 'ahead'}, 'Next step'), ' ', el('code', {}, ahead()))] : [];
+  const next = ahead() && !current.broken ? [el('p', {}, el('button', {id: 'ahead'}, 'Next move'), ' ', el('code', {}, ahead()))] : [];
   const about = texts.length ? texts.map(text => el('p', {}, text)) : current.broken ? [] : ideas(play, lesson(play), bugOf(play));
   return [el('h2', {}, play.title), ...next, ...bug, ...about];
 }
@@ -91,10 +91,10 @@ function onward() {
 }
 
 /* Returns the alert for a step at which a server deviates from the script. */
-const deviation = sentence => [el('h2', {}, sentence), el('p', {}, 'The script expects something else from this step on. You can undo and repeat the step.')];
+const deviation = sentence => [el('h2', {}, sentence), el('p', {}, 'The script expects something else from this move on. You can undo and repeat the move.')];
 
 function alarm(rule, bug) {
-  return [el('h2', {}, 'This step breaks a rule: ' + rule.seen), el('p', {}, el('b', {}, rule.name), rule.rule ? `: ${rule.rule}` : '', rule.source ? el('span', {class: 'soft'}, ` (Raft paper, ${rule.source})`) : ''), bug ? el('p', {}, el('b', {}, bug.title), '. ', bug.text) : '', el('p', {}, 'The play ends here. Undo the step to continue.')];
+  return [el('h2', {}, 'This move breaks a rule: ' + rule.seen), el('p', {}, el('b', {}, rule.name), rule.rule ? `: ${rule.rule}` : '', rule.source ? el('span', {class: 'soft'}, ` (Raft paper, ${rule.source})`) : ''), bug ? el('p', {}, el('b', {}, bug.title), '. ', bug.text) : '', el('p', {}, 'The play ends here. Undo the step to continue.')];
 }
 
 /* Tells a screen reader what the last step has caused. While time runs, only a change of the leader is worth an interruption. */

@@ -113,7 +113,7 @@ let rowOf = new Map();
 function heads() {
   rowOf = new Map(rows.filter(r => !r.pill && !r.predict).map(r => [r.p, r]));
   let out = `<svg class="diagram" width="${width}" height="28">`;
-  out += `<text class="dim" x="6" y="18">${view.moves ? 'move' : 'step'}</text>`;
+  out += `<text class="dim" x="6" y="18">${view.moves ? 'move' : 'event'}</text>`;
   if (width >= NARROW) out += `<text class="dim" x="${GUTTER - 8}" y="18" text-anchor="end">ms</text>`;
   shown.forEach(n => out += `<text class="head headbtn" data-n="${esc(n)}" x="${laneX[n]}" y="18" text-anchor="middle">${esc(n)}<title>hide ${esc(n)}</title></text>`);
   if (columns.clients < width) out += `<text class="head" x="${columns.clients + 6}" y="18">clients</text>`;
@@ -218,7 +218,7 @@ function rowText(out, r) {
   const e = EV[r.p], y = r.y + ROW / 2 + 4, {names, labels} = columns, room = columns.clients - names;
   if (r.predict) { out.push(`<text class="say" x="${names}" y="${y}">${textLines(['What happens next?', 'Press ▶ to see it.'], names, '', 0)}</text>`); return; }
   if (r.pill) {
-    out.push(`<rect class="pill" x="${names - 6}" y="${r.y + 3}" width="${room}" height="${ROW - 6}" rx="8" pointer-events="none"/><text class="dim" x="${names}" y="${y}" pointer-events="none">⋯ ${r.pill} quiet step${r.pill > 1 ? 's' : ''}</text>`);
+    out.push(`<rect class="pill" x="${names - 6}" y="${r.y + 3}" width="${room}" height="${ROW - 6}" rx="8" pointer-events="none"/><text class="dim" x="${names}" y="${y}" pointer-events="none">⋯ ${r.pill} quiet event${r.pill > 1 ? 's' : ''}</text>`);
     return;
   }
   if (r.say) {

@@ -3,7 +3,7 @@ load(JSON.parse($('data').textContent));
 
 function left(state, before) {
   const e = EV[view.cursor], roles = {LEADER: '★ leader', CANDIDATE: '◆ candidate', FOLLOWER: 'follower'};
-  let out = '<h2>State after step ' + e.i + '</h2><table class="state"><thead><tr><th>server<th>role<th>' + UNIT + '<th>vote<th>leader</tr></thead>';
+  let out = '<h2>State after event ' + e.i + '</h2><table class="state"><thead><tr><th>server<th>role<th>' + UNIT + '<th>vote<th>leader</tr></thead>';
   for (const n of NODES) {
     const s = state[n] || {}, b = before[n] || {}, c = f => s[f] !== b[f] ? ' class="chg"' : '';
     out += `<tr><th scope="row">${esc(n)}</th>` + (s.role ? `<td class="role${s.role !== b.role ? ' chg' : ''}" style="color:var(--t${s.currentTerm % 8})">${roles[s.role] || esc(s.role)}<td${c('currentTerm')}>${esc(s.currentTerm)}<td${c('votedFor')}>${esc(s.votedFor)}<td${c('leader')}>${esc(s.leader)}` : '<td colspan="4" class="soft">down') + '</tr>';
@@ -85,8 +85,8 @@ function go(p, quiet) {
   $('where').textContent = `#${e.i} of ${EV[N - 1].i}`;
   $('tick').style.left = (p + .5) / N * 100 + '%';
   $('bar').setAttribute('aria-valuenow', p);
-  $('bar').setAttribute('aria-valuetext', `step ${e.i}: ${title(e)}`);
-  $('live').textContent = `Step ${e.i} of ${EV[N - 1].i}. ${sentence(e)}${p === BAD ? '. Failure: ' + D.verdict.text : ''}`;
+  $('bar').setAttribute('aria-valuetext', `event ${e.i}: ${title(e)}`);
+  $('live').textContent = `Event ${e.i} of ${EV[N - 1].i}. ${sentence(e)}${p === BAD ? '. Failure: ' + D.verdict.text : ''}`;
   if (!quiet) try { history.replaceState(null, '', '#' + e.i); } catch (x) { location.hash = e.i; }
 }
 const step = (by, ok) => { for (let p = view.cursor + by; p >= 0 && p < N; p += by) if (ok(p)) return go(p); };

@@ -172,7 +172,7 @@ class ScriptTest {
     String same = "  role=LEADER leader=b log=[1:1]";
     assertThat(difference(block, "b: x", same, "  end").isEmpty()).isTrue();
     assertThat(difference(block, "b: x", same, "  votes=[b, c, d]", "  other").text())
-        .isEqualTo("x.script:8:\n  step:     b: x\n  expected:   end\n  happened:   other\n");
+        .isEqualTo("x.script:8:\n  event:    b: x\n  expected:   end\n  happened:   other\n");
     assertThat(difference(block, "b: x", "  role=LEADER", "  end").isEmpty()).isFalse();
   }
 
@@ -186,7 +186,7 @@ class ScriptTest {
         .isEqualTo(
             """
             x.script:9:
-              step:     b: wakes
+              event:    b: wakes
               expected:   y
               expected:   z
               happened:   Y

@@ -74,7 +74,7 @@ class CostsTest {
   void callWithTooManyStepsStopsItsWorkload() throws IOException {
     Costs costs =
         measure("boolean free", "for (Entry a : log) { for (Entry b : log) {} } boolean free");
-    assertThat(costs.notes()).singleElement().asString().contains("takes too many steps");
+    assertThat(costs.notes()).singleElement().asString().contains("runs too long in one call");
   }
 
   @Test

@@ -35,10 +35,10 @@ class WhyCommandTest {
   void listedLineIsExplainedWithDifferenceRuleAndStory() throws Exception {
     String list = why("");
 
-    assertThat(list).startsWith("Warning: this shows our solution of step 2.");
+    assertThat(list).startsWith("Warning: this shows our solution of lesson 2.");
     assertThat(why(lineOf(list, "story   if (copies >")))
         .containsSubsequence(
-            "Warning: this shows our solution of step 2.",
+            "Warning: this shows our solution of lesson 2.",
             "== commitByCounting",
             "+      if (copies > servers / 2) {",
             "A leader counts copies only for an entry of its own term",
@@ -64,7 +64,7 @@ class WhyCommandTest {
   @Test
   void harmlessLineOfStep1IsFoundByNameAndHasNoStory() throws Exception {
     assertThat(why("--step 1 candidateKeepsItsRole"))
-        .contains("solution of step 1", "-      role = Role.FOLLOWER;", "would do no harm")
+        .contains("solution of lesson 1", "-      role = Role.FOLLOWER;", "would do no harm")
         .doesNotContain("Broken rule:");
   }
 
@@ -80,7 +80,7 @@ class WhyCommandTest {
       value = {
         "1            | line 1 of PlainRaft.java has no explanation. The nearest line with one is",
         "--step 1 0   | but no line 0. ./lab raft why --step 1 lists the lines",
-        "PlainStore:3 | step 2 has no file PlainStore.java",
+        "PlainStore:3 | lesson 2 has no file PlainStore.java",
         "vote         | 'vote' is neither a line number nor the name of an explanation",
         "--step 6     | --step takes a number from 1 to 5, not '6'",
         "--step       | --step takes a number from 1 to 5, not ''",

@@ -142,7 +142,7 @@ final class Node implements ReadOutside {
     try {
       network.solution.guard().accept(observed);
     } catch (EndlessLoop | StackOverflowError e) {
-      throw failure("takes too many steps for one call", e);
+      throw failure("runs too long in one call", e);
     } catch (RuntimeException | AssertionError | LinkageError e) {
       throw failure("throws " + e.getClass().getName(), e);
     }

@@ -239,7 +239,7 @@ final class PlayedServer implements Server {
     void leaveDriver() {
       driver = null;
       if (changedUnseen && !actor.isDown()) {
-        note("takes more steps that are not shown");
+        note("has more events that are not shown");
       }
     }
 

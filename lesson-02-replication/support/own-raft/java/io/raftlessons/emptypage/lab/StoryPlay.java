@@ -78,7 +78,7 @@ public record StoryPlay(Implementation implementation, Goal goal) implements Les
               StoryPlay::term)
           .add(
               "strict",
-              "also stops at a step that does harm only in a rare history. Use it right after cluster",
+              "also stops at an action that does harm only in a rare history. Use it right after cluster",
               0,
               0,
               (stage, command) -> referee(stage, command).applyPrecautions());

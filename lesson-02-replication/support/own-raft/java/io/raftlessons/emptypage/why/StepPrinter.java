@@ -66,7 +66,7 @@ record StepPrinter(Step step, PrintStream out) {
       out.println(file.code(mark.line()));
       if (!mark.diff().isEmpty()) {
         out.println();
-        out.println("We change the solution of step " + mark.step() + ":");
+        out.println("We change the solution of lesson " + mark.step() + ":");
         mark.diff().forEach(out::println);
       }
       out.println();
@@ -100,7 +100,7 @@ record StepPrinter(Step step, PrintStream out) {
     out.println(
         String.format(
             Locale.ROOT,
-            "Warning: this shows our solution of step %d. If you want to write your own, do that first.",
+            "Warning: this shows our solution of lesson %d. If you want to write your own, do that first.",
             step.number()));
   }
 

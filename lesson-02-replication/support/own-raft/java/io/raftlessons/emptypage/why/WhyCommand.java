@@ -98,7 +98,7 @@ public final class WhyCommand implements RaftSubcommand {
       throw new UsageException(
           String.format(
                   Locale.ROOT,
-                  "'%s' is neither a line number nor the name of an explanation in step %d. %s lists the",
+                  "'%s' is neither a line number nor the name of an explanation in lesson %d. %s lists the",
                   text,
                   step.number(),
                   command)
@@ -114,7 +114,7 @@ public final class WhyCommand implements RaftSubcommand {
       throw new UsageException(
           String.format(
               Locale.ROOT,
-              "step %d has no file %s. It has %s",
+              "lesson %d has no file %s. It has %s",
               step.number(),
               name,
               String.join(", ", names)));
@@ -127,7 +127,7 @@ public final class WhyCommand implements RaftSubcommand {
       throw new UsageException(
           String.format(
               Locale.ROOT,
-              "%s of step %d has the lines 1 to %d, but no line %d. %s lists the lines",
+              "%s of lesson %d has the lines 1 to %d, but no line %d. %s lists the lines",
               file.name(),
               step.number(),
               file.lines().size(),

@@ -44,7 +44,6 @@ record Task(
     List<String> given,
     List<StageStep> steps,
     Map<String, Object> details) {
-  private static final String STEP = "README, step ";
   private static final String INTERFACES = "/src/main/java/io/raftlessons/emptypage/";
 
   static Task of(Lesson lesson, Assignment exercise) throws IOException {
@@ -58,14 +57,13 @@ record Task(
                   "contract", String.join("\n", method.contract()).stripIndent(),
                   "solution", String.join("\n", method.solution()).stripIndent())));
     }
-    boolean isStep = exercise.place().startsWith(STEP);
     String name = "Exercise " + exercise.id();
     return new Task(
         exercise.id(),
         name,
         exercise.title(),
-        lesson.name() + "/" + (isStep ? "exercises/README.md" : exercise.place()),
-        isStep ? "Step " + exercise.place().substring(STEP.length()) + ":" : name,
+        lesson.name() + "/" + exercise.place(),
+        name,
         givenFiles(lesson, exercise),
         List.of(),
         Map.of("methods", methods, "hints", Hints.of(exercise), "minutes", exercise.minutes()));

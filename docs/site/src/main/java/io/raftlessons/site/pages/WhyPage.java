@@ -49,7 +49,7 @@ final class WhyPage {
     List<Step> steps = Walkthrough.read().steps();
     StringBuilder main = new StringBuilder(text.article(addresses, ""));
     main.append(Html.resource("templates/examples.html"));
-    main.append("<nav class=\"step-links actions\" aria-label=\"Steps\">\n");
+    main.append("<nav class=\"step-links actions\" aria-label=\"Lessons\">\n");
     for (Step step : steps) {
       main.append(
           String.format(
@@ -82,7 +82,7 @@ final class WhyPage {
             "<section class=\"step\" id=\"step-%d\"%s>\n",
             step.number(),
             step.number() == 1 ? "" : " hidden"));
-    html.append(String.format(Locale.ROOT, "<h2>Step %d: %s</h2>\n", step.number(), topic(step)));
+    html.append(String.format(Locale.ROOT, "<h2>Lesson %d: %s</h2>\n", step.number(), topic(step)));
     html.append(Html.resource("templates/signs.html"));
     if (step.files().size() > 1) {
       html.append("<nav class=\"actions\" aria-label=\"Files\">\n");
@@ -98,7 +98,7 @@ final class WhyPage {
       html.append(
           String.format(
               Locale.ROOT,
-              "<p><a href=\"#step-%d\">Step %1$d: %s</a></p>\n",
+              "<p><a href=\"#step-%d\">Lesson %1$d: %s</a></p>\n",
               step.number() + 1,
               TOPICS.get(step.number())));
     }
@@ -168,7 +168,7 @@ final class WhyPage {
               mark.id(),
               kind(mark),
               String.format(
-                  Locale.ROOT, "Step %d, %s, line %d", step.number(), file.name(), number),
+                  Locale.ROOT, "Lesson %d, %s, line %d", step.number(), file.name(), number),
               explanation(step, mark)));
     }
     return html + "</details>\n";
@@ -191,7 +191,8 @@ final class WhyPage {
     html.append("<p class=\"kind\">%s</p>\n".formatted(heading(mark)));
     if (!mark.diff().isEmpty()) {
       if (mark.step() != step.number()) {
-        html.append("<p class=\"soft\">We change the solution of step " + mark.step() + ":</p>\n");
+        html.append(
+            "<p class=\"soft\">We change the solution of lesson " + mark.step() + ":</p>\n");
       }
       html.append(
           "<pre><code class=\"language-diff\">%s</code></pre>\n"

@@ -30,7 +30,7 @@ class AssignmentTest {
     List<Assignment> two = parse(ONE + "\n" + ONE.replace("1.1", "1.2").replace("First", "Second"));
     assertThat(two).extracting(Assignment::title).containsExactly("First", "Second");
     assertThat(Assignment.find(two, "1.2").summary())
-        .isEqualTo("RV-2. exercises/README, step 4; about 20 minutes.");
+        .isEqualTo("RV-2. exercises/README.md; about 20 minutes.");
     assertThat(parse(ONE.replace("step: 4", "chapter: chapters/5.1-x.md")).get(0).summary())
         .isEqualTo("RV-2. chapters/5.1-x.md; about 20 minutes.");
     assertThatThrownBy(() -> Assignment.find(two, "1.3"))

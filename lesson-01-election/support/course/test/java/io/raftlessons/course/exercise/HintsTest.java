@@ -20,7 +20,7 @@ class HintsTest {
     assertThat(hints.next(vote("1.3")))
         .isEqualToNormalizingNewlines(
             """
-            Exercise 1.3: Vote. RV-2. exercises/README, step 4; about 20 minutes.
+            Exercise 1.3: Vote. RV-2. exercises/README.md; about 20 minutes.
             Hint 1 of 3:
               think
             To see the next hint, repeat this command.
@@ -54,6 +54,6 @@ class HintsTest {
     Files.writeString(folder.resolve(id + ".txt"), hints);
     ExerciseMethod method =
         ExerciseMethod.of(new Lesson(directory), "election.ReferenceElection#onRequestVote");
-    return new Assignment(id, "Vote", List.of(method), "RV-2", 20, 2, "README, step 4");
+    return new Assignment(id, "Vote", List.of(method), "RV-2", 20, 2, "exercises/README.md");
   }
 }

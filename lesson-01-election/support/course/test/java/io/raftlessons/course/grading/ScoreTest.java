@@ -65,7 +65,7 @@ class ScoreTest {
                 passed(good),
                 new Grade(bad.id(), State.FAILED, 0, 1, 7, "two votes", "target/traces/X-1.html"),
                 new Grade(open.id(), State.NOT_STARTED, 0, 1, 7, "1.3", ""),
-                new Grade(seeds.id(), State.FAILED, 1, 2, 7, "seed 42 step 57: oh", "")));
+                new Grade(seeds.id(), State.FAILED, 1, 2, 7, "seed 42 event 57: oh", "")));
     String command = "  repeat: ./lab ";
     String title = Assignment.find(Assignment.of(LESSON), "1.2").title();
     assertThat(text)
@@ -76,7 +76,7 @@ class ScoreTest {
             "  page: target/traces/X-1.html",
             command + "rules12",
             "simulation: simulation13 (exercise 1.3, rule FOL-2)",
-            "  seed 42 step 57: oh",
+            "  seed 42 event 57: oh",
             command + "simulation13 -Dsim.seed=42",
             "  done: 1.1",
             "  not started: 1.3",
@@ -198,7 +198,7 @@ class ScoreTest {
     GradedTest timer = ofRule("FOL-2", 70, Section.RULES);
     for (String why :
         List.of("ElectionSafety: n1 and n2 lead", "Liveness: no leader", "no such thing")) {
-      Grade grade = new Grade(seeds.id(), State.FAILED, 299, 300, 7, "seed 4 step 57: " + why, "");
+      Grade grade = new Grade(seeds.id(), State.FAILED, 299, 300, 7, "seed 4 event 57: " + why, "");
       Score score = Score.of(LESSON, "yours", List.of(seeds, timer), List.of(grade, passed(timer)));
       assertThat(score.points()).as(why).isEqualTo(why.startsWith("Election") ? 60 : 99);
     }

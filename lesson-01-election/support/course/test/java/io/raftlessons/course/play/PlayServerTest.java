@@ -69,7 +69,7 @@ class PlayServerTest {
     assertThat(post("lesson-01-election first\nheal")).contains("the first line must be");
     assertThat(post("lesson-01-election 7\nheal")).contains("there is no scene 7");
     assertThat(post("lesson-01-election free" + "\nheal".repeat(PlayAnswers.MAX_LINES + 1)))
-        .contains("at most 2000 steps");
+        .contains("at most 2000 moves");
     assertThat(post("-1\n" + "x".repeat(70_000))).startsWith("HTTP/1.1 413");
     assertThat(answer("GET /other?" + address.getQuery(), address.getAuthority(), ""))
         .startsWith("HTTP/1.1 404");

@@ -205,6 +205,6 @@ class TracePageTest {
         .hasMessage("figures.txt:2: expected 'key: value'");
     assertThatThrownBy(
             () -> Figure.svg(RUN, FigureSpec.parse(figure.replace("3-9", "3-99999")).get(0)))
-        .hasMessageStartingWith("a: there are no steps 3-99999; the last step is");
+        .hasMessageStartingWith("a: there are no events 3-99999; the last event is");
   }
 }
