@@ -38,7 +38,7 @@ public abstract class AbstractReads implements Reads {
   /**
    * Begins to confirm the waiting reads with a round of heartbeats, and chooses their read index:
    * the reads are answered when the log is applied up to there. If this method starts no round, it
-   * is called again after the next step.
+   * is called again after the next turn.
    *
    * <p>A read must never miss a write that any leader has acknowledged before the read arrived.
    *

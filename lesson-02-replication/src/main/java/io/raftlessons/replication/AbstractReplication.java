@@ -24,8 +24,8 @@ import java.util.function.LongSupplier;
  * and the entries for the state machine. The abstract methods are the rules, and {@link
  * ReferenceReplication} implements them.
  *
- * <p>What to send and what to commit is decided once, at the end of each step, and depends only on
- * the state. So a thousand proposals in one step become one write and one message.
+ * <p>What to send and what to commit is decided once, at the end of each turn, and depends only on
+ * the state. So a thousand proposals in one turn become one write and one message.
  */
 public abstract class AbstractReplication implements Replication {
   protected final RaftLog log;
@@ -128,7 +128,7 @@ public abstract class AbstractReplication implements Replication {
   protected abstract long onDisk(Step step, String id);
 
   /**
-   * Commits as much of the leader's log as is safe. Called on the leader at the end of each step.
+   * Commits as much of the leader's log as is safe. Called on the leader at the end of each turn.
    *
    * <p>A later leader must never overwrite a committed entry: think of Figure 8. The commit index
    * never falls.
@@ -215,7 +215,7 @@ public abstract class AbstractReplication implements Replication {
   }
 
   /**
-   * Appends an entry to the leader's log. It reaches the disk and the followers after this step.
+   * Appends an entry to the leader's log. It reaches the disk and the followers after this turn.
    */
   protected final Entry append(Step step, Entry.Builder next) {
     Entry entry = next.build();
@@ -267,7 +267,7 @@ public abstract class AbstractReplication implements Replication {
   }
 
   /**
-   * Commits all entries up to this index. The state machine applies them after this step.
+   * Commits all entries up to this index. The state machine applies them after this turn.
    *
    * @throws IllegalArgumentException if this does not raise the commit index
    */

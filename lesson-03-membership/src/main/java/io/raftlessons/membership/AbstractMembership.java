@@ -32,7 +32,7 @@ import java.util.Set;
  * their callers, and the check of the members' disks. The abstract methods are the rules, and
  * {@link ReferenceMembership} implements them.
  *
- * <p>The next action is decided at the end of each step and depends only on the state: whether the
+ * <p>The next action is decided at the end of each turn and depends only on the state: whether the
  * configuration may be changed, whether a new server has caught up, and whether the target of a
  * leadership transfer has the whole log.
  */
@@ -81,7 +81,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   /**
    * Returns whether this leader may append another configuration now. Called again right after each
    * append. At that moment, {@link #changes} knows the new entry, but {@link #history} does not: it
-   * learns of entries later in the step.
+   * learns of entries later in the turn.
    *
    * <p>Two configurations whose majorities have no server in common must never be in use together,
    * whichever leaders have appended them. A leader that is about to go, because it has lost its
@@ -136,7 +136,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
 
   /**
    * Judges whether a new server is {@code CAUGHT_UP}, still {@code CATCHING_UP}, or {@code
-   * TOO_SLOW}. Called at the end of each step. This method also starts the rounds, of which a
+   * TOO_SLOW}. Called at the end of each turn. This method also starts the rounds, of which a
    * server gets at most {@code Staging.MOST_ROUNDS}. A round may be over as soon as it starts.
    *
    * <p>A server that would delay commits by an election timeout or more must never get its vote. A
@@ -152,7 +152,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
   protected abstract Staging.Pace pace(Staging server, long now, long match, long last);
 
   /**
-   * Gives a server that has caught up its vote, if that is safe now. Called at the end of each step
+   * Gives a server that has caught up its vote, if that is safe now. Called at the end of each turn
    * until the server has its vote or must catch up again.
    *
    * <p>The vote must never break the rules for changes of the configuration. It must never go to a
@@ -167,7 +167,7 @@ public abstract class AbstractMembership implements Membership, PeerListener {
 
   /**
    * Tells the target of a leadership transfer when to start its election. Called on the leader at
-   * the end of each step while the transfer is running.
+   * the end of each turn while the transfer is running.
    *
    * <p>The target must never be sent into an election that its log cannot win. A lost message must
    * not end the transfer, but the target gets only one {@code TimeoutNow} per heartbeat interval.

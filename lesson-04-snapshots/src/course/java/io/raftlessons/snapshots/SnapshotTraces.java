@@ -129,8 +129,8 @@ public final class SnapshotTraces implements LessonTraces {
           "The partition ends, and "
               + old
               + " receives the snapshot. Its own entries conflict with the snapshot. So"
-              + " it deletes its whole log (Figure 13, step 7) and restores the state in"
-              + " the snapshot (step 8).");
+              + " it deletes its whole log (Figure 13, item 7) and restores the state in"
+              + " the snapshot (item 8).");
       world.note("cuts heal");
       world.network().healAll();
       until(() -> applied(old) >= 7 && core(old).currentTerm() == core(fresh).currentTerm());

@@ -114,7 +114,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
 
   /**
    * Continues a transfer when a chunk has been read from the disk. The read takes time, during
-   * which other steps run.
+   * which other turns run.
    *
    * <p>A follower must never get a chunk that its transfer does not wait for.
    *
@@ -163,7 +163,7 @@ public abstract class AbstractSnapshots implements Snapshots, LogListener {
 
   /**
    * Continues to receive a snapshot when a chunk is on disk, and decides what becomes of a complete
-   * one. Other steps have run during the write, so the transfer may have been replaced, and the log
+   * one. Other turns have run during the write, so the transfer may have been replaced, and the log
    * may have grown. A complete snapshot is worth keeping even if the state machine does not need
    * it. The transfer then ends without an answer.
    *

@@ -53,7 +53,7 @@ public enum Rule {
    */
   OLD_TERM_IS_REFUSED(
       Kind.SAFETY,
-      "A server accepts only requests of its current term (Figure 2, step 1 of both receivers)."),
+      "A server accepts only requests of its current term (Figure 2, item 1 of both receivers)."),
 
   /**
    * Two majorities share a server, whose two votes would elect two leaders. Once a term has a
@@ -92,7 +92,7 @@ public enum Rule {
   /** The leader would count a copy that does not exist. */
   SUCCESS_NEEDS_MATCH(
       Kind.SAFETY,
-      "A server accepts AppendEntries, even a heartbeat, only if its log has the entry at prevLogIndex with prevLogTerm (Figure 2, AppendEntries step 2)."),
+      "A server accepts AppendEntries, even a heartbeat, only if its log has the entry at prevLogIndex with prevLogTerm (Figure 2, AppendEntries item 2)."),
 
   /** A skipped or repeated command gives one state machine a different state. */
   APPLY_IN_ORDER(
@@ -210,7 +210,7 @@ public enum Rule {
   /** The leader may have counted the dropped copies for a commit. */
   CONFIRMED_STAYS(
       Kind.SAFETY,
-      "A follower keeps the entries that it has confirmed to its leader (Figure 13, step 6)."),
+      "A follower keeps the entries that it has confirmed to its leader (Figure 13, item 6)."),
 
   /** A log that only grows fills the disk, and then the server stops. */
   LOG_IS_SHORT(

@@ -122,7 +122,7 @@ final class NodeMap {
   private void arrows() {
     down("arrow", Part.OPERATORS, Part.ADMIN, "HTTP");
     down("arrow", Part.CLIENTS, Part.INGRESS, "HTTP");
-    down("arrow both", Part.SERVICE, Part.INVOKER, "journal, steps");
+    down("arrow both", Part.SERVICE, Part.INVOKER, "journal, actions");
     down("arrow", Part.INGRESS, Part.ROUTING, "calls");
     down("arrow", Part.ROUTING, Part.PARTITIONS, "to the leader");
     down("arrow both", Part.PARTITIONS, Part.LOGS, "records");
@@ -143,7 +143,7 @@ final class NodeMap {
     int y = Part.ROUTING.centerY();
     drawing.line(
         "arrow", x, Part.INVOKER.bottom(), x, y, Part.PARTITIONS.right(), Part.PARTITIONS.top());
-    drawing.text("start dim", x + 8, y - 30, "steps");
+    drawing.text("start dim", x + 8, y - 30, "actions");
 
     drawing.line(
         "arrow", Part.LOGS.left(), Part.LOGS.top(), Part.FAILOVER.right(), Part.FAILOVER.bottom());
