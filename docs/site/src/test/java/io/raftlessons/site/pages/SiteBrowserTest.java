@@ -13,10 +13,8 @@ import com.microsoft.playwright.FrameLocator;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
-import io.raftlessons.browser.Chromium;
 import io.raftlessons.browser.Controls;
 import io.raftlessons.course.Chapter;
 import io.raftlessons.course.Lesson;
@@ -39,10 +37,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,59 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Uses the built site from disk, as a student does. The site must contain the programs {@code
  * compiler}, {@code lesson-1}, {@code raft} and {@code stories}.
  */
-class SiteBrowserTest {
+class SiteBrowserTest extends SiteInChromium {
   private static final String LESSON = "lesson-01-election/index.html";
-  private static final String ELECTION = Addresses.of(Chapter.ELECTION.path());
-  private static final String EMPTY_PAGE = emptyPage(RaftLesson.FIGURE_2);
-
-  /** Selects every element that tells the student about a failure. */
-  private static final String FAILURES = ".verdict.bad, .story, tr.failed, [data-state=failed]";
-
-  /** Ten times what the slowest test takes on an idle machine, because .ci/run keeps it busy. */
-  private static final double TIMEOUT_MILLIS = 240_000;
-
-  @AutoClose private static Chromium chromium;
-
-  /** Errors of scripts, violations of the security policy, and requests to other hosts. */
-  private final List<String> problems = new ArrayList<>();
-
-  private BrowserContext context;
-  private Page page;
-
-  @BeforeAll
-  static void startBrowser() {
-    assertThat(SiteFiles.SITE.resolve("programs/raft.js"))
-        .as("Build the site first: ./mvnw -q -Psite test")
-        .exists();
-    PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
-    chromium = Chromium.start();
-  }
-
-  @BeforeEach
-  void openWindow() {
-    context = chromium.newContext(ColorScheme.LIGHT, 1440, 900);
-    context.setDefaultTimeout(TIMEOUT_MILLIS);
-    context.onWebError(error -> problems.add(error.error()));
-    context.onConsoleMessage(
-        message -> {
-          if (message.type().equals("error")) {
-            problems.add(message.text());
-          }
-        });
-    context.onRequest(
-        request -> {
-          if (!request.url().matches("(?s)(file|blob|data):.*")) {
-            problems.add("request to " + request.url());
-          }
-        });
-    page = context.newPage();
-  }
-
-  @AfterEach
-  void closeWindowAndAssertNoProblems() {
-    context.close();
-    assertThat(problems).isEmpty();
-  }
 
   @Test
   void readerOfALineGuessesFollowsItsStoryByKeyboardAndSharesItWithAPhone() {
@@ -426,22 +369,6 @@ class SiteBrowserTest {
   }
 
   @Test
-  void electionOfLesson1ContinuesInLesson2WithItsVerdict() throws IOException {
-    open(page, ELECTION);
-    write(ElectionStep.oursAsMyRaft() + "// my work");
-    page.keyboard().press("Control+Shift+Enter");
-    assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
-    assertVerdictLeadsToChapterAfter(Chapter.ELECTION);
-    open(page, EMPTY_PAGE);
-    click("Continue in your file");
-    assertThat(page.locator("#run")).hasText("Run Stage 2");
-    assertThat(page.locator(".chip[data-state=passed]:not(.old)")).hasText("Stage 1");
-    assertThat(page.locator("#start")).isHidden();
-    assertThat(page.locator("#notice")).containsText("already has your Raft");
-    assertThat(editorText()).endsWith("// my work");
-  }
-
-  @Test
   void nextLeadsFromTheFrontPageThroughAllChaptersAndPreviousLeadsBack() {
     open(page, "index.html");
     click("Start your own Raft");
@@ -495,17 +422,6 @@ class SiteBrowserTest {
     page.click("#close-files");
     click("Run Stage 1");
     assertThat(verdict()).hasText("Your own Raft: 30 of 30 points");
-  }
-
-  private void assertVerdictLeadsToChapterAfter(Chapter chapter) {
-    Chapter next = chapter.next().orElseThrow();
-    click("Next: chapter " + next.number());
-    assertShows(next);
-  }
-
-  private void assertShows(Chapter chapter) {
-    assertThat(page.locator("h1:visible"))
-        .hasText(Pattern.compile("^" + chapter.number() + "\\. "));
   }
 
   @Test
@@ -980,10 +896,6 @@ class SiteBrowserTest {
     List.of(keys).forEach(page.keyboard()::press);
   }
 
-  private static String emptyPage(RaftLesson lesson) {
-    return Addresses.of(Addresses.emptyPage(lesson));
-  }
-
   private static StudentPart part() throws IOException {
     return StudentPart.of(Lesson.all().get(0)).get(0);
   }
@@ -1007,55 +919,6 @@ class SiteBrowserTest {
   /** Returns the solution of lesson 1 with a mistake. */
   private static String solved(String right, String wrong) throws IOException {
     return replaced(solved(), right, wrong);
-  }
-
-  private static String replaced(String text, String right, String wrong) {
-    assertThat(text).containsOnlyOnce(right);
-    return text.replace(right, wrong);
-  }
-
-  private static void open(Page tab, String address) {
-    tab.navigate(SiteFiles.SITE.toAbsolutePath().toUri() + address);
-  }
-
-  /** Clicks the first visible control with this text. */
-  private void click(String label) {
-    follow(":is(a, button, summary):visible:text-is('" + label + "')");
-  }
-
-  /**
-   * Clicks the first match, and waits for the page that the click may open. A page that is still
-   * loading lacks its style sheet and the actions of its buttons.
-   */
-  private void follow(String selector) {
-    page.locator(selector).first().click();
-    page.waitForLoadState();
-  }
-
-  /** Replaces the text of the editor, as pasting does. */
-  private void write(String text) {
-    page.click("#editor");
-    page.keyboard().press("Control+a");
-    page.keyboard().insertText(text);
-  }
-
-  private void append(String text) {
-    page.click("#editor");
-    page.keyboard().press("Control+End");
-    page.keyboard().insertText(text);
-  }
-
-  private String editorText() {
-    return (String) page.evaluate("workbench.editor.view.getValue()");
-  }
-
-  private Locator verdict() {
-    return page.locator("#panel-result:not(.outdated) .verdict");
-  }
-
-  /** Returns the states in the headings of the chapter that the reader sees. */
-  private Locator stepMarks() {
-    return page.locator("article:visible .step-state");
   }
 
   private FrameLocator diagram() {
