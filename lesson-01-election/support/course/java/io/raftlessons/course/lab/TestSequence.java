@@ -51,6 +51,7 @@ public final class TestSequence {
     if (result.state() == State.LATER) {
       throw new TestAbortedException("This step comes later. Run all steps to see the next one.");
     }
+    StepList.notes(List.of(result)).forEach(System.out::println);
     if (result.state() != State.PASSED) {
       String text = String.join("\n", StepList.lines(List.of(result)));
       System.out.println(text); // Some editors do not show why a test was aborted.

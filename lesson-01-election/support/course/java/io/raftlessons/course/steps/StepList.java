@@ -8,6 +8,8 @@ import java.util.Optional;
 
 /** Words the results of steps for a terminal. This class also runs in a browser. */
 public final class StepList {
+  private static final String INDENT = " ".repeat("Expected: ".length());
+
   private StepList() {}
 
   /**
@@ -28,6 +30,45 @@ public final class StepList {
       lines.add("");
     }
     lines.addAll(ofChapter(reached.get(reached.size() - 1).step().chapter(), results));
+    return lines;
+  }
+
+  /** Returns a note for each step whose check fails although its stage passes. */
+  public static List<String> notes(List<StepResult> results) {
+    List<String> lines = new ArrayList<>();
+    for (StepResult result : results) {
+      if (result.isOverruled()) {
+        lines.add("");
+        lines.add(note(result.step()));
+        withPrints(result, results).forEach(detail -> lines.add("  " + detail));
+      }
+    }
+    return lines;
+  }
+
+  /** Returns the sentences above the check of a step that {@link StepResult#isOverruled}. */
+  public static String note(ChapterStep step) {
+    return "Note: the stage accepts your class, although the check of chapter "
+        + step.chapter().number()
+        + ", step "
+        + step.number()
+        + " does not pass. The check costs no points.";
+  }
+
+  /** Returns the one check whose prints a report shows: the next step, or else the first note. */
+  public static Optional<StepResult> printing(List<StepResult> results) {
+    Optional<StepResult> next = StepResult.first(State.NEXT, results);
+    return next.isPresent() ? next : results.stream().filter(StepResult::isOverruled).findFirst();
+  }
+
+  /** Returns the lines of a text, with a label such as "Seen:" before the first one. */
+  public static List<String> labelled(String label, String text) {
+    List<String> lines = new ArrayList<>();
+    String prefix = label + INDENT.substring(label.length());
+    for (String line : text.split("\n", -1)) {
+      lines.add(prefix + line);
+      prefix = INDENT;
+    }
     return lines;
   }
 
@@ -58,7 +99,17 @@ public final class StepList {
       String word = result.state().word();
       String column = "  " + word + " ".repeat(width - word.length());
       lines.add(column + "step " + result.step().number() + "  " + result.step().title());
-      result.details().forEach(detail -> lines.add(" ".repeat(column.length()) + detail));
+      if (!result.isOverruled()) {
+        withPrints(result, all).forEach(detail -> lines.add(" ".repeat(column.length()) + detail));
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> withPrints(StepResult result, List<StepResult> all) {
+    List<String> lines = new ArrayList<>(result.details());
+    if (!result.printed().isEmpty() && printing(all).equals(Optional.of(result))) {
+      lines.addAll(labelled("Printed:", String.join("\n", result.printed())));
     }
     return lines;
   }

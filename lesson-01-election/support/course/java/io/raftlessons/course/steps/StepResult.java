@@ -7,9 +7,12 @@ import java.util.Optional;
 /**
  * The state of a step in a student's class. This class also runs in a browser.
  *
- * @param details what the check of an open step did, expected and saw; empty for other steps
+ * @param details what a failed check did, expected and saw, or how to begin an optional step; empty
+ *     for other steps
+ * @param printed the student's prints during the script that the details describe
  */
-public record StepResult(ChapterStep step, State state, List<String> details) {
+public record StepResult(
+    ChapterStep step, State state, List<String> details, List<String> printed) {
   public enum State {
     PASSED,
 
@@ -29,6 +32,20 @@ public record StepResult(ChapterStep step, State state, List<String> details) {
 
   public StepResult(ChapterStep step, State state) {
     this(step, state, List.of());
+  }
+
+  public StepResult(ChapterStep step, State state, List<String> details) {
+    this(step, state, details, List.of());
+  }
+
+  /** Returns this result of a failed check for a class that has passed the stage. */
+  public StepResult overruled() {
+    return new StepResult(step, State.PASSED, details, printed);
+  }
+
+  /** Returns whether the step has passed only because the stage accepts the class. */
+  public boolean isOverruled() {
+    return state == State.PASSED && !details.isEmpty();
   }
 
   /** Returns the step to work on: the next one, or else the first optional one. */

@@ -23,9 +23,17 @@ public final class LoopTurns {
   /** The length from which a log raises the limits no further. No walk needs a longer one. */
   private static final int LONGEST_LOG = 600;
 
+  /**
+   * How many of the student's methods may begin between two turns, as a multiple of the limit of a
+   * call. A stream runs several lambdas for each element, in a loop whose turns nobody counts.
+   */
+  private static final int METHODS_PER_TURN = 5;
+
   // The running call
   private static int turns;
   private static int limit = PER_CALL;
+  private static int methodsSinceTurn;
+  private static int methodLimit = METHODS_PER_TURN * PER_CALL;
 
   /** The turns that the calls to this object have been granted, and have not used. */
   private long unused = RESERVE;
@@ -35,11 +43,22 @@ public final class LoopTurns {
   /** Starts the count of a call at 0. */
   public static void restart() {
     turns = 0;
+    methodsSinceTurn = 0;
   }
 
   /** Counts a turn, and returns whether the running call is still within its limit. */
   public static boolean tryTurn() {
+    methodsSinceTurn = 0;
     return ++turns <= limit;
+  }
+
+  /** Counts the start of a method, and returns whether the running call is within its limit. */
+  public static boolean tryMethod() {
+    if (++methodsSinceTurn <= methodLimit) {
+      return true;
+    }
+    turns = Math.max(turns, limit); // so that the search for a short story knows the cost
+    return false;
   }
 
   /** Sets the limit of a call in a group whose longest log has a number of entries. */
@@ -48,6 +67,7 @@ public final class LoopTurns {
     int forSearches = SEARCHES_PER_ENTRY * entries * entries;
     unused += PER_AVERAGE_CALL + forSearches;
     limit = (int) Math.min(unused, PER_CALL + forSearches);
+    methodLimit = METHODS_PER_TURN * (PER_CALL + forSearches);
     restart();
   }
 
@@ -55,6 +75,8 @@ public final class LoopTurns {
   void endCall() {
     unused -= turns;
     limit = PER_CALL;
+    methodsSinceTurn = 0;
+    methodLimit = METHODS_PER_TURN * PER_CALL;
   }
 
   static int ofLastCall() {

@@ -19,10 +19,13 @@ import io.raftlessons.emptypage.store.Store;
 import io.raftlessons.emptypage.store.Store.Request;
 import io.raftlessons.emptypage.store.Store.StoreOutside;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 public final class WatchedServer {
   /** Ticks after which an election is overdue. The interface allows timeouts up to 60 ticks. */
   static final int PATIENCE = 100;
+
+  /** Matches a class in the student's package or below, but none in a package of the course. */
+  private static final Pattern STUDENTS_CLASS =
+      Pattern.compile(
+          "io\\.raftlessons\\.emptypage\\.(?!(RaftServer|archive|bucket|carry|check|cost|ingress|lab"
+              + "|members|network|node|replica|run|server|snapshotfile|snapshots|steps|storage|store|why)\\b).*");
 
   final int id;
   int lastApplied;
@@ -458,14 +467,11 @@ public final class WatchedServer {
     ticksWithoutReason = 0;
   }
 
-  /** Returns the innermost lines of the student's code in a stack trace, or "" if it has none. */
+  /** Returns each line of the student's code in a stack trace once, or "" if it has none. */
   public static String place(StackTraceElement[] stack) {
-    List<String> lines = new ArrayList<>();
+    Set<String> lines = new LinkedHashSet<>();
     for (StackTraceElement frame : stack) {
-      String type = frame.getClassName();
-      if (type.matches(
-              "io\\.raftlessons\\.emptypage\\.(lesson\\d\\.)?(?!RaftServer\\b)\\w+(\\$.*)?")
-          && lines.size() < 2) {
+      if (STUDENTS_CLASS.matcher(frame.getClassName()).matches()) {
         lines.add(
             frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")");
       }

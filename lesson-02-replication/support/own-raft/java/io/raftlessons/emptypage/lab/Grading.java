@@ -32,7 +32,7 @@ public final class Grading {
     /** Checks the solution in one stage, and hides what it prints. */
     Verdict check(Goal goal) throws InterruptedException;
 
-    /** Checks the steps of a graded stage, and hides what the solution prints. */
+    /** Checks the steps of a graded stage, and keeps only the prints of a failed check. */
     default List<StepResult> checkSteps(Verdict verdict) throws InterruptedException {
       return List.of();
     }
@@ -145,6 +145,7 @@ public final class Grading {
     if (!steps.results().isEmpty()) {
       out.accept("");
       StepList.lines(steps.results()).forEach(out);
+      StepList.notes(steps.results()).forEach(out);
     }
     told().flatMap(Verdict::story).ifPresent(story -> printStory(story, out));
     if (solution.hasPrinted()) {
@@ -156,6 +157,12 @@ public final class Grading {
 
   /** Returns the sentences for a student whose solution has printed. */
   public String hiddenPrints() {
+    Optional<StepResult> check = StepList.printing(steps.results());
+    if (check.isPresent() && told().isEmpty()) {
+      return check.get().printed().isEmpty()
+          ? "Your class prints nothing in this check. Your prints in all other runs are hidden."
+          : "These are your prints in this check. Your prints in all other runs are hidden.";
+    }
     return "Your prints are hidden, because thousands of runs make them. "
         + (lesson.hasRaft()
             ? "./lab play raft shows them in the terminal."

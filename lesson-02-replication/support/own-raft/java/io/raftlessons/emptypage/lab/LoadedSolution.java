@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A solution that runs in this JVM, with a {@link BlockingLimit}. */
 final class LoadedSolution implements Grading.Solution {
@@ -67,7 +68,9 @@ final class LoadedSolution implements Grading.Solution {
   /** Returns no steps if the solution blocks, because the stage's story names that line. */
   @Override
   public List<StepResult> checkSteps(Verdict verdict) throws InterruptedException {
-    return withHiddenPrints(() -> StepCheck.runAll(implementation, verdict), place -> List.of());
+    PrintedLines kept = new PrintedLines();
+    return withHiddenPrints(
+        kept, () -> StepCheck.runAll(implementation, verdict, kept::take), place -> List.of());
   }
 
   private void reach(Goal goal, int walks) {
@@ -96,7 +99,13 @@ final class LoadedSolution implements Grading.Solution {
 
   private <T> T withHiddenPrints(Supplier<T> task, Function<String, T> ifBlocked)
       throws InterruptedException {
-    HiddenPrints prints = new HiddenPrints(() -> printed = true);
+    return withHiddenPrints(null, task, ifBlocked);
+  }
+
+  private <T> T withHiddenPrints(
+      @Nullable PrintedLines kept, Supplier<T> task, Function<String, T> ifBlocked)
+      throws InterruptedException {
+    HiddenPrints prints = new HiddenPrints(() -> printed = true, kept);
     try {
       return BlockingLimit.run(task, ifBlocked, () -> report.run());
     } finally {

@@ -28,9 +28,23 @@ public final class LoopLimit {
   public static void turn() {
     BlockingLimit.endIfAbandoned();
     if (!LoopTurns.tryTurn()) {
-      endlessLoop = endlessLoop == null ? new EndlessLoop() : endlessLoop;
-      throw endlessLoop;
+      throw endlessLoop();
     }
+  }
+
+  /**
+   * Counts the start of a method. This count ends a loop of the JDK that calls the student's code,
+   * such as that of an endless stream. The code that {@link #addTo} returns calls this method.
+   */
+  public static void enter() {
+    if (!LoopTurns.tryMethod()) {
+      throw endlessLoop();
+    }
+  }
+
+  private static EndlessLoop endlessLoop() {
+    endlessLoop = endlessLoop == null ? new EndlessLoop() : endlessLoop;
+    return endlessLoop;
   }
 
   /** Runs one call to the student's code, with a new count. */
@@ -44,7 +58,10 @@ public final class LoopLimit {
     }
   }
 
-  /** Returns a class file that calls {@link #turn} before each backward jump. */
+  /**
+   * Returns a class file whose methods call {@link #enter}, and {@link #turn} before each backward
+   * jump.
+   */
   static byte[] addTo(byte[] classFile) {
     ClassWriter writer = new ClassWriter(0);
     ClassVisitor visitor =
@@ -66,9 +83,28 @@ public final class LoopLimit {
 
   private static final class CountingMethod extends MethodVisitor {
     private final Set<Label> passed = new HashSet<>();
+    private final Label start = new Label();
+    private boolean hasLine;
 
     CountingMethod(MethodVisitor next) {
       super(Opcodes.ASM9, next);
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      super.visitLabel(start);
+      count("enter");
+    }
+
+    /** Gives the added call the first line of its method, because a report names that line. */
+    @Override
+    public void visitLineNumber(int line, Label label) {
+      if (!hasLine) {
+        super.visitLineNumber(line, start);
+        hasLine = true;
+      }
+      super.visitLineNumber(line, label);
     }
 
     @Override
@@ -80,10 +116,14 @@ public final class LoopLimit {
     @Override
     public void visitJumpInsn(int opcode, Label target) {
       if (passed.contains(target)) {
-        super.visitMethodInsn(
-            Opcodes.INVOKESTATIC, Type.getInternalName(LoopLimit.class), "turn", "()V", false);
+        count("turn");
       }
       super.visitJumpInsn(opcode, target);
+    }
+
+    private void count(String method) {
+      super.visitMethodInsn(
+          Opcodes.INVOKESTATIC, Type.getInternalName(LoopLimit.class), method, "()V", false);
     }
   }
 }

@@ -1,10 +1,9 @@
 package io.raftlessons.emptypage.steps;
 
 import io.raftlessons.course.steps.StepResult.State;
-import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.Implementation;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** One run of a script. Records its moves, and ends the script at an unmet expectation. */
 public final class Scene {
@@ -13,44 +12,81 @@ public final class Scene {
     private static final long serialVersionUID = 1;
 
     final State state;
-    final transient List<String> details;
 
-    private Ended(State state, List<String> details) {
+    /** What a right class does, or how to begin an optional step. */
+    final String expected;
+
+    final String seen;
+
+    private Ended(State state, String expected, String seen) {
       this.state = state;
-      this.details = details;
+      this.expected = expected;
+      this.seen = seen;
     }
   }
 
-  private static final String INDENT = " ".repeat("Expected: ".length());
-
   private final Implementation implementation;
-  private final List<String> moves = new ArrayList<>();
+  private final Supplier<List<String>> prints;
+  private final Moves moves = new Moves();
 
-  /** Whether the current moves are parts of a move that already has its line. */
-  private boolean isInMove;
+  /** The number of the first call to the student's code that this scene skips, counted from 1. */
+  private final int firstSkippedCall;
 
-  Scene(Implementation implementation) {
+  private int calls;
+
+  /** The number of lines that the moves had at the first skipped call; 0 before that call. */
+  private int linesBeforeSkipping;
+
+  Scene(Implementation implementation, Supplier<List<String>> prints) {
+    this(implementation, prints, Integer.MAX_VALUE);
+  }
+
+  private Scene(
+      Implementation implementation, Supplier<List<String>> prints, int firstSkippedCall) {
     this.implementation = implementation;
+    this.prints = prints;
+    this.firstSkippedCall = firstSkippedCall;
+  }
+
+  /**
+   * Returns a scene that skips the student's code from the last call of this scene on, and that
+   * ends at the next expectation. That expectation is the rule which the last call was about.
+   */
+  Scene withoutLastCall() {
+    return new Scene(implementation, List::of, calls);
+  }
+
+  private void call(Runnable call) {
+    calls++;
+    if (calls == firstSkippedCall) {
+      linesBeforeSkipping = moves.lines().size();
+    }
+    if (!isSkipping()) {
+      call.run();
+    }
+  }
+
+  private boolean isSkipping() {
+    return calls >= firstSkippedCall;
   }
 
   public Implementation implementation() {
-    return implementation;
+    return implementation.guardedBy(this::call);
   }
 
   /** Records what the script does next. */
   public void move(String line) {
-    if (!isInMove) {
-      moves.add(line);
-    }
+    moves.add(line);
   }
 
   /** Records several moves as one line, and makes them. */
   public void move(String line, Runnable parts) {
-    move(line);
-    boolean wasInMove = isInMove;
-    isInMove = true;
-    parts.run();
-    isInMove = wasInMove;
+    moves.add(line, parts);
+  }
+
+  /** Drops the student's prints so far. They belong to calls that the report does not tell. */
+  public void forgetPrints() {
+    List<String> unused = prints.get();
   }
 
   /**
@@ -60,40 +96,37 @@ public final class Scene {
    * @param seen what the student's class has done
    */
   public void expect(boolean isMet, String expected, String seen) {
-    if (!isMet) {
-      throw new Ended(State.NEXT, details(expected, seen));
+    if (!isMet || isSkipping()) {
+      throw new Ended(State.NEXT, expected, seen);
+    }
+  }
+
+  /** Like {@link #expect}, for a condition that only prepares the rule of the script. */
+  void require(boolean isMet, String expected, String seen) {
+    if (!isSkipping()) {
+      expect(isMet, expected, seen);
     }
   }
 
   /** Makes moves in which a class without the step throws, so that the report names the rule. */
   public void expectNoException(Runnable moves, String expected) {
-    try {
-      moves.run();
-    } catch (BrokenRule broken) {
-      expect(false, expected, String.valueOf(broken.getMessage()));
-    }
+    moves.run();
   }
 
   /** Ends the script of an optional step unless the student has begun that step. */
   public void skipUnless(boolean isBegun, String howToBegin) {
-    if (!isBegun) {
-      throw new Ended(State.OPTIONAL, List.of(howToBegin));
+    if (!isBegun && !isSkipping()) {
+      throw new Ended(State.OPTIONAL, howToBegin, "");
     }
   }
 
-  List<String> details(String expected, String seen) {
-    List<String> lines = new ArrayList<>();
-    addLabelled("Check:", String.join("\n", moves), lines);
-    addLabelled("Expected:", expected, lines);
-    addLabelled("Seen:", seen, lines);
-    return lines;
+  Moves moves() {
+    return moves;
   }
 
-  private static void addLabelled(String label, String text, List<String> lines) {
-    String prefix = label + INDENT.substring(label.length());
-    for (String line : text.split("\n", -1)) {
-      lines.add(prefix + line);
-      prefix = INDENT;
-    }
+  /** Returns the lines of the moves that follow the first skipped call. */
+  List<String> skippedMoves() {
+    List<String> lines = moves.lines();
+    return isSkipping() ? lines.subList(linesBeforeSkipping, lines.size()) : List.of();
   }
 }

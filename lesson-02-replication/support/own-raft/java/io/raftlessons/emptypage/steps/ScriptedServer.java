@@ -8,6 +8,7 @@ import io.raftlessons.emptypage.RaftServer.Message;
 import io.raftlessons.emptypage.RaftServer.RequestVote;
 import io.raftlessons.emptypage.RaftServer.RequestVoteReply;
 import io.raftlessons.emptypage.RaftServer.Saved;
+import io.raftlessons.emptypage.check.BrokenRule;
 import io.raftlessons.emptypage.check.CallGuard;
 import io.raftlessons.emptypage.check.Copies;
 import io.raftlessons.emptypage.check.Words;
@@ -19,13 +20,16 @@ import io.raftlessons.emptypage.steps.RecordedOutside.Letter;
 import io.raftlessons.emptypage.store.ReadServer;
 import io.raftlessons.emptypage.store.ReadServer.Probe;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,13 +61,17 @@ public final class ScriptedServer {
   /** The value of {@link #term} when the last move began. */
   private int termBeforeMove;
 
+  /** The last message of each type that has arrived in an exchange since the last move began. */
+  private final Map<Class<?>, String> lastInExchange = new LinkedHashMap<>();
+
   private ScriptedServer(Scene scene, int me, int servers, Saved saved, Snapshot snapshot) {
     this.scene = scene;
     this.me = me;
     this.servers = servers;
     guard = new CallGuard(scene.implementation(), Words.server(me));
     outside = new RecordedOutside(me, guard, saved, snapshot);
-    guard.call(
+    guarded(
+        () -> this + " starts",
         () -> {
           raft = scene.implementation().raft().start(me, servers, saved, snapshot, outside);
           isLeader = raft.isLeader();
@@ -106,22 +114,20 @@ public final class ScriptedServer {
   /** Calls a method of the student's object, as a move with this line. */
   public void call(String line, Consumer<RaftServer> call) {
     begin(line);
-    run(call);
-    pass(REACTION_TICKS, () -> false);
+    run(() -> line, call);
+    awaitReaction();
   }
 
   /** Delivers a {@link Message}, an {@link InstallSnapshot} or a {@link Probe}. */
   public void receive(int from, Object message) {
-    String line = this + " receives from " + Words.server(from) + ": " + Words.message(message);
-    call(line, server -> deliver(server, from, message));
+    call(arrival(from, message), server -> deliver(server, from, message));
   }
 
   /** Delivers a message every 5 ticks, until this server starts an election or that is overdue. */
   public void keepReceiving(int from, IntFunction<?> messageOfRound, String inWords) {
     begin(this + " receives from " + Words.server(from) + " every 5 ticks: " + inWords);
     for (int round = 1; round <= LONGEST_TIMEOUT / 5 && !startsElection(); round++) {
-      Object message = messageOfRound.apply(round);
-      run(server -> deliver(server, from, message));
+      run(from, messageOfRound.apply(round));
       pass(5, this::startsElection);
     }
   }
@@ -154,7 +160,7 @@ public final class ScriptedServer {
   }
 
   public void tick(int ticks) {
-    begin(this + " ticks " + ticks + " times, and receives nothing.");
+    begin(this + " ticks " + ticks + " times.");
     pass(ticks, () -> false);
   }
 
@@ -162,19 +168,23 @@ public final class ScriptedServer {
   public int timeOut() {
     begin(this + " ticks until its election timeout.");
     int ticks = pass(LONGEST_TIMEOUT, this::startsElection);
-    expect(startsElection(), this + " sends RequestVote in a new term within 60 ticks.");
+    boolean asks = startsElection();
+    String expected = this + " sends RequestVote in a new term within 60 ticks.";
+    scene.require(asks, expected, asks ? "" : outside.reactionInWords());
     return ticks;
   }
 
   /** Lets this server time out, and gives it the votes that it asks for. */
   public void winElection() {
     scene.move(
-        this + " wins an election.",
+        this + " wins an election, with a vote from each server that it asks.",
         () -> {
           timeOut();
           RequestVoteReply vote = new RequestVoteReply(term(), true);
           Set<Integer> asked = receivers(RequestVote.class);
-          call("", server -> asked.forEach(voter -> server.receive(voter, vote)));
+          begin("");
+          asked.forEach(voter -> run(voter, vote));
+          awaitReaction();
         });
     expectLeader();
   }
@@ -190,50 +200,65 @@ public final class ScriptedServer {
     scene.move(String.join(" and ", names) + " exchange messages for a while.");
     for (int tick = 0; tick < EXCHANGE_TICKS; tick++) {
       for (ScriptedServer receiver : group) {
-        group.forEach(receiver::receiveNewMessagesOf);
-        receiver.run(RaftServer::tick);
+        group.forEach(receiver::receiveInExchange);
+        receiver.tickOnce();
       }
     }
   }
 
   /** Delivers the messages that another server has sent to this one after its last move. */
   public void receiveFrom(ScriptedServer sender) {
-    begin(this + " receives the last messages of " + sender + ".");
-    receiveNewMessagesOf(sender);
-    pass(REACTION_TICKS, () -> false);
+    List<Object> messages = sender.outside.takeMessagesTo(me);
+    String words = String.join(", ", messages.stream().map(Words::message).distinct().toList());
+    begin(
+        this
+            + " receives the last messages of "
+            + sender
+            + ": "
+            + (words.isEmpty() ? "none" : words));
+    messages.forEach(message -> run(sender.me, message));
+    awaitReaction();
   }
 
   /** Ends the script with this server's reaction to the last move, unless that is as expected. */
   public void expect(boolean isMet, String expected) {
-    scene.expect(isMet, expected, isMet ? "" : outside.reactionInWords());
+    expect(isMet, expected, isMet ? "" : outside.reactionInWords());
+  }
+
+  /** Ends the script unless an expectation about this server is met. */
+  public void expect(boolean isMet, String expected, String seen) {
+    if (!isMet && !lastInExchange.isEmpty()) {
+      String messages = String.join(", and ", lastInExchange.values());
+      scene.moves().extend(this + " last receives " + messages);
+    }
+    scene.expect(isMet, expected, seen);
   }
 
   /** Ends the script unless {@code isLeader} returns a value. */
   public void expectLeader(boolean leads, String expected) {
-    scene.expect(
-        isLeader == leads, expected, "isLeader() of " + this + " returns " + isLeader + ".");
+    expect(isLeader == leads, expected, roleInWords());
   }
 
   /** Ends the script unless this server has started an election in the last move, or has not. */
   public void expectElection(boolean starts, String expected) {
     String seen = this + (starts ? " starts no election." : " starts an election.");
-    scene.expect(startsElection() == starts, expected, seen);
+    expect(startsElection() == starts, expected, seen);
   }
 
   /** Ends the script unless this server has applied exactly these commands since its start. */
   public void expectApplied(List<String> commands, String expected) {
-    scene.expect(outside.applied().equals(commands), expected, outside.appliedInWords());
+    expect(outside.applied().equals(commands), expected, outside.appliedInWords());
   }
 
   /** Ends the script unless this server has applied a command since its start, or has not. */
   public void expectApplied(String command, boolean isApplied, String expected) {
     boolean isMet = outside.applied().contains(command) == isApplied;
-    scene.expect(isMet, expected, outside.appliedInWords());
+    expect(isMet, expected, outside.appliedInWords());
   }
 
   /** Ends the script with the contents of this server's disk, unless they are as expected. */
   public void expectOnDisk(boolean isMet, String expected) {
-    scene.expect(isMet, expected, this + " has saved " + outside.diskInWords());
+    expect(isMet, expected, this + " has saved " + outside.diskInWords());
   }
 
   /** Describes the last messages between this server and another one. */
@@ -249,7 +274,11 @@ public final class ScriptedServer {
   }
 
   private void expectLeader() {
-    expectLeader(true, this + " leads, because it has won the last election.");
+    scene.require(isLeader, this + " leads, because it has won the last election.", roleInWords());
+  }
+
+  private String roleInWords() {
+    return "isLeader() of " + this + " returns " + isLeader + ".";
   }
 
   public boolean isLeader() {
@@ -309,6 +338,7 @@ public final class ScriptedServer {
   private void begin(String move) {
     scene.move(move);
     outside.forgetReaction();
+    lastInExchange.clear();
     termBeforeMove = term();
   }
 
@@ -316,29 +346,81 @@ public final class ScriptedServer {
     return sent(RequestVote.class).stream().anyMatch(request -> request.term() > termBeforeMove);
   }
 
+  /** Lets the ticks after a call pass. The report names them unless they only do routine work. */
+  private void awaitReaction() {
+    boolean wasLeader = isLeader;
+    int term = term();
+    int sent = sent(Object.class).size();
+    pass(REACTION_TICKS, () -> false);
+    if (isLeader != wasLeader
+        || term() != term
+        || (!isLeader && sent(Object.class).size() > sent)) {
+      scene.moves().extend("Then " + this + " ticks " + REACTION_TICKS + " times.");
+    }
+  }
+
   private int pass(int maxTicks, BooleanSupplier isDone) {
     int ticks = 0;
     while (ticks < maxTicks && !isDone.getAsBoolean()) {
       ticks++;
-      run(RaftServer::tick);
-      receiveNewMessagesOf(this); // A right design may ask itself for its vote.
+      tickOnce();
+      // A right design may ask itself for its vote.
+      outside.takeMessagesTo(me).forEach(message -> run(me, message));
     }
     return ticks;
   }
 
-  private void receiveNewMessagesOf(ScriptedServer sender) {
+  private void tickOnce() {
+    run(() -> this + " ticks", RaftServer::tick);
+  }
+
+  private void receiveInExchange(ScriptedServer sender) {
     for (Object message : sender.outside.takeMessagesTo(me)) {
-      run(server -> deliver(server, sender.me, message));
+      if (sender.me != me) {
+        lastInExchange.put(message.getClass(), "from " + sender + ": " + inWords(message));
+      }
+      run(sender.me, message);
     }
   }
 
-  private void run(Consumer<RaftServer> call) {
-    RaftServer running = Objects.requireNonNull(raft);
-    guard.call(
+  private String arrival(int from, Object message) {
+    String sender = Words.server(from) + (from == me ? " (itself)" : "");
+    return this + " receives from " + sender + ": " + inWords(message);
+  }
+
+  /** Adds the hint of a refusal, because the next request of a leader may depend on the hint. */
+  private static String inWords(Object message) {
+    if (message instanceof AppendEntriesReply reply && !reply.success() && reply.hintIndex() != 0) {
+      return Words.message(reply) + " hint=" + reply.hintIndex() + ":" + reply.hintTerm();
+    }
+    return Words.message(message);
+  }
+
+  private void run(int from, Object message) {
+    if (from == me) {
+      scene.moves().addDetail(this + message.getClass().getName(), arrival(from, message));
+    }
+    run(() -> arrival(from, message), server -> deliver(server, from, message));
+  }
+
+  private void run(Supplier<String> input, Consumer<RaftServer> call) {
+    guarded(
+        input,
         () -> {
+          RaftServer running = Objects.requireNonNull(raft);
           call.accept(running);
           isLeader = running.isLeader();
         });
+  }
+
+  /** Runs the student's code. If that code fails, the report names the input of this call. */
+  private void guarded(Supplier<String> input, Runnable call) {
+    try {
+      guard.call(call);
+    } catch (BrokenRule broken) {
+      scene.moves().stopAt(input.get());
+      throw broken;
+    }
   }
 
   private static void deliver(RaftServer server, int from, Object message) {
