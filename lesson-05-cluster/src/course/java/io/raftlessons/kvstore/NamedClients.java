@@ -62,7 +62,8 @@ final class NamedClients {
   }
 
   private void broadcast(long id, Request request) {
-    ByteString payload = Forwarder.requestMessage(id, request.client(), request).toByteString();
+    ByteString payload =
+        Forwarder.requestMessage(id, request.client(), request.number(), request).toByteString();
     IntStream.range(0, MAX_SERVERS).forEach(server -> replica.send(server, payload));
   }
 

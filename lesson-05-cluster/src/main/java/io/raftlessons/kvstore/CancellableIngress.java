@@ -8,9 +8,6 @@ import io.raftlessons.emptypage.ingress.Ingress.Call;
 import io.raftlessons.emptypage.ingress.Ingress.IngressOutside;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Runs any {@link Ingress}, and adds a way to cancel a call, for example when the store is full.
@@ -36,25 +33,23 @@ final class CancellableIngress implements IngressOutside {
   private final Listener listener;
   private final Ingress ingress;
 
-  /** The idempotency keys of the open calls, with their suffixes, by the id of the call. */
-  private final Map<Integer, String> openKeys = new TreeMap<>();
-
   /** The replies for the next tick. An ingress that retries at once would otherwise starve Raft. */
   private final List<Runnable> delayedReplies = new ArrayList<>();
 
   private long cancellations;
+  private boolean hasStarted; // false while the constructor of the ingress runs
 
   CancellableIngress(int me, Ingress.Factory newIngress, SessionNames names, Listener listener) {
     this.names = names;
     this.listener = listener;
     ingress = newIngress.start(me, MAX_SERVERS, this);
+    hasStarted = true;
   }
 
   void call(Call call) {
     String key = call.idempotencyKey();
-    if (!key.isEmpty()) {
-      key = cancellations == 0 ? key : key + "/" + cancellations;
-      openKeys.put(call.id(), key);
+    if (!key.isEmpty() && cancellations > 0) {
+      key += "/" + cancellations;
     }
     ingress.call(new Call(call.id(), key, call.method(), call.key(), call.value(), call.timeout()));
   }
@@ -82,11 +77,7 @@ final class CancellableIngress implements IngressOutside {
     delay(() -> ingress.refused(attempt, leader));
   }
 
-  /** Forgets the keys of the calls that have ended, and lets a tick pass for the ingress. */
-  void tick(Set<Integer> openCalls) {
-    openKeys.keySet().retainAll(openCalls);
-    names.keepOnly(Set.copyOf(openKeys.values()));
-
+  void tick() {
     List<Runnable> due = List.copyOf(delayedReplies);
     delayedReplies.clear();
     due.forEach(Runnable::run);
@@ -113,7 +104,11 @@ final class CancellableIngress implements IngressOutside {
 
   @Override
   public void send(Attempt attempt) {
-    listener.send(attempt);
+    if (hasStarted) {
+      listener.send(attempt);
+    } else {
+      refused(attempt, Ingress.NOBODY); // the listener and its server are still being constructed
+    }
   }
 
   @Override

@@ -89,7 +89,7 @@ final class Forwarder implements CancellableIngress.Listener {
     long now = millis.getAsLong();
     recentSessions.values().removeIf(session -> now - session.openedAtMillis() > RENEW_MILLIS);
     calls.values().removeIf(open -> open.caller().isDone());
-    ingress.tick(calls.keySet());
+    ingress.tick();
   }
 
   // From the ingress to a server
@@ -127,10 +127,11 @@ final class Forwarder implements CancellableIngress.Listener {
     }
     long id = remember(attempt);
     Integer client = open.clients().get(session);
+    int number = SessionNames.numberOf(attempt.request(), open.call());
     NodeMessage message =
         client == null
             ? openSessionMessage(id, session)
-            : requestMessage(id, client, attempt.request());
+            : requestMessage(id, client, number, attempt.request());
     replica.send(attempt.server(), message.toByteString());
   }
 
@@ -149,12 +150,12 @@ final class Forwarder implements CancellableIngress.Listener {
     return NodeMessage.newBuilder().setOpenSession(body).build();
   }
 
-  static NodeMessage requestMessage(long id, int client, Request request) {
+  static NodeMessage requestMessage(long id, int client, int number, Request request) {
     StoreRequest.Builder body =
         StoreRequest.newBuilder()
             .setId(id)
             .setClient(client)
-            .setNumber(request.number())
+            .setNumber(number)
             .setMethod(request.method())
             .setKey(request.key())
             .setValue(request.value());
@@ -231,6 +232,6 @@ final class Forwarder implements CancellableIngress.Listener {
   }
 
   private String sessionOf(Attempt attempt, OpenCall open) {
-    return names.nameOf(attempt.request().client(), open.call());
+    return names.nameOf(attempt.request(), open.call());
   }
 }

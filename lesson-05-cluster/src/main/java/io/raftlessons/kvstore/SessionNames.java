@@ -1,50 +1,67 @@
 package io.raftlessons.kvstore;
 
 import io.raftlessons.emptypage.ingress.Ingress.Call;
+import io.raftlessons.emptypage.store.Store.Request;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
  * Names the sessions of one ingress, so that the leader can give each of them a client id.
  *
  * <p>The ingress demands an id at once, but the log needs time to choose one. So the ingress gets a
- * <i>local id</i> as a placeholder, which never leaves this process.
+ * <i>local id</i> as a placeholder, which never leaves this process. An ingress may compute further
+ * ids from those that it gets, so the value of an id does not tell the kind of its session.
  */
 final class SessionNames {
+  private static final int MAX_KNOWN_KEYS = 10_000;
+
   /** A random text that keeps the sessions of this process apart from all others. */
   private final String process;
 
-  private final Map<String, Integer> idsOfOpenKeys = new TreeMap<>();
+  /** The local ids of the latest idempotency keys, in the order of their last use. */
+  private final Map<String, Integer> idsOfKeys = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** The last even id. A session with an idempotency key has an odd id, any other an even one. */
-  private int lastEvenId;
+  private int lastId;
 
   SessionNames(RandomGenerator random) {
     process = Long.toHexString(random.nextLong());
   }
 
   int newLocalId() {
-    lastEvenId += 2;
-    return lastEvenId;
+    return ++lastId;
   }
 
   int localIdOf(String idempotencyKey) {
-    return idsOfOpenKeys.computeIfAbsent(idempotencyKey, absent -> newLocalId() + 1);
+    int id = idsOfKeys.computeIfAbsent(idempotencyKey, absent -> newLocalId());
+    if (idsOfKeys.size() > MAX_KNOWN_KEYS) {
+      String oldest = idsOfKeys.keySet().iterator().next();
+      idsOfKeys.remove(oldest);
+    }
+    return id;
   }
 
-  /** Forgets the ids of the idempotency keys whose calls have ended. */
-  void keepOnly(Set<String> openKeys) {
-    idsOfOpenKeys.keySet().retainAll(openKeys);
-  }
-
-  /** Returns the name of the session that the ingress has chosen for a call. */
-  String nameOf(int localId, Call call) {
-    boolean belongsToKey = localId % 2 != 0;
-    if (belongsToKey) {
+  /** Returns the name of the session for a request that the ingress sends for a call. */
+  String nameOf(Request request, Call call) {
+    if (belongsToKey(request, call)) {
       return "k" + call.idempotencyKey(); // all servers share this session
     }
-    return "n" + process + "." + localId; // only this process uses the session
+    return "n" + process + "." + request.client(); // only this process uses the session
+  }
+
+  /**
+   * Returns the number of a request in its session. All servers must agree on the number for an
+   * idempotency key, but an ingress may compute that number from a local id.
+   */
+  static int numberOf(Request request, Call call) {
+    return belongsToKey(request, call) ? 1 : request.number();
+  }
+
+  /** Returns whether the call has an idempotency key, and the request is the call's operation. */
+  private static boolean belongsToKey(Request request, Call call) {
+    return !call.idempotencyKey().isEmpty()
+        && request.method().equals(call.method())
+        && request.key().equals(call.key())
+        && request.value().equals(call.value());
   }
 }
