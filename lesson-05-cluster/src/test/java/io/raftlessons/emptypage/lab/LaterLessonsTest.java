@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -309,12 +308,9 @@ class LaterLessonsTest {
   @Test
   void lastLessonHasTheHintsOfAllStages() throws Exception {
     for (Goal goal : Goal.values()) {
-      // In a student's clone, any step of the stage may be open.
-      List<String> subjects = new ArrayList<>(List.of(goal.title()));
-      OurSteps.of(goal).forEach(step -> subjects.add(step.toString()));
-      assertThat(command(5).hint(List.of("" + goal.number()), Hints.in(root)))
-          .containsAnyOf(subjects.toArray(String[]::new))
-          .contains("Hint 1 of 3");
+      String subject = goal.lesson() == 5 ? OurSteps.of(goal).get(0).title() : goal.title();
+      assertThat(inRoot(() -> command(5).hint(List.of("" + goal.number()), Hints.in(root))))
+          .contains(subject, "Hint 1 of 3");
     }
   }
 
