@@ -67,9 +67,10 @@ public final class LabNode implements Service {
     this.replica = replica;
     ingress = new IngressWatch(lab, newIngress);
     namedClients = new NamedClients(replica, sessions, random);
+    Ingress.Factory gapless = GaplessIngress.ifNeeded(ingress, newStore, lab::millis);
     node =
         new Node(
-            new Forwarder(replica, ingress, random, lab::millis),
+            new Forwarder(replica, gapless, random, lab::millis),
             new StoreServer(replica, sessions, newStore, lab::millis),
             new Membership(replica, random));
   }

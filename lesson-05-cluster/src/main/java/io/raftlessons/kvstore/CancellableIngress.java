@@ -25,7 +25,7 @@ final class CancellableIngress implements IngressOutside {
   }
 
   /** The made-up answer. A store answers only with letters and digits. */
-  private static final String CANCELLED = "?";
+  static final String CANCELLED = "?";
 
   private static final int MAX_DELAYED_REPLIES = 10_000;
 

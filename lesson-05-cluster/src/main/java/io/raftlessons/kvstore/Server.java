@@ -1,5 +1,6 @@
 package io.raftlessons.kvstore;
 
+import io.raftlessons.emptypage.ingress.Ingress;
 import io.raftlessons.emptypage.network.Network;
 import io.raftlessons.emptypage.replica.LocalHttpServer;
 import io.raftlessons.emptypage.replica.MainLoop;
@@ -60,8 +61,9 @@ final class Server {
 
   private Node newNode(Replica<?> replica) {
     LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    Ingress.Factory ingress = GaplessIngress.ifNeeded(classes::ingress, classes::store, millis);
     return new Node(
-        new Forwarder(replica, classes::ingress, random, millis),
+        new Forwarder(replica, ingress, random, millis),
         new StoreServer(replica, new Sessions(), classes::store, millis),
         new Membership(replica, random));
   }

@@ -8,8 +8,8 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * Looks into a snapshot, whose format only its store knows. This class restores the snapshot in a
- * store of its own, and commits each command of that store at once.
+ * Runs a store of its own, and commits each command of that store at once. The caller can then look
+ * into a snapshot, whose format only its store knows, or try how the store behaves.
  */
 final class StoreWithoutRaft implements StoreOutside {
   private static final int UNUSED_CLIENT = Integer.MAX_VALUE;
@@ -19,8 +19,12 @@ final class StoreWithoutRaft implements StoreOutside {
   private int lastNumber;
   private String lastAnswer = "";
 
-  StoreWithoutRaft(Function<StoreOutside, Store> newStore, String snapshot) {
+  StoreWithoutRaft(Function<StoreOutside, Store> newStore) {
     store = newStore.apply(this);
+  }
+
+  StoreWithoutRaft(Function<StoreOutside, Store> newStore, String snapshot) {
+    this(newStore);
     store.restore(snapshot);
   }
 
@@ -30,7 +34,11 @@ final class StoreWithoutRaft implements StoreOutside {
 
   /** Executes a request without a value, and returns the answer. */
   String execute(String method, String key) {
-    store.request(new Request(UNUSED_CLIENT, ++lastNumber, method, key, ""));
+    return execute(new Request(UNUSED_CLIENT, ++lastNumber, method, key, ""));
+  }
+
+  String execute(Request request) {
+    store.request(request);
     while (!laterCalls.isEmpty()) {
       laterCalls.remove().run();
     }

@@ -28,8 +28,8 @@
  * <i>rejection</i>, such as that of a full store, ends the call.
  *
  * <p>Each class in brackets may be a student's. {@code CancellableIngress}, {@code SessionNames},
- * {@code ProposalCollector} and {@code Escaping} add what the students' interfaces lack. {@code
- * docs/learn/kvstore.md} has an order of reading.
+ * {@code GaplessIngress}, {@code ProposalCollector} and {@code Escaping} add what the students'
+ * interfaces lack. {@code docs/learn/kvstore.md} has an order of reading.
  *
  * <h2>One write</h2>
  *
