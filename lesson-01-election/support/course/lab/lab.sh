@@ -2,12 +2,16 @@
 # Starts Java for the script 'lab' of a lesson, which passes its directory and its own arguments.
 # lab.cmd and prepare.cmd do the same on Windows. Launcher.java explains the rest.
 fail() { echo "lab: $1 install a JDK, 17 or later, or set JAVA_HOME" >&2; exit 2; }
+has_launcher() {
+  [ -f target/lab/java.args ] && [ -f target/lab/build-files.txt ] || return 1
+  while IFS= read -r file; do [ -e "$file" ] || return 1; done < target/lab/build-files.txt
+}
 java=$JAVA_HOME/bin/java
 [ -n "$JAVA_HOME" ] && [ -x "$java" ] || java=$(command -v java) || fail "there is no java:"
 export LAB_USER_DIRECTORY="$PWD"
 CDPATH='' cd "$1" || exit 1
 shift
-[ -f target/lab/java.args ] ||
+has_launcher ||
   "$java" ../lesson-01-election/support/course/java/io/raftlessons/course/lab/launcher/Bootstrap.java ||
   fail "$java could not compile the launcher. Remove any option that it refuses above. Otherwise"
 exec "$java" @target/lab/java.args io.raftlessons.course.lab.launcher.Launcher "$@"

@@ -1,6 +1,8 @@
 package io.raftlessons.course.lab;
 
 import io.raftlessons.course.Lesson;
+import io.raftlessons.course.lab.launcher.BuildFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ final class SavedFiles {
 
   private final Lesson lesson;
   private final Map<Path, Long> others;
+  private final List<File> buildFiles;
   private Map<Path, Long> exercises;
 
   /** Remembers the present state of all files. */
@@ -27,12 +30,13 @@ final class SavedFiles {
     this.lesson = lesson;
     exercises = times(exerciseFiles());
     others = times(lesson.javaFiles());
+    buildFiles = BuildFiles.ofThisJvm(lesson.directory()).stream().filter(File::exists).toList();
   }
 
   /**
    * Waits until a Java file of the lesson is different from the last call.
    *
-   * @return whether only files of the exercises have changed
+   * @return whether only files of the exercises have changed, and no file of the build is missing
    */
   boolean await() throws IOException, InterruptedException {
     while (true) {
@@ -43,7 +47,8 @@ final class SavedFiles {
         Map<Path, Long> now = times(exerciseFiles());
         if (!now.equals(exercises)) {
           exercises = now;
-          return true;
+          // A build at the moment of the deletion would collide with a running "mvn clean verify".
+          return buildFiles.stream().allMatch(File::exists);
         }
       } catch (UncheckedIOException e) {
         LOG.debug("an editor has removed a temporary file while the files were listed", e);

@@ -26,6 +26,13 @@ final class Bootstrap {
   /** The file with the options for Java, relative to the lesson. The scripts contain this name. */
   static final String OPTIONS = STATE + "/java.args";
 
+  /**
+   * The file that lists the results of the last build, one relative path in each line. The launcher
+   * is among those results, so the scripts run this class again if a path is missing. The file has
+   * slashes and line feeds on every system, because Git Bash on Windows reads it too.
+   */
+  static final String BUILD_FILES = STATE + "/build-files.txt";
+
   /** System property with the {@link #version()} of the sources of the running launcher. */
   static final String VERSION = "lab.launcher";
 
@@ -46,10 +53,10 @@ final class Bootstrap {
     if (compiler.run(System.err, System.err, javac.toArray(new String[0])) != 0) {
       System.exit(2);
     }
+    String classPath = STATE + "/" + classes.getFileName();
     Path options = classes.resolve("java.args");
-    Files.write(
-        options,
-        List.of("-D" + VERSION + "=" + version, "-cp", STATE + "/" + classes.getFileName()));
+    Files.write(options, List.of("-D" + VERSION + "=" + version, "-cp", classPath));
+    Files.writeString(Path.of(BUILD_FILES), classPath + "\n");
     Files.move(options, Path.of(OPTIONS), StandardCopyOption.ATOMIC_MOVE);
   }
 

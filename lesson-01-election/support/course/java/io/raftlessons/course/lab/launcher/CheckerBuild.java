@@ -1,8 +1,8 @@
 package io.raftlessons.course.lab.launcher;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -15,7 +15,8 @@ public final class CheckerBuild {
     Path here = Path.of("").toAbsolutePath();
     Path lesson = LabCommand.typed(here, List.of("raft")).resolve(here.toFile()).lesson();
     // Other JVMs do the work, because Maven may replace the classes that this JVM runs.
-    if (!Files.exists(lesson.resolve(Bootstrap.OPTIONS))) {
+    File options = lesson.resolve(Bootstrap.OPTIONS).toFile();
+    if (!BuildFiles.of(lesson, List.of(options)).stream().allMatch(File::exists)) {
       java(lesson, Bootstrap.SOURCES + "/Bootstrap.java");
     }
     java(lesson, "@" + Bootstrap.OPTIONS, Launcher.class.getName(), "raft", "--help");

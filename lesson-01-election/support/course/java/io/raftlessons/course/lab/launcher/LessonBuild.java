@@ -54,15 +54,17 @@ record LessonBuild(Path lesson) {
 
   /** Returns whether this JVM has the classes of the lesson's present sources. */
   boolean isInThisJvm() throws IOException {
-    return SourceFingerprint.of(lesson).equals(System.getProperty(FINGERPRINT)) && hasTests();
+    return SourceFingerprint.of(lesson).equals(System.getProperty(FINGERPRINT))
+        && isComplete(BuildFiles.ofThisJvm(lesson));
   }
 
-  private boolean hasTests() {
-    return Files.isDirectory(lesson.resolve("target/test-classes"))
-        && !Files.exists(lesson.resolve(UNFINISHED));
+  private boolean isComplete(List<File> files) {
+    return files.stream().allMatch(File::exists) && !Files.exists(lesson.resolve(UNFINISHED));
   }
 
-  /** Builds the lesson unless its last build has the present sources. */
+  /**
+   * Builds the lesson unless its last build has the present sources, and still has all its files.
+   */
   void update() throws IOException, InterruptedException {
     Path state = Files.createDirectories(lesson.resolve(Bootstrap.STATE));
     // All lessons share one lock, because every build also compiles the earlier lessons.
@@ -76,9 +78,9 @@ record LessonBuild(Path lesson) {
       // A file that changes during the build changes the fingerprint, and is compiled again.
       String sources = "-D" + FINGERPRINT + "=" + SourceFingerprint.of(lesson);
       Path options = lesson.resolve(Bootstrap.OPTIONS);
-      if (!hasTests()
-          || !Files.exists(options)
-          || !new String(Files.readAllBytes(options), Maven.NATIVE).contains(quoted(sources))) {
+      if (!Files.exists(options)
+          || !new String(Files.readAllBytes(options), Maven.NATIVE).contains(quoted(sources))
+          || !isComplete(BuildFiles.of(lesson, classPath().stream().map(Path::toFile).toList()))) {
         build(state, sources);
       }
     }
@@ -88,14 +90,15 @@ record LessonBuild(Path lesson) {
     Path rehearsalLog = state.resolve("rehearsal.log");
     System.err.println(
         Files.exists(rehearsalLog)
-            ? "Files outside of src/exercise have changed: compiling with Maven ..."
+            ? "Files outside of src/exercise have changed or are missing: compiling with Maven ..."
             : "First call: compiling with Maven. This takes a minute, and longer if Maven has to download.");
     List<String> options = new ArrayList<>(JVM_OPTIONS);
     options.add(sources);
     options.add("-D" + Bootstrap.VERSION + "=" + Bootstrap.version());
     List<Path> classPath = compile();
     Path directory = Files.createTempDirectory(state, Bootstrap.CLASSES);
-    options.addAll(List.of("-cp", pack(classPath, directory)));
+    List<String> entries = pack(classPath, directory);
+    options.addAll(List.of("-cp", String.join(File.pathSeparator, entries)));
 
     // Java archives the classes that a grading loads, so that later calls need not verify them.
     // Without an archive Java is only slower, so the result of this run does not matter.
@@ -115,6 +118,7 @@ record LessonBuild(Path lesson) {
             .redirectOutput(rehearsalLog.toFile()));
 
     write(file, options, "-XX:SharedArchiveFile=" + archive);
+    listResults(classPath, entries);
     Files.move(file, lesson.resolve(Bootstrap.OPTIONS), StandardCopyOption.ATOMIC_MOVE);
     deleteOtherBuilds(state, directory);
   }
@@ -142,7 +146,7 @@ record LessonBuild(Path lesson) {
   }
 
   /** Replaces the directories of a class path by jars, because Java archives only from jars. */
-  private String pack(List<Path> classPath, Path directory) {
+  private List<String> pack(List<Path> classPath, Path directory) {
     ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
     List<String> entries = new ArrayList<>();
     for (Path entry : classPath) {
@@ -156,11 +160,23 @@ record LessonBuild(Path lesson) {
           throw new LaunchException("cannot write " + jar + ". Check that the disk has room");
         }
         entries.add(relative(jar));
-      } else {
+      } else if (Files.exists(entry)) { // a missing entry would start a build at every call
         entries.add(entry.toString());
       }
     }
-    return String.join(File.pathSeparator, entries);
+    return entries;
+  }
+
+  /**
+   * Lists the packed jars and Maven's directories, which some commands read directly. The list has
+   * no library, because cmd.exe would misread an absolute path with letters outside of ASCII.
+   */
+  private void listResults(List<Path> compiled, List<String> packed) throws IOException {
+    Stream<String> jars = packed.stream().filter(entry -> !Path.of(entry).isAbsolute());
+    Stream<String> directories = compiled.stream().filter(Files::isDirectory).map(this::relative);
+    String lines = String.join("\n", Stream.concat(jars, directories).toList()) + "\n";
+    Files.writeString(
+        lesson.resolve(Bootstrap.BUILD_FILES), lines.replace(File.separatorChar, '/'));
   }
 
   private String relative(Path file) {

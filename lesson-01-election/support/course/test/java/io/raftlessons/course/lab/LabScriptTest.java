@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LabScriptTest {
   private static final String COURSE = "lesson-01-election/support/course/";
   private static final String LAUNCHER = "io/raftlessons/course/lab/launcher";
+  private static final String BUILD_FILES = "target/lab/build-files.txt";
   private static final String MAVEN =
       """
       #!/bin/sh
@@ -36,7 +39,8 @@ class LabScriptTest {
       echo "[INFO] Building $5 0.1.0 [2/5]"
       echo "[INFO] Compiling 12 source files with javac"
       mkdir -p $5/target/test-classes
-      echo "$PWD/compiled" > $5/target/lab/dependencies
+      [ -f library.jar ] || cp download.jar library.jar
+      echo "$PWD/compiled:$PWD/library.jar" > $5/target/lab/dependencies
       """;
   private static final String LAB =
       """
@@ -79,6 +83,8 @@ class LabScriptTest {
     write("lesson-01-election/src/exercise/exercises.txt", "id: 1.3\n");
     write("lesson-02-replication/src/exercise/exercises.txt", "id: 2.3\n");
     write("mvnw", MAVEN);
+    new JarOutputStream(Files.newOutputStream(root.resolve("download.jar")), new Manifest())
+        .close();
   }
 
   private static void copy(Path from, Path to) throws IOException {
@@ -131,6 +137,23 @@ class LabScriptTest {
     root = Files.move(root, directory.resolve("moved"));
     assertThat(lab("1.3").output()).startsWith("Files outside of src/exercise have changed");
     assertThat(lab("1.3")).isEqualTo(new Run(1, "lesson-01-election: 1.3 x=null\n"));
+  }
+
+  @Test
+  void missingFileOfTheBuildStartsOneBuild() throws Exception {
+    lab("1.3");
+    Path lesson = root.resolve("lesson-01-election");
+    Path launcher = lesson.resolve(Files.readAllLines(lesson.resolve(BUILD_FILES)).get(1));
+    assertThat(launcher).hasFileName("compiled.jar");
+    for (Path file :
+        List.of(launcher, root.resolve("library.jar"), lesson.resolve("target/test-classes"))) {
+      Files.delete(file);
+      assertThat(lab("1.3").output())
+          .as("without %s", file)
+          .contains("are missing: compiling with Maven")
+          .endsWith("1.3 x=null in a second JVM\n");
+    }
+    assertThat(lab("1.3").output()).isEqualTo("lesson-01-election: 1.3 x=null\n");
   }
 
   @Test

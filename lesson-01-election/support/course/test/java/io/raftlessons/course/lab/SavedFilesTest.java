@@ -45,6 +45,16 @@ class SavedFilesTest {
   }
 
   @Test
+  void saveAfterTheDeletionOfCompiledClassesNeedsABuild() throws Exception {
+    Files.writeString(write("target/lab/build-files.txt"), "target/test-classes");
+    Path classes = Files.createDirectories(lesson.resolve("target/test-classes"));
+    SavedFiles files = new SavedFiles(new Lesson(lesson));
+    Files.delete(classes);
+    Files.setLastModifiedTime(mine, FileTime.fromMillis(1));
+    assertThat(files.await()).as("only exercises have changed").isFalse();
+  }
+
+  @Test
   void temporaryFileOfAnEditorDoesNotCount() throws Exception {
     SavedFiles files = new SavedFiles(new Lesson(lesson));
     write("src/exercise/java/.My.java.swp");
