@@ -3,6 +3,7 @@ package io.raftlessons.course.exercise;
 import io.raftlessons.course.Fields;
 import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
+import io.raftlessons.course.steps.ChapterStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.Locale;
  * in {@code src/exercise}, where a student would read them by accident.
  */
 public final class Hints {
+  private static final String LAST = "This is the last hint.";
+
   private final Path directory;
 
   private Hints(Path directory) {
@@ -63,11 +66,20 @@ public final class Hints {
 
   /** Returns the next hint of the file {@code src/hints/NAME.txt}, below a heading. */
   public String next(Lesson lesson, String name, String heading) throws IOException {
-    return next(name, heading, of(lesson, name));
+    return next(name, heading, of(lesson, name), LAST);
+  }
+
+  /** Returns the next of a step's hints. The last one names the command that skips the step. */
+  public String next(ChapterStep step, List<String> hints) throws IOException {
+    String end =
+        "%s If you are still stuck, take our files as they are after this step.%n"
+            + "This command keeps a copy of yours: ./lab raft skip %s";
+    return next(step.id(), step.toString(), hints, end.formatted(LAST, step.label()));
   }
 
   /** Returns the next of some hints below a heading, and counts it under a name. */
-  public String next(String name, String heading, List<String> hints) throws IOException {
+  private String next(String name, String heading, List<String> hints, String afterLast)
+      throws IOException {
     int all = hints.size();
     Path file = directory.resolve(name);
     int number = Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;
@@ -81,6 +93,6 @@ public final class Hints {
         number,
         all,
         hints.get(number - 1).indent(2).stripTrailing(),
-        number < all ? "To see the next hint, repeat this command." : "This is the last hint.");
+        number < all ? "To see the next hint, repeat this command." : afterLast);
   }
 }

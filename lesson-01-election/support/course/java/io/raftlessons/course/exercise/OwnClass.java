@@ -10,6 +10,7 @@ import io.raftlessons.course.compiler.MutantCompiler;
 import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.steps.SolutionStates;
 import io.raftlessons.course.steps.SolutionText;
+import io.raftlessons.course.steps.StepHistory;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -52,6 +53,11 @@ public enum OwnClass {
     return Stream.of(values()).filter(own -> own.command().equals(word)).findFirst();
   }
 
+  /** Returns the class that a student writes in a chapter; empty for the other chapters. */
+  public static Optional<OwnClass> of(Chapter chapter) {
+    return Stream.of(values()).filter(own -> own.chapter == chapter).findFirst();
+  }
+
   /** Returns whether a file declares the package of one of these classes. Graders ignore it. */
   public static boolean isUngraded(SourceFile file) {
     return Stream.of(values()).anyMatch(own -> own.packageName().equals(file.packageName()));
@@ -75,6 +81,10 @@ public enum OwnClass {
     Path repository = lesson().directory().resolveSibling("");
     SolutionText finished = SolutionText.read(List.of(solutionFile()));
     return new SolutionStates(repository, new SolutionText(""), finished, steps());
+  }
+
+  public StepHistory history() {
+    return new StepHistory(lesson().directory(), file());
   }
 
   public String packageName() {

@@ -21,7 +21,7 @@ public record OwnClassHints(OwnClass own) {
           .formatted(own.solutionFile());
     }
     ChapterStep step = chosen.get();
-    return hints.next(step.id(), step.toString(), own.solutionStates().hints(step));
+    return hints.next(step, own.solutionStates().hints(step));
   }
 
   Optional<ChapterStep> openStep() throws IOException {

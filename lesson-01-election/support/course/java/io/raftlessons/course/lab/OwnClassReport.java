@@ -48,6 +48,10 @@ public final class OwnClassReport {
     out.accept("");
     StepList.lines(steps).forEach(out);
     out.accept("");
+    if (!own.isWritten()) {
+      own.history().clear(); // The student begins again with the starter.
+    }
+    Optional<String> otherHints = own.history().record(steps);
     boolean hasAllSteps = StepResult.open(steps).isEmpty();
     boolean passed = hasAllSteps;
     if (own.isWritten() && Files.exists(own.testFile())) {
@@ -63,6 +67,7 @@ public final class OwnClassReport {
       out.accept(StepList.success(own.chapter()));
     } else if (!hasAllSteps) {
       out.accept("For a hint about this step: ./lab hint " + own.command());
+      otherHints.ifPresent(out);
     }
     return passed;
   }

@@ -53,11 +53,13 @@ public record SolutionStates(
    * names the command that skips the step, because the site has a button in its place.
    */
   public List<String> hints(ChapterStep step) throws IOException {
-    int position = steps.indexOf(step);
-    Map<String, String> before = code(position == 0 ? start : after(steps.get(position - 1)));
+    StepFile stepFile = StepFile.read(repository, step);
+    SolutionText after = after(step);
+    Map<String, String> before =
+        code(steps.indexOf(step) == 0 ? start : stepFile.undo(after, start));
     List<String> lines = new ArrayList<>();
     lines.add("Our solution adds the lines with + in this step, and removes those with -.");
-    for (Map.Entry<String, String> file : code(after(step)).entrySet()) {
+    for (Map.Entry<String, String> file : code(after).entrySet()) {
       String old = before.getOrDefault(file.getKey(), "");
       List<String> changes = new StepChanges(old, file.getValue()).lines();
       if (!changes.isEmpty()) {
@@ -65,7 +67,7 @@ public record SolutionStates(
         lines.addAll(changes);
       }
     }
-    List<String> hints = new ArrayList<>(StepFile.read(repository, step).hints());
+    List<String> hints = new ArrayList<>(stepFile.hints());
     hints.add(String.join("\n", lines));
     return hints;
   }

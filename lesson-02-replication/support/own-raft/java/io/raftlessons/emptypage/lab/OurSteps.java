@@ -1,5 +1,7 @@
 package io.raftlessons.emptypage.lab;
 
+import io.raftlessons.course.UsageException;
+import io.raftlessons.course.exercise.OwnClass;
 import io.raftlessons.course.steps.ChapterStep;
 import io.raftlessons.course.steps.SolutionStates;
 import io.raftlessons.course.steps.SolutionText;
@@ -8,16 +10,43 @@ import io.raftlessons.emptypage.steps.ChapterChecks;
 import io.raftlessons.emptypage.steps.StepCheck;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds our solution for a step of a chapter that leads to a stage. */
+/** Finds our solution for a step of a chapter. */
 public final class OurSteps {
   private OurSteps() {}
 
   public static List<ChapterStep> of(Goal goal) {
     return ChapterChecks.of(goal).stream().map(StepCheck::step).toList();
+  }
+
+  /** Returns the steps of all chapters whose checks are on the class path, in reading order. */
+  static List<ChapterStep> all() {
+    return Stream.concat(
+            Stream.of(Goal.values()).flatMap(goal -> of(goal).stream()),
+            Stream.of(OwnClass.values()).flatMap(own -> own.steps().stream()))
+        .sorted(Comparator.comparing(ChapterStep::chapter))
+        .toList();
+  }
+
+  /**
+   * Returns the step with a label such as "4.2".
+   *
+   * @param command the command that has received the label
+   * @throws UsageException if there is no such step
+   */
+  static ChapterStep labelled(String label, String command) {
+    List<String> labels = all().stream().map(ChapterStep::label).toList();
+    if (!labels.contains(label)) {
+      throw new UsageException(
+          "there is no step '%s'. Name a chapter and its step, as in %s 4.2. The steps include %s"
+              .formatted(label, command, String.join(" ", labels)));
+    }
+    return all().get(labels.indexOf(label));
   }
 
   /** Returns the stage that judges the work of a step. */
@@ -40,6 +69,10 @@ public final class OurSteps {
   }
 
   static SolutionStates states(ChapterStep step) throws IOException {
+    Optional<OwnClass> own = OwnClass.of(step.chapter());
+    if (own.isPresent()) {
+      return own.get().solutionStates();
+    }
     RaftLesson part = RaftLesson.of(goalOf(step));
     int lesson = step.chapter().lesson();
     List<ChapterStep> steps =

@@ -13,6 +13,7 @@ import io.raftlessons.course.lab.LessonCommand;
 import io.raftlessons.course.lab.TestSequence;
 import io.raftlessons.course.play.PlayCommand;
 import io.raftlessons.course.play.PlayServer;
+import io.raftlessons.course.steps.StepHistory;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.HarmSearch;
 import io.raftlessons.emptypage.check.HarmStory;
@@ -39,7 +40,7 @@ public final class RaftCommand implements LessonCommand {
           "io/raftlessons/emptypage/(?:lesson\\d/)?(Plain(?:Raft|Store|Ingress|Archive)|TunedRaft)\\b");
   private static final String USAGE_OF_LESSON_2 =
       """
-      Usage: ./lab raft [1|2|3|start|story|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
+      Usage: ./lab raft [1|2|3|start|skip|story|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft         grades MyRaft in three stages, and shows your next step
         ./lab raft 1       grades one stage: 1 elections (chapter 2), 2 replication, 3 crashes
@@ -48,6 +49,10 @@ public final class RaftCommand implements LessonCommand {
         ./lab raft start --reference
                            copies our solution of lesson 1 instead
         ./lab hint raft 1  prints the next of three hints for the open step, or else for the stage
+        ./lab hint raft 4.2
+                           prints the next hint for chapter 4, step 2, even if that step is not open
+        ./lab raft skip 4.2
+                           gives you our files as they are after that step. Yours go to earlier-work
         ./lab raft story   grades too, but tells the story of a stage even while a step is open
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
@@ -65,7 +70,7 @@ public final class RaftCommand implements LessonCommand {
       """;
   private static final String USAGE =
       """
-      Usage: ./lab raft [STAGE|start|diff|story|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
+      Usage: ./lab raft [STAGE|start|skip|diff|story|harm|replay|run|costs|tuned|why] [--deep [SECONDS]]
 
         ./lab raft start   copies your Raft from lesson %2$d. It never overwrites a file
         ./lab raft start --reference
@@ -74,6 +79,10 @@ public final class RaftCommand implements LessonCommand {
         ./lab raft %1$d       grades one stage:
       %3$s
         ./lab hint raft %1$d  prints the next of three hints for the open step, or else for the stage
+        ./lab hint raft 4.2
+                           prints the next hint for chapter 4, step 2, even if that step is not open
+        ./lab raft skip 4.2
+                           gives you our files as they are after that step. Yours go to earlier-work
         ./lab raft story   grades too, but tells the story of a stage even while a step is open
         ./lab play raft    opens the story of the last failure with your servers
         ./lab raft --deep  searches with new seeds until a rule breaks or you press Ctrl-C. The score
@@ -138,7 +147,7 @@ public final class RaftCommand implements LessonCommand {
   @Override
   public boolean run(List<String> args, PrintStream out) throws IOException, InterruptedException {
     String first = args.isEmpty() ? "" : args.get(0);
-    if (List.of("help", "-h", "--help").contains(first)) {
+    if (List.of("help", "-h", "--help").contains(first) || args.equals(List.of("skip", "--help"))) {
       out.print(usage());
       return true;
     }
@@ -157,6 +166,11 @@ public final class RaftCommand implements LessonCommand {
     }
     if (first.equals("start") || first.equals("diff")) {
       startOrCompare(args).forEach(out::println);
+      return true;
+    }
+    if (first.equals("skip")) {
+      String label = String.join(" ", args.subList(1, args.size()));
+      new SkipCommand(OurSteps.labelled(label, "./lab raft skip")).run(out);
       return true;
     }
     Optional<RaftSubcommand> subcommand = RaftSubcommand.named(first);
@@ -273,6 +287,9 @@ public final class RaftCommand implements LessonCommand {
     if (args.size() == 2 && args.get(0).equals("diff")) {
       return new LessonStep(partOf(goals(args.subList(1, 2)).get(0))).diff();
     }
+    if (args.get(0).equals("start") && !RaftFiles.isStarted(lesson)) {
+      RaftHints.history(lesson).clear();
+    }
     LessonStep step = new LessonStep(lesson);
     return switch (String.join(" ", args)) {
       case "start" -> isLesson2 ? ElectionStep.startFromMine() : step.startFromMine();
@@ -364,8 +381,18 @@ public final class RaftCommand implements LessonCommand {
     }
     if (refusal.isEmpty()) {
       NextStep.after(grading).forEach(out::println);
+      offerOtherHints(grading, out);
     }
     return Optional.of(grading);
+  }
+
+  /** Offers the hints of the student's step if a mistake has opened an earlier step again. */
+  private static void offerOtherHints(Grading grading, PrintStream out) throws IOException {
+    StepHistory history = RaftHints.history(grading.lesson());
+    if (!RaftFiles.isWritten(grading.lesson())) {
+      history.clear(); // The student begins again with an empty class.
+    }
+    history.record(grading.steps().results()).ifPresent(out::println);
   }
 
   private static Map<String, byte[]> compile(RaftLesson part, PrintStream out) throws IOException {
@@ -460,13 +487,16 @@ public final class RaftCommand implements LessonCommand {
   @Override
   public String hint(List<String> args, Hints hints) throws IOException, InterruptedException {
     String stage = String.join(" ", args);
+    if (stage.contains(".")) {
+      return new RaftHints(lesson, hints).next(OurSteps.labelled(stage, "./lab hint raft"));
+    }
     Optional<Goal> named = stage(stage);
     if (named.isEmpty() && !stage.isEmpty()) {
       int stages = lesson.parts().stream().mapToInt(part -> part.goals().size()).sum();
       throw new UsageException(
           String.format(
               Locale.ROOT,
-              "name a stage from 1 to %d, as in ./lab hint raft %d",
+              "name a stage from 1 to %d, as in ./lab hint raft %d, or a step such as 4.2",
               stages,
               lesson.goals().get(0).number()));
     }

@@ -7,6 +7,7 @@ import io.raftlessons.course.exercise.Hints;
 import io.raftlessons.course.grading.StageResults;
 import io.raftlessons.course.grading.SubmittedParts;
 import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.StepHistory;
 import io.raftlessons.course.steps.StepResult;
 import io.raftlessons.emptypage.check.Goal;
 import io.raftlessons.emptypage.check.Verdict;
@@ -29,11 +30,29 @@ record RaftHints(RaftLesson lesson, Hints hints) {
     }
     if (position.openStep().isPresent()) {
       ChapterStep step = position.openStep().get();
-      return hints.next(step.id(), step.toString(), OurSteps.hints(step));
+      return next(step) + otherStep(step);
     }
     Lesson owner = RaftFiles.module(RaftLesson.of(goal));
     String heading = "Stage " + goal.number() + ": " + goal.title();
     return hints.next(owner, RaftCommand.hintsName(goal), heading);
+  }
+
+  /** Returns the next hint for a step, wherever the student is. */
+  String next(ChapterStep step) throws IOException {
+    return hints.next(step, OurSteps.hints(step));
+  }
+
+  /** Says how to name a step, because a mistake in a later step may have opened this one again. */
+  private static String otherStep(ChapterStep open) {
+    List<ChapterStep> steps = OurSteps.of(OurSteps.goalOf(open));
+    ChapterStep example = steps.get(Math.min(steps.indexOf(open) + 1, steps.size() - 1));
+    return "If you work on another step, name it, as in ./lab hint raft %s%n"
+        .formatted(example.label());
+  }
+
+  /** Returns the history of a chapter's class. Lessons 1 and 2 share one, like their score. */
+  static StepHistory history(RaftLesson part) {
+    return new StepHistory(RaftFiles.module(part).directory(), RaftFiles.ownFile(part));
   }
 
   private Position positionIn(Goal goal) throws IOException, InterruptedException {

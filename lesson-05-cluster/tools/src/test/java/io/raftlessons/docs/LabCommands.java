@@ -23,7 +23,7 @@ final class LabCommands {
 
   private static final Pattern RAFT =
       Pattern.compile(
-          "raft(( [1-8])?( --deep( \\d+)?)?| story( [1-8])?| harm( [1-6])?| replay| carry| diff( [78])?| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
+          "raft(( [1-8])?( --deep( \\d+)?)?| story( [1-8])?| harm( [1-6])?| replay| skip \\d+\\.\\d| carry| diff( [78])?| costs| tuned| why( --help| --step [1-5])?( [\\w:]+)?| start( --reference)?| run( --reference| --fresh| --chaos| --help| --port \\d+)*)?");
 
   private final Sources sources;
   private final Set<String> exercises = new TreeSet<>();
@@ -69,7 +69,8 @@ final class LabCommands {
       case "grade", "gradescope", "zoo", "matrix" -> forInstructors(words);
       case "hint" ->
           String.join(" ", words)
-                  .matches("hint( raft( [1-8])?| (network|storage|snapshot-file)( [1-3])?)?")
+                  .matches(
+                      "hint( raft( [1-8]| \\d+\\.\\d)?| (network|storage|snapshot-file)( [1-3])?)?")
               ? ""
               : exercise(words.subList(1, words.size()));
       case "start", "solution" -> exercise(words.subList(1, words.size()));

@@ -196,21 +196,37 @@ record LabCommand(Path lesson, List<String> options, List<String> words) {
   /**
    * Returns this lesson if it has the checker and the stage that the arguments name, or else the
    * first lesson that has both. From stage 4 on, stage N begins in lesson N - 1, or else in the
-   * last lesson.
+   * last lesson. A step such as 9.4 needs the lesson of its chapter.
    */
   private Path ofRaft() throws IOException {
     int next = words.indexOf(RAFT) + 1;
+    if (word(next).equals("skip")) {
+      require(
+          !name().equals("watch"),
+          "watch would replace your files whenever you save. Run ./lab raft skip without watch");
+      return atLeast(lessonOfStep(word(next + 1)));
+    }
     String stage = word(word(next).equals("story") ? next + 1 : next);
     List<Path> lessons = allLessons(lesson);
     Optional<String> advice = ChapterAdvice.about(stage, lessons);
     if (advice.isPresent() && !stage.matches("[1-8]")) {
       throw new LaunchException("there is no stage '" + stage + "'. " + advice.get());
     }
-    int earliest =
-        stage.matches("[4-8]")
-            ? Math.min(Integer.parseInt(stage) - 1, lessons.size())
-            : CHECKER_LESSON;
-    return lessons.stream()
+    if (stage.matches("[4-8]")) {
+      return atLeast(Math.min(Integer.parseInt(stage) - 1, lessons.size()));
+    }
+    return atLeast(name().equals("hint") ? lessonOfStep(stage) : CHECKER_LESSON);
+  }
+
+  /** Returns the number of the lesson that has a step, or that of this lesson for other text. */
+  private int lessonOfStep(String label) throws IOException {
+    return Integer.parseInt(number(withFile("src/hints/step-" + label + ".txt")));
+  }
+
+  /** Returns the first lesson from this one on that has the checker and at least a number. */
+  private Path atLeast(int number) throws IOException {
+    int earliest = Math.max(number, CHECKER_LESSON);
+    return allLessons(lesson).stream()
         .filter(each -> number(each).equals("" + earliest) && each.compareTo(lesson) > 0)
         .findFirst()
         .orElse(lesson);

@@ -17,6 +17,8 @@ final class LabHelp {
         ./lab raft             checks your own Raft, ingress and archive. ./lab raft --help says more
         ./lab watch raft       does so whenever you save a file, until you press Ctrl-C
         ./lab hint             prints the next of three hints for your open step. The last has our lines
+        ./lab hint raft 4.2    prints the next hint for chapter 4, step 2, even if that step is not open
+        ./lab raft skip 4.2    gives you our files as they are after that step, and keeps a copy of yours
         ./lab raft story 1     tells a counterexample of stage 1, even while a step is open
         ./lab network          checks your MyNetwork of chapter 3
         ./lab storage          checks your MyStorage of chapter 7

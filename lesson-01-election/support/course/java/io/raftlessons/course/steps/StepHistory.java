@@ -1,0 +1,60 @@
+package io.raftlessons.course.steps;
+
+import io.raftlessons.course.TextFile;
+import io.raftlessons.course.steps.StepResult.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Remembers which steps of a class have passed, and on which step the student works. A mistake in
+ * the lines for that step can open an earlier step again, whose hints would not help.
+ */
+public final class StepHistory {
+  /** The first line has the label of the student's step. The others have those of passed steps. */
+  private final Path file;
+
+  /** Opens the history of the student's file, which is kept in a lesson's {@code target}. */
+  public StepHistory(Path lesson, Path studentsFile) {
+    // An instructor checks the classes of many source roots in one clone.
+    String name = "history-" + Integer.toHexString(studentsFile.hashCode()) + ".txt";
+    file = lesson.resolve("target/steps").resolve(name);
+  }
+
+  /**
+   * Records the results of a check. If the next step has passed earlier, returns a line that offers
+   * the hints of the step on which the student was working.
+   */
+  public Optional<String> record(List<StepResult> results) throws IOException {
+    List<String> lines = Files.exists(file) ? TextFile.readLines(file) : List.of();
+    String working = lines.isEmpty() ? "" : lines.get(0);
+    Set<String> passed = new TreeSet<>(lines.stream().skip(1).toList());
+    Optional<String> next =
+        StepResult.first(State.NEXT, results).map(result -> result.step().label());
+    boolean isReopened = next.filter(passed::contains).isPresent();
+    if (!isReopened) {
+      working = StepResult.open(results).map(result -> result.step().label()).orElse(working);
+    }
+    for (StepResult result : results) {
+      if (result.state() == State.PASSED) {
+        passed.add(result.step().label());
+      }
+    }
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, working + "\n" + String.join("\n", passed));
+    return isReopened && !working.isEmpty() && !passed.contains(working)
+        ? Optional.of(
+            "If your lines for step %s have opened this step again: ./lab hint raft %s"
+                .formatted(working, working))
+        : Optional.empty();
+  }
+
+  /** Forgets all steps, because the student's class has been replaced. */
+  public void clear() throws IOException {
+    Files.deleteIfExists(file);
+  }
+}

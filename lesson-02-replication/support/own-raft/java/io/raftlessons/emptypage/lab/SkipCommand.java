@@ -1,0 +1,148 @@
+package io.raftlessons.emptypage.lab;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.raftlessons.course.CommandFailedException;
+import io.raftlessons.course.Lesson;
+import io.raftlessons.course.exercise.OwnClass;
+import io.raftlessons.course.steps.ChapterStep;
+import io.raftlessons.course.steps.StepHistory;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Runs {@code ./lab raft skip}, which replaces the student's class by ours as it is after a step.
+ * No file changes before {@link EarlierWork} has a copy of it.
+ */
+final class SkipCommand {
+  private final ChapterStep step;
+
+  /** The lesson whose files change. */
+  private final Lesson lesson;
+
+  /** The texts of our classes, by the files that receive them. */
+  private final Map<Path, String> ours = new TreeMap<>();
+
+  /** The files of the lesson's other classes, which may not exist. */
+  private final List<Path> otherClasses;
+
+  private final StepHistory history;
+
+  /** The word after {@code ./lab} that checks the class. */
+  private final String checkCommand;
+
+  SkipCommand(ChapterStep step) throws IOException {
+    this.step = step;
+    Optional<OwnClass> own = OwnClass.of(step.chapter());
+    if (own.isPresent()) {
+      lesson = lessonIn(step.chapter().directory());
+      put(OurSteps.states(step).studentFilesAfter(step, own.get().packageName()), own.get().file());
+      otherClasses = List.of();
+      history = own.get().history();
+      checkCommand = own.get().command();
+    } else {
+      RaftLesson part = RaftLesson.of(OurSteps.goalOf(step));
+      // Chapter 2 belongs to lesson 1, but only until lesson 2's MyRaft counts.
+      boolean isInLesson1 = step.chapter().lesson() == 1 && RaftFiles.isInLesson1(part);
+      Path main = isInLesson1 ? RaftFiles.mainFile(part) : RaftFiles.ownFile(part);
+      String packageName = isInLesson1 ? RaftLesson.FIRST_PACKAGE : part.packageName();
+      lesson = lessonIn(isInLesson1 ? RaftLesson.FIRST_MODULE : part.directory());
+      put(OurSteps.states(step).studentFilesAfter(step, packageName), main);
+      otherClasses =
+          part.parts().stream()
+              .filter(other -> other != part)
+              .flatMap(other -> other.classes().stream())
+              .map(type -> main.resolveSibling("My" + type + ".java"))
+              .toList();
+      history = RaftHints.history(part);
+      checkCommand = "raft";
+    }
+  }
+
+  private static Lesson lessonIn(String directory) {
+    return new Lesson(Lesson.current().directory().resolveSibling(directory));
+  }
+
+  private void put(Map<String, String> texts, Path main) {
+    texts.forEach((name, text) -> ours.put(main.resolveSibling(name), text));
+  }
+
+  /**
+   * Keeps the student's files, and writes ours.
+   *
+   * @throws CommandFailedException if a file cannot be read or written
+   */
+  void run(PrintStream out) {
+    Set<Path> mine = new TreeSet<>();
+    try {
+      ours.keySet().stream().filter(file -> Files.exists(file, NOFOLLOW_LINKS)).forEach(mine::add);
+      mine.addAll(new DependentFiles(lesson, ours).find(otherClasses));
+      mine.forEach(SkipCommand::requireWritable);
+      if (!mine.isEmpty()) {
+        printCopies(EarlierWork.keep(lesson, mine, "before-" + step.label()), mine, out);
+      }
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot copy your files to earlier-work, so they stay as they are: " + e);
+    }
+    try {
+      replace(mine, out);
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "cannot write our files: " + e + ". Mend that, and repeat this command");
+    }
+    out.println("If your editor still shows your own text, reload the file.");
+    out.println("In " + lesson.name() + ", ./lab " + checkCommand + " shows what comes next.");
+  }
+
+  private static void requireWritable(Path file) {
+    if (!Files.isRegularFile(file)
+        || !Files.isWritable(file)
+        || !Files.isWritable(file.resolveSibling(""))) {
+      throw new CommandFailedException(
+          "cannot replace %s, so your files stay as they are. It must be a writable file in a writable folder"
+              .formatted(file));
+    }
+  }
+
+  private void printCopies(EarlierWork work, Set<Path> mine, PrintStream out) {
+    out.println("All your work, also that on later steps, is kept in " + work.folder());
+    out.println("To get it back, type this in " + lesson.name() + ":");
+    mine.forEach(file -> out.println("  cp " + shown(work.copyOf(file)) + " " + shown(file)));
+    out.println();
+  }
+
+  private void replace(Set<Path> mine, PrintStream out) throws IOException {
+    out.println(
+        "You continue from our files after step " + step.label() + ", " + step.title() + ":");
+    for (Map.Entry<Path, String> file : ours.entrySet()) {
+      Path path = file.getKey();
+      Files.createDirectories(path.resolveSibling(""));
+      Files.deleteIfExists(path); // If the file is a link, the file behind it stays as it is.
+      Files.writeString(path, file.getValue());
+      out.println((mine.contains(path) ? "  replaced  " : "  created   ") + shown(path));
+    }
+    for (Path file : mine) {
+      if (!ours.containsKey(file)) {
+        Files.delete(file);
+        out.println("  removed   " + shown(file));
+      }
+    }
+    history.clear();
+  }
+
+  /** Returns a path as the student would type it in the lesson's directory. */
+  private String shown(Path file) {
+    Path home = lesson.directory();
+    String path = (file.startsWith(home) ? home.relativize(file) : file).toString();
+    return path.matches("[\\w./\\\\:-]+") ? path : "\"" + path + "\"";
+  }
+}
