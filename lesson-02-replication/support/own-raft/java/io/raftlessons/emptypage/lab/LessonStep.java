@@ -6,6 +6,7 @@ import io.raftlessons.course.Lesson;
 import io.raftlessons.course.TextFile;
 import io.raftlessons.course.UsageException;
 import io.raftlessons.course.steps.LineDiff;
+import io.raftlessons.course.steps.SolutionText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -68,12 +69,17 @@ public record LessonStep(RaftLesson lesson) {
       String name = "Plain" + type + ".java";
       Path after = ours(lesson, name);
       Path before = ours(lesson.previous(), name);
-      String old = Files.exists(before) ? TextFile.readString(before) : "";
+      String old = Files.exists(before) ? source(before) : "";
       lines.add("--- " + (old.isEmpty() ? "no earlier " + name : title(lesson.previous(), name)));
       lines.add("+++ " + title(lesson, name));
-      lines.addAll(LineDiff.changes(old, TextFile.readString(after)));
+      lines.addAll(LineDiff.changes(old, source(after)));
     }
     return lines;
+  }
+
+  /** Reads a file of ours with our indentation, which the student's editor may have changed. */
+  static String source(Path ours) throws IOException {
+    return SolutionText.read(List.of(ours)).text();
   }
 
   List<String> startedAlready() throws IOException {

@@ -114,8 +114,8 @@ final class SkipCommand {
   }
 
   private void printCopies(EarlierWork work, Set<Path> mine, PrintStream out) {
-    out.println("All your work, also that on later steps, is kept in " + work.folder());
-    out.println("To get it back, type this in " + lesson.name() + ":");
+    out.println("Your files are kept, with any work on later steps, in " + work.folder());
+    out.println("To get them back in place of ours, type this in " + lesson.name() + ":");
     mine.forEach(file -> out.println("  cp " + shown(work.copyOf(file)) + " " + shown(file)));
     out.println();
   }

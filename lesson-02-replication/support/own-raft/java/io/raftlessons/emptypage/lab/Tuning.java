@@ -1,6 +1,5 @@
 package io.raftlessons.emptypage.lab;
 
-import io.raftlessons.course.TextFile;
 import io.raftlessons.course.steps.LineDiff;
 import io.raftlessons.emptypage.cost.Cost;
 import java.io.IOException;
@@ -29,8 +28,8 @@ record Tuning(RaftLesson lesson) {
     lines.add("+++ TunedRaft.java of lesson " + home.number());
     lines.addAll(
         LineDiff.changes(
-            TextFile.readString(LessonStep.ours(home, LessonStep.PLAIN_RAFT)),
-            TextFile.readString(LessonStep.ours(home, "TunedRaft.java"))));
+            LessonStep.source(LessonStep.ours(home, LessonStep.PLAIN_RAFT)),
+            LessonStep.source(LessonStep.ours(home, "TunedRaft.java"))));
     return lines;
   }
 }

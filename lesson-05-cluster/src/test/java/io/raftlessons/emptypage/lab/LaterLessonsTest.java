@@ -282,6 +282,7 @@ class LaterLessonsTest {
   }
 
   @Test
+  @Tag("slow")
   void diffShowsOnlyTheChangesAndTheWholeStore() {
     assertThat(lab(4, "diff"))
         .startsWith("--- PlainRaft.java of lesson 3")
