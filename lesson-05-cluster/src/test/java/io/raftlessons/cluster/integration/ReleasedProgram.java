@@ -7,15 +7,18 @@ import io.raftlessons.cluster.launcher.NodeArchive;
 import io.raftlessons.cluster.log.RuleLevel;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster of a release. The repository has the classes of the last release, which run with the
- * libraries of this program. Older releases are built from the git history.
+ * The cluster of a release. The working tree has the classes of the last release, and the git
+ * history those since 0.9. They run with the libraries of this program. Older releases are built.
  */
 record ReleasedProgram(String version, String commit, RuleLevel level) {
   /** Oldest first. */
@@ -26,21 +29,39 @@ record ReleasedProgram(String version, String commit, RuleLevel level) {
           new ReleasedProgram("0.8.0", "17441633", RuleLevel.V0_8),
           new ReleasedProgram("0.9.0", "e4bdf0ac", RuleLevel.V0_9),
           new ReleasedProgram("0.10.0", "ee92a70f", RuleLevel.V0_9),
-          new ReleasedProgram("0.11.0", "0480b8ff", RuleLevel.V0_9));
+          new ReleasedProgram("0.11.0", "0480b8ff", RuleLevel.V0_9),
+          new ReleasedProgram("0.12.0", "61c8e0b8", RuleLevel.V0_9));
 
   /** A region with its own digits, on which the names in a release's data may depend. */
   private static final List<String> REGION =
       List.of("-Duser.language.format=ar", "-Duser.country.format=EG");
 
-  /** Returns the program. Builds it in a new directory unless the repository has its classes. */
+  /** Returns the program. Creates a directory for it unless the working tree has its classes. */
   Program prepare(Path directory) throws IOException, InterruptedException {
-    Path stored = Path.of("src/test/resources/released/program-" + version + ".jar");
+    Optional<Path> classes = storedClasses(directory);
     String classPath =
-        Files.exists(stored)
-            ? stored.toAbsolutePath() + File.pathSeparator + libraries()
+        classes.isPresent()
+            ? classes.get().toAbsolutePath() + File.pathSeparator + libraries()
             : build(directory).toString();
     List<String> options = Stream.concat(NodeArchive.FAST.stream(), REGION.stream()).toList();
     return new Program(classPath, options, Program.CURRENT.command());
+  }
+
+  /** Returns the fixture with the classes of the release; empty if no commit has ever had it. */
+  private Optional<Path> storedClasses(Path directory) throws IOException, InterruptedException {
+    String file = "src/test/resources/released/program-" + version + ".jar";
+    if (Files.exists(Path.of(file))) {
+      return Optional.of(Path.of(file));
+    }
+    String added = run("git", "log", "-1", "--diff-filter=A", "--format=%H", "--", file).strip();
+    if (added.isEmpty()) {
+      return Optional.empty();
+    }
+    Path archive = Files.createDirectories(directory).resolve("fixture.zip");
+    run("git", "archive", "--output=" + archive, added, file);
+    try (FileSystem zip = FileSystems.newFileSystem(archive)) {
+      return Optional.of(Files.copy(zip.getPath(file), directory.resolve("program.jar")));
+    }
   }
 
   private static String libraries() {
@@ -58,13 +79,15 @@ record ReleasedProgram(String version, String commit, RuleLevel level) {
     return directory.resolve("lesson-05-cluster/target/lesson-05-cluster.jar");
   }
 
-  private void run(String... command) throws IOException, InterruptedException {
+  /** Returns the output of a command. */
+  private String run(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.waitFor() != 0) {
       throw new IOException(
-          "cannot build version %s from commit %s. If the clone lacks this commit, run 'git fetch --unshallow'.%n%s"
+          "cannot prepare version %s from commit %s. If the clone lacks this commit, run 'git fetch --unshallow'.%n%s"
               .formatted(version, commit, output));
     }
+    return output;
   }
 }

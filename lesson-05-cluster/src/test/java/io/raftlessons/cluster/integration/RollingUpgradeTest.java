@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,20 +36,30 @@ import org.junit.jupiter.params.provider.MethodSource;
  * this one. The cluster of the last release also has a bucket.
  */
 @Tag("slow")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class RollingUpgradeTest {
   private static final String UPLOAD_WARNING = "the last upload";
 
   @TempDir Path temporary;
 
-  static List<ReleasedProgram> releases() {
-    return UpgradeOrigins.select(ReleasedProgram.ALL);
+  static List<ReleasedProgram> earlierReleases() {
+    return UpgradeOrigins.beforeTheLast(ReleasedProgram.ALL);
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete(
-      ReleasedProgram release) throws Exception {
+  @Test
+  void eachPaymentCountsOnceDuringAnUpgradeThatCanBeReversedUntilItIsComplete() throws Exception {
+    upgradeFrom(Iterables.getLast(ReleasedProgram.ALL));
+  }
+
+  @Tag("release")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("earlierReleases")
+  void eachPaymentCountsOnceDuringAnUpgradeFromAnEarlierRelease(ReleasedProgram release)
+      throws Exception {
+    upgradeFrom(release);
+  }
+
+  private void upgradeFrom(ReleasedProgram release) throws Exception {
     RuleLevel level = release.level();
     // Each restart takes seconds, so only the last two levels return in the middle of the upgrade.
     boolean goesBack = level.ordinal() >= RuleLevel.LATEST.ordinal() - 1;

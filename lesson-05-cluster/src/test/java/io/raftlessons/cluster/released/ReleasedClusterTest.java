@@ -2,6 +2,7 @@ package io.raftlessons.cluster.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.raftlessons.cluster.config.Settings.Listener;
 import io.raftlessons.cluster.http.LocalHttp;
 import io.raftlessons.cluster.launcher.ThreeNodes;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,17 +30,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedClusterTest {
   @TempDir Path temporary;
 
-  static List<ReleasedData> releases() throws IOException {
+  private static List<ReleasedData> oldestFirst() throws IOException {
     Map<Instant, ReleasedData> byTime = new TreeMap<>();
     for (ReleasedData data : ReleasedData.builtIn()) {
       byTime.put(data.written(), data);
     }
-    return UpgradeOrigins.select(List.copyOf(byTime.values()));
+    return List.copyOf(byTime.values());
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  void releasedDataIsUpgradedWhenTheClusterStarts(ReleasedData released) throws Exception {
+  static List<ReleasedData> earlierReleases() throws IOException {
+    return UpgradeOrigins.beforeTheLast(oldestFirst());
+  }
+
+  @Test
+  void releasedDataIsUpgradedWhenTheClusterStarts() throws Exception {
+    startAndRead(Iterables.getLast(oldestFirst()));
+  }
+
+  @Tag("release")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("earlierReleases")
+  void dataOfAnEarlierReleaseIsUpgradedWhenTheClusterStarts(ReleasedData released)
+      throws Exception {
+    startAndRead(released);
+  }
+
+  private void startAndRead(ReleasedData released) throws Exception {
     Path data = Files.createDirectory(temporary.resolve("raft-data"));
     released.copyDirectory(data);
     List<Exchange> reads =
