@@ -3,37 +3,28 @@ package io.raftlessons.membership;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlessons.sim.SimBatch;
+import io.raftlessons.sim.ReachCounters;
+import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.sim.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Simulates lease reads with drifting clocks. The reads must be correct if the drift is within the
  * configured limit. With a larger drift, the simulation must find stale reads.
- *
- * <p>{@code -Dsim.seed=N} runs one seed. {@code -Dsim.from=N} sets the first seed, and {@code
- * -Dsim.seeds=N} the number of seeds.
  */
 class ReadSimulationTest {
-  private static final Logger log = LoggerFactory.getLogger("io.raftlessons.sim.reads");
-  private static final String REPEAT =
-      "./mvnw -q -pl lesson-03-membership -am test -Dtest=ReadSimulationTest#readsAreCorrectWithinAllowedDrift"
-          + " -Dsim.seed=%d";
+  private static final long SEEDS = 60;
 
   @Test
-  void readsAreCorrectWithinAllowedDrift() {
-    SimBatch batch = new SimBatch(ReadScenario.withinTheBound(), REPEAT, log::info);
-    Long one = Long.getLong("sim.seed");
-    if (one != null) {
-      log.info("{}", batch.run(one, 1, 0, System::nanoTime));
-      return;
-    }
-    SimBatch.Result result =
-        batch.run(Long.getLong("sim.from", 1), Long.getLong("sim.seeds", 60), 0, System::nanoTime);
-    log.info("{}", result);
+  @Tag(SeededRuns.TAG)
+  void readsAreCorrectWithinAllowedDrift(TestInfo test) {
+    SeededRuns.simulate(test, ReadScenario.withinTheBound(), SEEDS)
+        .ifPresent(ReadSimulationTest::assertEverySituationWasReached);
+  }
+
+  private static void assertEverySituationWasReached(ReachCounters reach) {
     for (String counter :
         new String[] {
           "read by lease",
@@ -47,9 +38,9 @@ class ReadSimulationTest {
           "leader cut off",
           "fault: pause",
         }) {
-      assertThat(result.reach().of(counter)).as(counter).isPositive();
+      assertThat(reach.of(counter)).as(counter).isPositive();
     }
-    assertThat(result.reach().of("read by lease")).isGreaterThan(50 * result.seeds());
+    assertThat(reach.of("read by lease")).isGreaterThan(50 * Long.getLong("sim.seeds", SEEDS));
   }
 
   /**

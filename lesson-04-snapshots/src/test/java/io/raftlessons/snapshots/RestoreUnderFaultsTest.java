@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlessons.core.ManualHost;
 import io.raftlessons.core.Role;
 import io.raftlessons.replication.Applied;
+import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.wire.SnapshotMeta;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,7 +18,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Runs restores, commands and snapshots with faults: messages are lost, and servers are cut off or
@@ -191,19 +195,22 @@ class RestoreUnderFaultsTest {
   }
 
   @Test
-  void allServersHaveSameStateAtEachIndex() throws IOException {
+  @Tag(SeededRuns.TAG)
+  void allServersHaveSameStateAtEachIndex(TestInfo test) {
     long from = Long.getLong("restore.from", 1);
     long seeds = Long.getLong("restore.seeds", 12);
-    long restored = 0;
-    long called = 0;
-    for (long seed = from; seed < from + seeds; seed++) {
-      World world = new World(seed);
-      world.run();
-      restored += world.restored();
-      called += world.restores.size();
+    AtomicLong restored = new AtomicLong();
+    AtomicLong called = new AtomicLong();
+    SeededRuns.Simulation simulation =
+        seed -> {
+          World world = new World(seed);
+          world.run();
+          restored.addAndGet(world.restored());
+          called.addAndGet(world.restores.size());
+        };
+    if (SeededRuns.play(test, from, seeds, simulation)) {
+      assertThat(restored.get()).isGreaterThan(seeds);
+      assertThat(called.get() - restored.get()).as("restores that failed").isGreaterThan(seeds);
     }
-    assertThat(restored).isGreaterThan(seeds);
-    assertThat(called - restored).as("restores that failed").isGreaterThan(seeds);
-    System.out.println(seeds + " seeds, " + called + " restores, " + restored + " done");
   }
 }

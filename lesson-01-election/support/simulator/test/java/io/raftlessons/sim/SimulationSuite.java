@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@code -Dsim.seed=N} runs one seed; with {@code -Dsim.plan=P} it leaves out the events of that
  * {@link Plan}. {@code -Dsim.from=N} sets the first seed, {@code -Dsim.seeds=N} and {@code
- * -Dsim.events=N} set the least number of seeds and events.
+ * -Dsim.events=N} set the least number of seeds and events. {@code -Dsim.seconds=N} runs seeds for
+ * that time instead.
  *
  * <p>Three tests begin with seed 1. If they run together, each continues where the previous one has
  * ended.
@@ -141,6 +142,7 @@ public abstract class SimulationSuite {
 
   @Test
   @Order(2)
+  @Tag(SeededRuns.TAG)
   void manySeeds() {
     Long one = Long.getLong("sim.seed");
     String plan = System.getProperty("sim.plan");
@@ -157,7 +159,13 @@ public abstract class SimulationSuite {
     }
     long from = Long.getLong("sim.from", 1);
     long seeds = Long.getLong("sim.seeds", quickSeeds());
-    if (from == 1 && seeds == quickSeeds()) {
+    Long seconds = Long.getLong("sim.seconds");
+    if (seconds != null) {
+      SimBatch batch = batch();
+      String name = getClass().getSimpleName() + "#manySeeds";
+      SeededRuns.runForSeconds(
+          name, from, seconds, seed -> batch.run(seed, 1, 0, System::nanoTime));
+    } else if (from == 1 && seeds == quickSeeds()) {
       reachOfPassedSeeds.addAll(runSeeds(passedSeeds + 1, seeds - passedSeeds).reach());
       passedSeeds = seeds;
       assertReached(reachOfPassedSeeds, mustReachInEachBuild());

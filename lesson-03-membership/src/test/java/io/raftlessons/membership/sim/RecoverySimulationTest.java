@@ -8,18 +8,17 @@ import io.raftlessons.membership.MembershipParts;
 import io.raftlessons.membership.ReadOptions;
 import io.raftlessons.replication.ReplicationConfig;
 import io.raftlessons.replication.ReplicationParts;
-import io.raftlessons.sim.SimBatch;
+import io.raftlessons.sim.SeededRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Simulates recoveries after which the lost servers return. */
 class RecoverySimulationTest {
-  private static final String REPEAT =
-      "./mvnw -q -pl lesson-03-membership -am test -Dtest=RecoverySimulationTest"
-          + " -Dsim.from=%d -Dsim.seeds=1";
 
   @Test
-  void lostServersThatReturnStopAndRecoveredGroupKeepsItsData() {
-    long seeds = Long.getLong("sim.seeds", 60);
+  @Tag(SeededRuns.TAG)
+  void lostServersThatReturnStopAndRecoveredGroupKeepsItsData(TestInfo test) {
     RecoveryScenario scenario =
         new RecoveryScenario(
             (config, observer) ->
@@ -32,11 +31,7 @@ class RecoverySimulationTest {
                     ReadOptions.DEFAULTS,
                     MembershipParts.MEMBERSHIP,
                     observer));
-    SimBatch.Result result =
-        new SimBatch(scenario, REPEAT, line -> {})
-            .run(Long.getLong("sim.from", 1), seeds, 0, System::nanoTime);
-    if (seeds >= 60) {
-      assertThat(result.reach().of("write acknowledged")).isGreaterThan(1_000);
-    }
+    SeededRuns.simulate(test, scenario, 60)
+        .ifPresent(reach -> assertThat(reach.of("write acknowledged")).isGreaterThan(1_000));
   }
 }

@@ -16,20 +16,18 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.sim.ReplicationScenario;
 import io.raftlessons.replication.sim.SimServer;
 import io.raftlessons.replication.sim.SimStores;
-import io.raftlessons.sim.ReachCounters;
-import io.raftlessons.sim.SimBatch;
+import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.sim.SimHost;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Runs the simulation of lesson 2 on the servers of this lesson. The configuration does not change.
  */
 class ReplicationSimulationTest {
-  private static final String REPEAT =
-      "./mvnw -q -pl lesson-03-membership -am test -Dtest=ReplicationSimulationTest"
-          + " -Dsim.from=%d -Dsim.seeds=1";
 
   private static final class Servers implements ReplicationScenario.Servers {
     @Override
@@ -67,17 +65,14 @@ class ReplicationSimulationTest {
   }
 
   @Test
-  void someSeedsOfLesson2Succeed() {
-    long from = Long.getLong("sim.from", 1);
-    long seeds = Long.getLong("sim.seeds", 60);
-    SimBatch.Result result =
-        new SimBatch(new ReplicationScenario(new Servers()), REPEAT, line -> {})
-            .run(from, seeds, 0, System::nanoTime);
-    ReachCounters reach = result.reach();
-    if (seeds >= 60) {
-      assertThat(reach.of("election won")).isGreaterThan(100);
-      assertThat(reach.of("write acknowledged")).isGreaterThan(3_000);
-      assertThat(reach.of("read confirmed")).isGreaterThan(500);
-    }
+  @Tag(SeededRuns.TAG)
+  void someSeedsOfLesson2Succeed(TestInfo test) {
+    SeededRuns.simulate(test, new ReplicationScenario(new Servers()), 60)
+        .ifPresent(
+            reach -> {
+              assertThat(reach.of("election won")).isGreaterThan(100);
+              assertThat(reach.of("write acknowledged")).isGreaterThan(3_000);
+              assertThat(reach.of("read confirmed")).isGreaterThan(500);
+            });
   }
 }

@@ -4,23 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlessons.course.Bugs;
 import io.raftlessons.course.Rule;
+import io.raftlessons.sim.ReachCounters;
 import io.raftlessons.sim.Scenario;
-import io.raftlessons.sim.SimBatch;
+import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.snapshots.SnapshotParts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Simulates durable state machines together with all faults of this lesson. */
 @Tag("slow")
+@Tag(SeededRuns.TAG)
 class DatabaseSimulationTest {
   @Rule("UN-72")
   @Bugs("S30-twice")
   @Test
-  void databasesGetEveryCommittedCommandOnce() {
-    SimBatch batch =
-        new SimBatch(SnapshotScenario.withDatabases(SnapshotParts.all()), "seed %d", line -> {});
-    SimBatch.Result result = batch.run(1, Long.getLong("databases.seeds", 15), 0, System::nanoTime);
+  void databasesGetEveryCommittedCommandOnce(TestInfo test) {
+    SeededRuns.simulate(
+            test,
+            SnapshotScenario.withDatabases(SnapshotParts.all()),
+            Long.getLong("databases.seeds", 15))
+        .ifPresent(DatabaseSimulationTest::assertFaultsWereReached);
+  }
+
+  private static void assertFaultsWereReached(ReachCounters reach) {
     assertThat(
             List.of(
                 "database lost its last writes",
@@ -28,15 +36,19 @@ class DatabaseSimulationTest {
                 "database left in the middle of a restore",
                 "install finished",
                 "restore done"))
-        .allMatch(situation -> result.reach().of(situation) > 0);
+        .allMatch(situation -> reach.of(situation) > 0);
   }
 
   @Rule("UN-73")
   @Bugs({"S31-recovered", "S31-directory"})
   @Test
-  void recoveredServerKeepsItsDatabaseUnlessItDiffersFromTheLog() {
-    SimBatch batch = new SimBatch(new Recoveries("database-recovery"), "seed %d", line -> {});
-    var reach = batch.run(1, Long.getLong("databases.seeds", 40), 0, System::nanoTime).reach();
+  void recoveredServerKeepsItsDatabaseUnlessItDiffersFromTheLog(TestInfo test) {
+    SeededRuns.simulate(
+            test, new Recoveries("database-recovery"), Long.getLong("databases.seeds", 40))
+        .ifPresent(DatabaseSimulationTest::assertRecoveriesWereReached);
+  }
+
+  private static void assertRecoveriesWereReached(ReachCounters reach) {
     assertThat(
             List.of(
                 "database with lost entries refused",

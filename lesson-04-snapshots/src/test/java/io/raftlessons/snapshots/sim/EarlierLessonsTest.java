@@ -18,9 +18,7 @@ import io.raftlessons.replication.StateMachine;
 import io.raftlessons.replication.sim.ReplicationScenario;
 import io.raftlessons.replication.sim.SimServer;
 import io.raftlessons.replication.sim.SimStores;
-import io.raftlessons.sim.ReachCounters;
-import io.raftlessons.sim.Scenario;
-import io.raftlessons.sim.SimBatch;
+import io.raftlessons.sim.SeededRuns;
 import io.raftlessons.sim.SimHost;
 import io.raftlessons.snapshots.FileSnapshotStore;
 import io.raftlessons.snapshots.Raft;
@@ -30,17 +28,16 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Runs the simulations of lessons 2 and 3 on the servers of this lesson. The servers take no
  * snapshots there.
  */
 @Tag("slow")
+@Tag(SeededRuns.TAG)
 class EarlierLessonsTest {
   private static final long SEEDS = 30;
-  private static final String REPEAT =
-      "./mvnw -q -pl lesson-04-snapshots -am test -Dtest=EarlierLessonsTest#%s"
-          + " -Dsim.from=%%d -Dsim.seeds=1";
 
   private static Raft raft(
       RaftConfig config,
@@ -104,30 +101,26 @@ class EarlierLessonsTest {
     };
   }
 
-  private static ReachCounters run(String test, Scenario scenario) {
-    return new SimBatch(scenario, String.format(REPEAT, test), line -> {})
-        .run(Long.getLong("sim.from", 1), Long.getLong("sim.seeds", SEEDS), 0, System::nanoTime)
-        .reach();
+  @Test
+  void replication(TestInfo test) {
+    SeededRuns.simulate(test, new ReplicationScenario(new Servers()), SEEDS)
+        .ifPresent(
+            reach -> {
+              assertThat(reach.of("election won")).isGreaterThan(50);
+              assertThat(reach.of("write acknowledged")).isGreaterThan(1_500);
+              assertThat(reach.of("read confirmed")).isGreaterThan(250);
+            });
   }
 
   @Test
-  void replication() {
-    ReachCounters reach = run("replication", new ReplicationScenario(new Servers()));
-    if (Long.getLong("sim.seeds", SEEDS) >= SEEDS) {
-      assertThat(reach.of("election won")).isGreaterThan(50);
-      assertThat(reach.of("write acknowledged")).isGreaterThan(1_500);
-      assertThat(reach.of("read confirmed")).isGreaterThan(250);
-    }
-  }
-
-  @Test
-  void membership() {
-    ReachCounters reach =
-        run("membership", new MembershipScenario("membership", EarlierLessonsTest::group));
-    if (Long.getLong("sim.seeds", SEEDS) >= SEEDS) {
-      assertThat(reach.of("election won")).isGreaterThan(50);
-      assertThat(reach.of("write acknowledged")).isGreaterThan(1_500);
-      assertThat(reach.of("change done")).isGreaterThan(50);
-    }
+  void membership(TestInfo test) {
+    SeededRuns.simulate(
+            test, new MembershipScenario("membership", EarlierLessonsTest::group), SEEDS)
+        .ifPresent(
+            reach -> {
+              assertThat(reach.of("election won")).isGreaterThan(50);
+              assertThat(reach.of("write acknowledged")).isGreaterThan(1_500);
+              assertThat(reach.of("change done")).isGreaterThan(50);
+            });
   }
 }

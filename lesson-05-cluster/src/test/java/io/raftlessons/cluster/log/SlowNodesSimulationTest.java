@@ -3,9 +3,7 @@ package io.raftlessons.cluster.log;
 import io.raftlessons.cluster.log.sim.SlowNodesScenario;
 import io.raftlessons.cluster.log.sim.SlowNodesScenario.Slowness;
 import io.raftlessons.course.Bugs;
-import io.raftlessons.course.Repeat;
-import io.raftlessons.sim.SimBatch;
-import io.raftlessons.sim.SimulationSuite;
+import io.raftlessons.sim.SeededRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -15,6 +13,7 @@ import org.junit.jupiter.api.TestInfo;
  * number of runs of each test, and {@code -Dsim.seed=N} repeats one run.
  */
 @Tag("slow")
+@Tag(SeededRuns.TAG)
 class SlowNodesSimulationTest {
   @Bugs({"P40", "P40-opening", "P41"})
   @Test
@@ -50,14 +49,6 @@ class SlowNodesSimulationTest {
   }
 
   private static void simulate(Slowness slowness, TestInfo test) {
-    String name = "SlowNodesSimulationTest#" + test.getTestMethod().orElseThrow().getName();
-    String repeat = Repeat.command("lesson-05-cluster", name) + " -Dsim.seed=%d";
-    Long seed = Long.getLong("sim.seed");
-    new SimBatch(new SlowNodesScenario(TestedLog.PARTS, slowness), repeat, System.out::println)
-        .run(
-            seed == null ? 1 : seed,
-            seed == null ? Long.getLong("sim.seeds", 6) : 1,
-            0,
-            SimulationSuite.clockOfReport());
+    SeededRuns.simulate(test, new SlowNodesScenario(TestedLog.PARTS, slowness), 6);
   }
 }

@@ -9,6 +9,8 @@ import io.raftlessons.cluster.router.FaultyGroup.Faults;
 import io.raftlessons.replication.keyvalue.KeyValueCommands;
 import io.raftlessons.replication.keyvalue.KeyValueMachine.Limits;
 import io.raftlessons.replication.keyvalue.wire.Reply;
+import io.raftlessons.sim.ReachCounters;
+import io.raftlessons.sim.SeededRuns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +18,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Increments and reads a counter through a group with random faults. */
 class RouterSimulationTest {
@@ -45,38 +47,38 @@ class RouterSimulationTest {
       long counter, long acknowledged, long unknown, long notDone, long reads, FaultyGroup group) {}
 
   @Test
-  void acknowledgedAddsTakeEffectOnceAndOthersAtMostOnce() {
-    long unknown = 0;
-    long notDone = 0;
-    long refused = 0;
-    long lostAnswers = 0;
-    long doubled = 0;
-    long reads = 0;
-    for (long seed : LongStream.range(0, 40).toArray()) {
-      Result result = run(seed, Limits.defaults(), false);
-      check(seed, result);
-      unknown += result.unknown();
-      notDone += result.notDone();
-      refused += result.group().refused;
-      lostAnswers += result.group().lostAnswers;
-      doubled += result.group().doubled;
-      reads += result.reads();
-    }
-    assertThat(List.of(unknown, notDone, refused, lostAnswers, doubled, reads))
-        .as("every kind of fault occurred, and reads were answered")
-        .allMatch(count -> count > 0);
+  @Tag(SeededRuns.TAG)
+  void acknowledgedAddsTakeEffectOnceAndOthersAtMostOnce(TestInfo test) {
+    simulate(test, false)
+        .ifPresent(
+            reach ->
+                assertThat(List.of("unknown", "not done", "refused", "lost", "doubled", "read"))
+                    .as("every kind of fault occurred, and reads were answered")
+                    .allMatch(counter -> reach.of(counter) > 0));
   }
 
   @Test
   @Tag("slow")
-  void acknowledgedAddsTakeEffectOnceDespiteEvictedSessions() {
-    long unknown = 0;
-    for (long seed : LongStream.range(0, 40).toArray()) {
-      Result result = run(seed, Limits.defaults(), true);
-      check(seed, result);
-      unknown += result.unknown();
-    }
-    assertThat(unknown).isPositive();
+  @Tag(SeededRuns.TAG)
+  void acknowledgedAddsTakeEffectOnceDespiteEvictedSessions(TestInfo test) {
+    simulate(test, true).ifPresent(reach -> assertThat(reach.of("unknown")).isPositive());
+  }
+
+  /** Returns the counters of all runs; empty if there were fewer runs than usual. */
+  private static Optional<ReachCounters> simulate(TestInfo test, boolean evictions) {
+    ReachCounters reach = new ReachCounters();
+    SeededRuns.Simulation simulation =
+        seed -> {
+          Result result = run(seed, Limits.defaults(), evictions);
+          check(seed, result);
+          reach.add("unknown", result.unknown());
+          reach.add("not done", result.notDone());
+          reach.add("refused", result.group().refused);
+          reach.add("lost", result.group().lostAnswers);
+          reach.add("doubled", result.group().doubled);
+          reach.add("read", result.reads());
+        };
+    return SeededRuns.play(test, 0, 40, simulation) ? Optional.of(reach) : Optional.empty();
   }
 
   @Test

@@ -12,83 +12,59 @@ import io.raftlessons.replication.history.Operation.Status;
 import io.raftlessons.replication.history.Verdict;
 import io.raftlessons.replication.sim.HistoryCheck;
 import io.raftlessons.sim.ReachCounters;
-import io.raftlessons.sim.SimBatch;
+import io.raftlessons.sim.SeededRuns;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Simulates clients of nodes that answer reads by lease, as followers, or from stale state, with
  * random faults.
- *
- * <p>{@code -Dsim.seed=N} runs a single seed. {@code -Dsim.from=N} sets the first seed, and {@code
- * -Dsim.seeds=N} the number of seeds.
  */
 @Tag("slow")
+@Tag(SeededRuns.TAG)
 class ReadsSimulationTest {
-  private static final Logger log = LoggerFactory.getLogger("io.raftlessons.sim.reads");
-
-  private static ReachCounters run(ClusterScenario scenario, String test) {
-    String repeat =
-        "./mvnw -q -pl lesson-05-cluster -am test -Dtest=ReadsSimulationTest#"
-            + test
-            + " -Dsim.seed=%d";
-    SimBatch batch = new SimBatch(scenario, repeat, log::info);
-    Long one = Long.getLong("sim.seed");
-    long from = one == null ? Long.getLong("sim.from", 1) : one;
-    long seeds = one == null ? Long.getLong("sim.seeds", 100) : 1;
-    SimBatch.Result result = batch.run(from, seeds, 0, System::nanoTime);
-    log.info("{}: {}", scenario.name(), result);
-    return result.reach();
-  }
-
-  private static void assertReached(ReachCounters reach, String counter) {
-    if (Long.getLong("sim.seed") == null) {
-      assertThat(reach.of(counter)).as(counter).isPositive();
-    }
+  private static void simulate(TestInfo test, ClusterScenario scenario, String... mustReach) {
+    SeededRuns.simulate(test, scenario, 100)
+        .ifPresent(reach -> assertThat(mustReach).allMatch(counter -> reach.of(counter) > 0));
   }
 
   @Test
-  void leaseReadsAreLinearizable() {
-    ReachCounters reach =
-        run(
-            new ClusterScenario("cluster-lease", List.of(Reads.LEASE), HistoryCheck::check),
-            "leaseReadsAreLinearizable");
-    assertReached(reach, "history: read answered");
-    assertReached(reach, "leadership handed over");
+  void leaseReadsAreLinearizable(TestInfo test) {
+    simulate(
+        test,
+        new ClusterScenario("cluster-lease", List.of(Reads.LEASE), HistoryCheck::check),
+        "history: read answered",
+        "leadership handed over");
   }
 
   @Test
-  void followerReadsAreLinearizable() {
-    ReachCounters reach =
-        run(
-            new ClusterScenario("cluster-follower", List.of(Reads.FOLLOWER), HistoryCheck::check),
-            "followerReadsAreLinearizable");
-    assertReached(reach, "history: read answered");
-    assertReached(reach, "leadership handed over");
+  void followerReadsAreLinearizable(TestInfo test) {
+    simulate(
+        test,
+        new ClusterScenario("cluster-follower", List.of(Reads.FOLLOWER), HistoryCheck::check),
+        "history: read answered",
+        "leadership handed over");
   }
 
   @Test
-  void staleReadsAreOnlyAsOldAsAllowed() {
-    ReachCounters reach =
-        run(
-            new ClusterScenario(
-                "cluster-stale", List.of(Reads.STALE), ReadsSimulationTest::checkBounded),
-            "staleReadsAreOnlyAsOldAsAllowed");
-    assertReached(reach, "not linearizable");
+  void staleReadsAreOnlyAsOldAsAllowed(TestInfo test) {
+    simulate(
+        test,
+        new ClusterScenario(
+            "cluster-stale", List.of(Reads.STALE), ReadsSimulationTest::checkBounded),
+        "not linearizable");
   }
 
   /** A call that asks for a linearizable read gets one, even if all other reads may be stale. */
   @Test
-  void eachReadIsAsRecentAsItsCallerWants() {
-    ReachCounters reach =
-        run(
-            new ClusterScenario(
-                "cluster-mixed", List.of(Reads.values()), ReadsSimulationTest::checkBounded),
-            "eachReadIsAsRecentAsItsCallerWants");
-    assertReached(reach, "not linearizable");
+  void eachReadIsAsRecentAsItsCallerWants(TestInfo test) {
+    simulate(
+        test,
+        new ClusterScenario(
+            "cluster-mixed", List.of(Reads.values()), ReadsSimulationTest::checkBounded),
+        "not linearizable");
   }
 
   /**
