@@ -45,10 +45,12 @@
     <!-- Pattern for the classes with tests. -Dtest=NAME takes precedence. -->
     <test.classes>**/*Test.java</test.classes>
     <!--
-      JUnit tags. Tests with the tag "slow" run in .ci/run, and if -Dtest names them. The tag
-      "alias" starts a command of ./lab. The tests of dishonest submissions have the tag "zoo", and
-      run in the profile of that name. Tests with the tag "own-raft" fail until the student has
-      written a Raft, so they run only if -Dtest names them.
+      JUnit tags. Tests with the tag "slow" run in .ci/run, and if -Dtest names them. With the
+      second tag "release", they run in the further stages of .ci/run instead of the gate. The tag
+      "seeds" marks the simulations that .ci/seeds runs. The tag "alias" starts a command of ./lab.
+      The tests of dishonest submissions have the tag "zoo", and run in the profile of that name.
+      Tests with the tag "own-raft" fail until the student has written a Raft, so they run only if
+      -Dtest names them.
     -->
     <groups>!(slow | alias | zoo | own-raft)</groups>
     <!--
@@ -902,8 +904,8 @@
         <format.phase>verify</format.phase>
         <tools.skipTests>false</tools.skipTests>
         <!--
-          The limit must only end a test that hangs. On two busy cores, the cluster tests of
-          lesson 5 take about 45 minutes with the upgrades from all releases.
+          The limit must only end a test that hangs, also on a busy machine with the upgrades from
+          all releases.
         -->
         <surefire.timeout>7200</surefire.timeout>
       </properties>

@@ -17,22 +17,46 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  all:
+  # These jobs together run what ".ci/run release" runs. WorkflowsTest checks that no stage is missing.
+  stages:
     if: vars.RUN_CHECKS == 'true'
+    strategy:
+      fail-fast: false
+      matrix:
+        stages:
+          - compile static tests repository
+          - clusters package
+          - more-clusters
+          - slow more-slow examples
+          - browser chapter site
+          - bugs simulations variants
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 0 # The programs of earlier releases are in the history.
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stages }}
         env:
           CI: 'true'
+
+  # A rule that protects a branch needs only this job. GitHub counts a skipped job as passed, so this job
+  # must also run after a failure.
+  all:
+    if: always() && vars.RUN_CHECKS == 'true'
+    needs: stages
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - run: test "$RESULT" = success
+        env:
+          RESULT: ${{ needs.stages.result }}
 
   compose:
     if: vars.RUN_CHECKS == 'true'
