@@ -117,8 +117,10 @@ public final class ElectionChecks implements ChapterChecks {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
     s0.receive(1, new RequestVote(2, 0, 0));
     s0.receive(1, new RequestVote(1, 0, 0));
+    // A right design may leave this request unanswered, because a refusal can be lost too.
+    List<RequestVoteReply> answers = s0.sent(RequestVoteReply.class);
     s0.expect(
-        s0.sent(RequestVoteReply.class).stream().allMatch(new RequestVoteReply(2, false)::equals),
+        answers.isEmpty() || answers.stream().allMatch(new RequestVoteReply(2, false)::equals),
         "s0 refuses the old request, and its reply carries its own term 2 (rule 2).");
   }
 

@@ -10,6 +10,9 @@ import java.util.List;
 
 /** The checks of chapter 4. Server s0 is your class, and each script plays the other servers. */
 public final class LogChecks implements ChapterChecks {
+  /** Ticks within which each leader that passes chapter 2 sends a heartbeat. */
+  private static final int HEARTBEAT_TICKS = 11;
+
   private static final Entry A1 = new Entry(1, "a");
   private static final Entry B1 = new Entry(1, "b");
   private static final Entry C1 = new Entry(1, "c");
@@ -72,8 +75,10 @@ public final class LogChecks implements ChapterChecks {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
     ScriptedServer s1 = s0.peer(1);
     s0.winElection();
-    // A leader may begin its term with a no-op, whose command is "".
-    int indexOfA = indexSent(s0, 1, new Entry(1, "")) + 1;
+    // A leader may begin its term with a no-op, and may send its first heartbeat only at a tick.
+    boolean beginsWithNoOp = sendsOrNamesAnEntry(s0);
+    s0.tick(HEARTBEAT_TICKS);
+    int indexOfA = beginsWithNoOp || sendsOrNamesAnEntry(s0) ? 2 : 1;
     s0.propose("a");
     s0.exchangeWith(s1);
     s0.expect(
@@ -109,7 +114,7 @@ public final class LogChecks implements ChapterChecks {
     s0.receive(1, new AppendEntries(1, 4, 1, List.of(), 0));
     s0.expect(
         s0.refusesEntries(),
-        "s0 refuses, because it has appended 2:1 only once and has no entry 4 (followers, rule 2).");
+        "s0 refuses, because it has 2:1 only once, and no entry 4 (followers, rules 2 and 4).");
   }
 
   private void refusesUnlessThePreviousEntryMatches(Scene scene) {
@@ -226,10 +231,11 @@ public final class LogChecks implements ChapterChecks {
     ScriptedServer s0 = ScriptedServer.start(scene, 3);
     s0.winElection();
     s0.receive(1, new AppendEntriesReply(1, false, 0, 0, 0, 0));
-    s0.tick(10);
+    s0.tick(HEARTBEAT_TICKS);
+    List<AppendEntries> requests = s0.sentTo(1, AppendEntries.class);
     s0.expect(
-        s0.sent(AppendEntries.class).stream().allMatch(request -> request.prevLogIndex() >= 0),
-        "s0 does not lower nextIndex below 1 (leaders, rule 4).");
+        !requests.isEmpty() && requests.stream().allMatch(request -> request.prevLogIndex() >= 0),
+        "s0 keeps sending to s1, and does not lower nextIndex below 1 (leaders, rule 4).");
   }
 
   private void forgetsTheRepliesOfAnEarlierTerm(Scene scene) {
@@ -248,6 +254,12 @@ public final class LogChecks implements ChapterChecks {
         s1.confirmedIndex() >= 2,
         "s0 begins term 3 with matchIndex 0, and ignores old replies (leaders, rules 1 and 4).",
         s0.lastExchangeWith(s1));
+  }
+
+  /** Returns whether a request of the leader shows that its log is not empty. */
+  private static boolean sendsOrNamesAnEntry(ScriptedServer leader) {
+    return leader.sent(AppendEntries.class).stream()
+        .anyMatch(request -> !request.entries().isEmpty() || request.prevLogTerm() > 0);
   }
 
   /** Returns the index with which a leader has sent an entry to a follower, or else 0. */

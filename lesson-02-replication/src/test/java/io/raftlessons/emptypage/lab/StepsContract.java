@@ -22,6 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,8 +36,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class StepsContract {
-  /** A variant that lacks a rule, and the check that must notice it, such as "step-4.2". */
-  protected record Mistake(String rule, String check, Variant variant) {}
+  /**
+   * A variant that lacks a rule.
+   *
+   * @param check the step in which a student makes the mistake, such as "step-4.2", or a stage
+   * @param shownIn the step whose check must notice the mistake: that step, or an earlier one
+   */
+  protected record Mistake(String rule, String check, String shownIn, Variant variant) {}
+
+  private static final Pattern CITATION = Pattern.compile("rules? (\\d[^)]*)\\)");
+  private static final Pattern RANGE = Pattern.compile("(\\d+)(?: to (\\d+))?");
 
   private final RaftLesson lesson;
   private final List<StepCheck> checks = new ArrayList<>();
@@ -131,14 +142,41 @@ public abstract class StepsContract {
     Optional<ChapterStep> step =
         steps().stream().filter(each -> each.id().equals(mistake.check())).findAny();
     if (step.isPresent()) {
-      Optional<StepResult> next = nextStep(load(className(mistake.variant().name(), step.get())));
-      // A mistake in new lines may also open an earlier step again.
-      List<ChapterStep> written = steps().subList(0, steps().indexOf(step.get()) + 1);
-      assertThat(next.map(StepResult::step)).as("%s", next).get().isIn(written);
+      StepCheck check =
+          checks.stream()
+              .filter(each -> each.step().id().equals(mistake.shownIn()))
+              .findAny()
+              .orElseThrow();
+      StepResult result = check.run(load(className(mistake.variant().name(), step.get())));
+      assertThat(result.state()).isEqualTo(State.NEXT);
+      assertCitesNoOtherRule(String.join("\n", result.details()), mistake);
     } else {
       assertThat(variants).as("the variants that test the stages").contains(mistake.variant());
       assertThat(mistake.check()).isEqualTo("stage-" + mistake.variant().failedStage());
     }
+  }
+
+  /**
+   * Fails if a report cites rules of the chapter by their numbers, but not the broken one. An
+   * exception may have any rule, because it ends the first script that runs the faulty line.
+   */
+  private static void assertCitesNoOtherRule(String report, Mistake mistake) {
+    Matcher citation = CITATION.matcher(report);
+    List<Integer> broken = numbersIn(mistake.rule().replaceFirst("(^[^:]*$)|:.*", ""));
+    if (citation.find() && !broken.isEmpty() && !report.contains(" throws in ")) {
+      assertThat(numbersIn(citation.group(1))).as(report).containsAnyElementsOf(broken);
+    }
+  }
+
+  /** Returns the numbers in a text such as "leaders 4", "1 and 5" or "1 to 3". */
+  private static List<Integer> numbersIn(String text) {
+    List<Integer> numbers = new ArrayList<>();
+    for (Matcher range = RANGE.matcher(text); range.find(); ) {
+      String last = range.group(2) == null ? range.group(1) : range.group(2);
+      IntStream.rangeClosed(Integer.parseInt(range.group(1)), Integer.parseInt(last))
+          .forEach(numbers::add);
+    }
+    return numbers;
   }
 
   protected void assertOnlyTheStagePasses(Implementation design) {
@@ -168,9 +206,10 @@ public abstract class StepsContract {
     List<Mistake> found = new ArrayList<>();
     for (String row : blocks.get(0).lines().filter(line -> line.matches("[^#].*")).toList()) {
       String[] cells = row.split(" *\\| *");
+      String[] ids = cells[1].split(" reopens ");
       for (String variant : cells[2].split(" +")) {
         assertThat(known.get(variant)).as("the variant %s of %s", variant, name).isNotNull();
-        found.add(new Mistake(cells[0], cells[1], known.get(variant)));
+        found.add(new Mistake(cells[0], ids[0], ids[ids.length - 1], known.get(variant)));
       }
     }
     return found;

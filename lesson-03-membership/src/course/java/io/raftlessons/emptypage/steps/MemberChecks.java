@@ -177,7 +177,9 @@ public final class MemberChecks implements ChapterChecks {
     s0.removeServer(3);
     s0.exchangeWith(s1);
     s0.expectApplied(
-        voters(0, 1), true, "The first change is committed, so s0 makes the second one (rule 8).");
+        voters(0, 1),
+        true,
+        "The first change is committed, so s0 makes the second one (rules 7 and 8).");
   }
 
   private void ignoresACallThatChangesNothing(Scene scene) {
@@ -286,7 +288,7 @@ public final class MemberChecks implements ChapterChecks {
     s1.receive(3, new RequestVote(5, 0, 0));
     s1.receive(0, heartbeat(1));
     s1.expect(
-        !s1.refusesEntries(),
+        s1.confirmedIndex() >= 0,
         "s1 has ignored the candidate and its term, so it still follows s0 (rule 13).");
   }
 

@@ -101,10 +101,15 @@ public final class SnapshotChecks implements ChapterChecks {
     s0.receive(1, new AppendEntries(2, 4, 2, List.of(A2, B2), 4));
     s0.expect(s0.confirmedIndex() == 6, "s0 accepts the entries after its 4:2 (the log, rule 1).");
     s0.receive(1, new AppendEntries(2, 4, 2, List.of(A2, B2), 4));
-    expectDisk(s0, UP_TO_4, List.of(A2, B2), "s0 saves 5:2 and 6:2 only once (the log, rule 1).");
+    expectDisk(
+        scene, s0, UP_TO_4, List.of(A2, B2), "s0 saves 5:2 and 6:2 only once (the log, rule 1).");
     s0.receive(3, new AppendEntries(3, 4, 2, List.of(A2, C3), 6));
     expectDisk(
-        s0, UP_TO_4, List.of(A2, C3), "s0 saves snapshot 4:2 + [5:2 6:3] (the log, rule 3).");
+        scene,
+        s0,
+        UP_TO_4,
+        List.of(A2, C3),
+        "s0 saves snapshot 4:2 + [5:2 6:3] (the log, rules 1 and 3).");
     s0.expectApplied(List.of("a", "c"), "s0 applies the entries 5 and 6 (the log, rule 3).");
   }
 
@@ -120,8 +125,13 @@ public final class SnapshotChecks implements ChapterChecks {
   private void startsWithItsSnapshotCommitted(Scene scene) {
     ScriptedServer s0 = startWithSnapshot(scene, 0);
     s0.winElection();
+    if (s0.sent(AppendEntries.class).isEmpty()) {
+      // A right design may wait for its first heartbeat, or begin with its snapshot.
+      s0.exchangeWith(startWithSnapshot(scene, 1));
+    }
+    List<AppendEntries> requests = s0.sent(AppendEntries.class);
     s0.expect(
-        s0.sent(AppendEntries.class).stream().allMatch(request -> request.leaderCommit() == 4),
+        !requests.isEmpty() && requests.get(0).leaderCommit() == 4,
         "s0 sends commit=4, because the index of its snapshot is committed (the log, rule 3).");
   }
 
@@ -150,6 +160,7 @@ public final class SnapshotChecks implements ChapterChecks {
     s0.receive(1, new AppendEntries(3, 4, 2, List.of(A2, C3), 6));
     s0.compact(5, "state 5");
     expectDisk(
+        scene,
         s0,
         new Snapshot(5, 2, voters(0, 1, 3), "state 5"),
         List.of(C3),
@@ -165,12 +176,14 @@ public final class SnapshotChecks implements ChapterChecks {
     s0.receive(1, new AppendEntries(2, 4, 2, List.of(A2, REMOVE_S3), 6));
     s0.compact(5, "state 5");
     expectDisk(
+        scene,
         s0,
         new Snapshot(5, 2, voters(0, 1, 3), "state 5"),
         List.of(REMOVE_S3),
         "s0 saves snapshot 5:2(s0 s1 s3), with the voters at index 5 (compaction, rule 1).");
     s0.compact(6, "state 6");
     expectDisk(
+        scene,
         s0,
         new Snapshot(6, 2, voters(0, 1), "state 6"),
         List.of(),
@@ -181,7 +194,7 @@ public final class SnapshotChecks implements ChapterChecks {
     ScriptedServer s0 = startWithEntries(scene, A2);
     s0.compact(3, "state 3");
     s0.compact(4, "state 4");
-    expectDisk(s0, UP_TO_4, List.of(A2), "s0 changes nothing (compaction, rule 2).");
+    expectDisk(scene, s0, UP_TO_4, List.of(A2), "s0 changes nothing (compaction, rule 2).");
   }
 
   private void compactsWithoutASlowFollower(Scene scene) {
@@ -222,7 +235,7 @@ public final class SnapshotChecks implements ChapterChecks {
     scene.expectNoException(() -> s0.receive(1, new AppendEntries(2, 2, 1, late, 2)), expected);
     s0.expect(s0.confirmedIndex() >= 4, expected);
     s0.receive(1, new AppendEntries(2, 2, 1, late.subList(0, 1), 2));
-    expectDisk(s0, UP_TO_4, List.of(A2), "s0 keeps its log as it is (followers, rule 5).");
+    expectDisk(scene, s0, UP_TO_4, List.of(A2), "s0 keeps its log as it is (followers, rule 5).");
     s0.receive(1, new AppendEntries(2, 3, 1, List.of(late.get(1), A2, B2), 2));
     s0.expectOnDisk(
         s0.confirmedIndex() < 6 || s0.outside().saved().log().contains(B2),
@@ -304,7 +317,11 @@ public final class SnapshotChecks implements ChapterChecks {
     Snapshot other = new Snapshot(5, 3, voters(0, 1, 3), "state 5");
     s0.receive(3, new InstallSnapshot(3, other));
     expectDisk(
-        s0, other, List.of(), "s0 has 5:2 and not 5:3, so it deletes its log (followers, rule 3).");
+        scene,
+        s0,
+        other,
+        List.of(),
+        "s0 has 5:2 and not 5:3, so it deletes its log (followers, rule 3).");
     s0.timeOut();
     s0.expect(
         s0.receivers(RequestVote.class).contains(3),
@@ -334,14 +351,25 @@ public final class SnapshotChecks implements ChapterChecks {
   }
 
   private static void expectDisk(
-      ScriptedServer server, Snapshot snapshot, List<Entry> log, String expected) {
+      Scene scene, ScriptedServer server, Snapshot snapshot, List<Entry> log, String expected) {
     List<Entry> saved = server.outside().saved().log();
-    // A right design may keep a placeholder for the snapshot's last entry at position 0.
-    if (saved.size() == log.size() + 1 && saved.get(0).term() <= snapshot.term()) {
+    if (saved.size() == log.size() + 1
+        && saved.get(0).term() <= snapshot.term()
+        && savesAPlaceholder(scene)) {
       saved = saved.subList(1, saved.size());
     }
     server.expectOnDisk(
         server.outside().snapshot().equals(snapshot) && saved.equals(log), expected);
+  }
+
+  /**
+   * Returns whether the class keeps a placeholder at position 0 of its saved log. As in the stage,
+   * only a save before the first entry proves that. The report does not show these moves.
+   */
+  private static boolean savesAPlaceholder(Scene scene) {
+    ScriptedServer voter = ScriptedServer.start(new Scene(scene.implementation(), List::of), 3);
+    voter.receive(1, new RequestVote(1, 0, 0));
+    return !voter.outside().saved().log().isEmpty();
   }
 
   private static Set<Integer> voters(Integer... servers) {

@@ -171,7 +171,7 @@ public final class StoreChecks implements ChapterChecks {
     group.serve(put);
     group.serve(append);
     group.serve(put);
-    String rule = "because a lower number changes nothing (writes, rule 3)";
+    String rule = "because a lower number changes nothing (requests, rule 1; writes, rule 3)";
     serve(scene, group, group.newGet("k"), "ab", rule);
     serve(scene, group, append, "ab", rule);
   }
@@ -186,8 +186,18 @@ public final class StoreChecks implements ChapterChecks {
           }
         });
     Request append = new Request(1, 200, "APPEND", "k", "b");
-    serve(scene, group, append, "ab", "because 200 is higher than 199 (writes, rule 3)");
-    serve(scene, group, append, "ab", "because the numbers are equal (writes, rule 3)");
+    serve(
+        scene,
+        group,
+        append,
+        "ab",
+        "because 200 is higher than 199 (requests, rule 1; writes, rule 3)");
+    serve(
+        scene,
+        group,
+        append,
+        "ab",
+        "because the numbers are equal (requests, rule 1; writes, rule 3)");
     serve(scene, group, new Request(11, 1, "PUT", "k", "c"), "c", "because c11 is a new client");
   }
 
