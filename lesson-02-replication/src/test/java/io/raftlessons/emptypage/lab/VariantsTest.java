@@ -161,6 +161,7 @@ class VariantsTest {
     "changesSavedLog, NO_EXCEPTION, x1, Change a copy",
     "repliesWithTermBeforeRequest, REPLY_HAS_CURRENT_TERM, AppendEntries, has the old term",
     "slowMistakeAndSecondVote, ONE_VOTE_PER_TERM, RequestVote, votes for",
+    "candidateRestartsAsLeader, LEADER_HAS_MAJORITY, restarts, isLeader in term 1",
     "catchesEverything, SAVE_BEFORE_ANSWER, RequestVote, but has saved",
     "timerResetOnRefusal, TIMER_KEEPS_RUNNING, ticks, messages such as RequestVote",
     "deposedLeaderSendsHeartbeats, LEADER_HAS_MAJORITY, heartbeat, sends AppendEntries term="

@@ -56,7 +56,10 @@ public final class WatchedServer {
 
   int commandTerm;
 
-  /** The term of this server's last RequestVote, or 0. A leader leads this term. */
+  /**
+   * The term in which this server has last campaigned or begun to lead, or 0. A leader leads this
+   * term.
+   */
   int campaignTerm;
 
   /** The servers that this server was asked to remove and not to add again, as bits. */
@@ -424,6 +427,7 @@ public final class WatchedServer {
   }
 
   private void callOnce(Runnable call) {
+    boolean wasLeader = leader;
     referee.calls++;
     isInCall = true;
     try {
@@ -438,6 +442,10 @@ public final class WatchedServer {
     }
     isInCall = false;
     if (leader) {
+      // A server can count votes after a restart, or after it has moved on to a higher term.
+      if (!wasLeader && (campaignTerm == 0 || campaignTerm < statedTerm)) {
+        campaignTerm = highestTerm;
+      }
       mayRestartTimer();
       referee.leads(this, referee.term(campaignTerm), null);
     }
