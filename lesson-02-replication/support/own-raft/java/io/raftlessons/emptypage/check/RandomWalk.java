@@ -17,7 +17,13 @@ final class RandomWalk {
   private RandomWalk() {}
 
   static boolean hasLongLog(Goal goal, long seed) {
-    return longLog(goal, seed) >= 0;
+    return longLog(goal, seed) >= 0 || (goal.hasStore() && isRare(goal, seed));
+  }
+
+  /** Returns whether a walk follows the {@link RarePlans}. It is among the last ordinary walks. */
+  private static boolean isRare(Goal goal, long seed) {
+    int laterWalks = goal == Goal.REPLICATION ? BatchPlans.WALKS + 1 : 0;
+    return RarePlans.existFor(goal) && longLog(goal, seed) + laterWalks == -1;
   }
 
   /** Returns the position of a walk among those with a long log; negative for all other walks. */
@@ -29,6 +35,7 @@ final class RandomWalk {
    * Plays the walk of a seed. Of each {@link Goal#walks} seeds, the first ones begin with a new
    * group, the others with a {@link UsedGroup}, and the last few with a long log. In stage 2,
    * {@link Figure2Plans#oldReplyForEachIndex} and the {@link BatchPlans} come before the long logs.
+   * The walk of the {@link RarePlans} precedes all of these.
    *
    * @param isStrict whether the {@linkplain Rule#isPrecaution precautions} apply
    */
@@ -39,6 +46,11 @@ final class RandomWalk {
   /** Plays the walk of a seed in a new group that the caller creates. */
   static Group play(Goal goal, long seed, IntFunction<Group> groupOfSize) {
     SplittableRandom random = new SplittableRandom(seed);
+    if (isRare(goal, seed)) {
+      return groupOfSize
+          .apply(RarePlans.VOTERS + goal.spareServers())
+          .run(group -> RarePlans.follow(group, random));
+    }
     int[] sizes = goal.hasChanges() ? FIRST_VOTERS : SIZES;
     int number = Math.floorMod(seed, goal.walks());
     int longLog = longLog(goal, seed);

@@ -97,6 +97,7 @@ final class ArchivePlans {
     listed.addAll(singles(following, List.of(Kind.OUTAGE)));
     listed.add(calm(ArchiveScript.SIMILAR_INDEXES, true));
     listed.add(calm(ArchiveScript.UNUSUAL, false));
+    listed.add(calm(ArchiveScript.BILLION, false));
   }
 
   /** Returns a plan for each kind of event at each request of a calm run that it fits. */

@@ -28,7 +28,7 @@ public record ArchiveScript(
           6,
           true);
 
-  /** The script that finds names with too few leading zeros. The score does not count it. */
+  /** The script that finds names with too few leading zeros. */
   public static final ArchiveScript BILLION =
       new ArchiveScript(
           List.of(999_999_995, 999_999_999, 1_000_000_000), List.of(256, 600, 255), 256, 3, false);
